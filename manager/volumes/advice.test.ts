@@ -57,6 +57,16 @@ test.each([
     ["skep volume move --cancel m1 && skep volume forget data"],
   ],
   [
+    "first the end of the constraints that exclude the copy's node, or every node",
+    { copies: [copy({})], backupMs: 1, constraints: ["node.id != a", "node.id!=z"] },
+    [`docker service update --detach --constraint-rm 'node.id != a' db && ${OLD}`, RESTORE],
+  ],
+  [
+    "first the end of the constraint that pins the service to that home",
+    { backupMs: 1, constraints: ["node.hostname==host-b"] },
+    [`docker service update --detach --constraint-rm node.hostname==host-b db && ${RESTORE}`],
+  ],
+  [
     "no command during a restore",
     { backupMs: 1, moves: [{ ...MOVE, volumes: [{ name: "data", snapshot: {} }] }] },
     [],

@@ -1,7 +1,9 @@
 /** What the store says about a volume. A `VolumeView` answers the same from memory. */
+import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type {
   Cluster,
   Node,
+  Service,
   VolumeBackup,
   VolumeCopy,
   VolumeHome,
@@ -9,6 +11,7 @@ import type {
 } from "../../shared/domain/objects.ts";
 import type { ReadTx } from "../store/types.ts";
 import { engineOf, isAt, isReachable, type NodeOf } from "./home.ts";
+import { needsHome } from "./policy.ts";
 
 export interface VolumeRecords {
   readonly nodeOf: NodeOf;
@@ -17,6 +20,8 @@ export interface VolumeRecords {
   homeOf(name: string): VolumeHome | undefined;
   backupOf(name: string): VolumeBackup | undefined;
   movesOf(name: string): readonly VolumeMove[];
+  /** The services that keep the volume at a home, ordered by id. */
+  servicesOf(name: string): readonly Service[];
   /** Ordered by id. `copiesOf` in copies.ts adds those that only a move's record names. */
   recordedCopiesOf(name: string): readonly VolumeCopy[];
 }
@@ -31,8 +36,22 @@ export function recordsOf(tx: ReadTx): VolumeRecords {
     homeOf: (name) => tx.get("volumeHome", name),
     backupOf: (name) => tx.get("volumeBackup", name),
     movesOf: (name) => tx.by("volumeMove", "volume", name),
+    servicesOf: (name) =>
+      [...tx.all("service")]
+        .filter((service) => keeps(tx, service, name))
+        .sort((a, b) => (a.id < b.id ? -1 : 1)),
     recordedCopiesOf: (name) => tx.by("volumeCopy", "volume", name),
   };
+}
+
+function keeps(tx: ReadTx, { id, spec }: Service, name: string): boolean {
+  const isPerSlot = localVolumesOf(spec, id, 1).some(({ perSlot }) => perSlot);
+  const slots = isPerSlot ? tx.by("task", "service", id).map(({ slot }) => slot) : [];
+  return [1, ...slots].some((slot) =>
+    localVolumesOf(spec, id, slot).some(
+      (volume) => volume.name === name && needsHome(spec, volume),
+    ),
+  );
 }
 
 /** The home's node if that is up; else the ready node that its machine has become by joining again. */

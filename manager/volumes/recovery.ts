@@ -3,6 +3,7 @@
  * volumes together on one node. advice.ts puts that into words.
  */
 
+import { nodeMeets } from "../../shared/domain/constraint.ts";
 import { parseFolderName, shownName } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Node, VolumeCopy, VolumeHome, VolumeMove } from "../../shared/domain/objects.ts";
@@ -10,6 +11,7 @@ import { UNMARKED } from "../../shared/domain/volume-identity.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
+import { shellWord } from "../../shared/util/plain-text.ts";
 import { awaitsSetAside, canAnswer, copiesOf, hasOtherData, isDisputed } from "./copies.ts";
 import { binds, isReachable } from "./home.ts";
 import { type BackedUp, backupToRestore, restoreCommand } from "./last-backup.ts";
@@ -162,9 +164,38 @@ export function commandsFor(records: VolumeRecords, sources: readonly Source[]):
   return [
     ...[...new Set(moves)].map(({ id }) => `skep volume move --cancel ${id}`),
     ...idle.map((node) => `docker node update --availability active ${script.word(node)}`),
+    ...liftConstraints(records, sources, target),
     ...script.commands,
     ...[...new Set(inSwarm)].map((service) => `skep migrate back ${service}`),
   ];
+}
+
+/**
+ * A service is often pinned to the node that has died. Returns the updates that let the volumes'
+ * services run on the target, or, where Skep chooses the node, on the one that needs the fewest.
+ */
+function liftConstraints(
+  records: VolumeRecords,
+  sources: readonly Source[],
+  target: Node | undefined,
+): readonly string[] {
+  if (
+    !sources.some(({ kind, name }) => ["copy", "backup"].includes(kind) && !parseFolderName(name))
+  )
+    return [];
+  const services = [...new Set(sources.flatMap(({ name }) => records.servicesOf(name)))];
+  const unmetOn = (node: Node): readonly (readonly string[])[] =>
+    services.map(({ spec }) =>
+      (spec.TaskTemplate?.Placement?.Constraints ?? []).filter((one) => !nodeMeets([one], node)),
+    );
+  const takesTasks = (node: Node): boolean =>
+    node.status.state === "ready" && node.spec.Availability === "active";
+  const nodes = target === undefined ? [...records.nodes()].filter(takesTasks) : [target];
+  const [unmet = []] = nodes.map(unmetOn).sort((a, b) => a.flat().length - b.flat().length);
+  return unmet.flatMap((constraints, at) => {
+    const flags = constraints.map((one) => `--constraint-rm ${shellWord(one)}`).join(" ");
+    return flags === "" ? [] : `docker service update --detach ${flags} ${services[at]?.spec.Name}`;
+  });
 }
 
 function namesIn(sources: readonly Source[]): readonly string[] {

@@ -49,6 +49,12 @@ export function recordsWith(state) {
     homeOf: (id) => ({ ...HOME, id, ...(others[id] ?? home) }),
     backupOf: (id) => (backupMs === undefined || id !== "data" ? undefined : { id, last, listed }),
     movesOf: () => moves,
+    servicesOf: () => [
+      {
+        id: "s",
+        spec: { Name: "db", TaskTemplate: { Placement: { Constraints: state.constraints } } },
+      },
+    ],
     recordedCopiesOf: (name) => copies.filter(({ volume }) => volume === name),
   };
 }

@@ -234,7 +234,11 @@ export class VolumeView implements VolumeRecords {
     return this.mountersOf(name).filter(({ service, volume }) => needsHome(service.spec, volume));
   }
 
-  /** The same, but also those services that keep it at no home. */
+  servicesOf(name: string): readonly Service[] {
+    return this.usersOf(name).map(({ service }) => service);
+  }
+
+  /** Like `usersOf`, but also those services that keep it at no home. */
   mountersOf(name: string): readonly User[] {
     const slots = new Map<ServiceId, number>();
     for (const id of this.#declared.get(name) ?? NONE) slots.set(id, 1);

@@ -32,3 +32,9 @@ function plain(text: string, most: number, replace: (char: string) => string): s
   const short = text.length > most ? `${text.slice(0, most - CUT.length)}${CUT}` : text;
   return short.toWellFormed().replace(UNSAFE, replace);
 }
+
+/** Quotes a word for a POSIX shell, if it needs that. */
+export function shellWord(word: string): string {
+  const line = plainLine(word);
+  return /^[\w@%+=:,./-]+$/.test(line) ? line : `'${line.replaceAll("'", "'\\''")}'`;
+}

@@ -6,12 +6,13 @@ import { acceptCommand } from "../../../shared/features/volume-backups/backup-wo
 import { dropText } from "../../../shared/features/volume-backups/size-drop.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
+import { shellWord } from "../../../shared/util/plain-text.ts";
 import { reportsCopies } from "../../volumes/copies.ts";
 import { binds } from "../../volumes/home.ts";
 import { overdueMs } from "../volume-backups/due.ts";
 import type { CopiesView } from "../volume-copies/copies-loop.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
-import { gistOf, hashOf, namesOf, printedIn, reasonText, sentence, shellWord } from "./wording.ts";
+import { gistOf, hashOf, namesOf, printedIn, reasonText, sentence } from "./wording.ts";
 
 const OVERDUE_MS = 3_600_000;
 

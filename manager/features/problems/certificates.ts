@@ -5,9 +5,10 @@ import type { Node } from "../../../shared/domain/objects.ts";
 import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
+import { shellWord } from "../../../shared/util/plain-text.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
-import { gistOf, hashOf, namesOf, sentence, shellWord } from "./wording.ts";
+import { gistOf, hashOf, namesOf, sentence } from "./wording.ts";
 
 export interface Validity {
   readonly notBeforeMs: Instant;

@@ -4,6 +4,7 @@ import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts"
 import { isEdge } from "../../../shared/features/sites/edge-nodes.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
+import { shellWord } from "../../../shared/util/plain-text.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
@@ -39,7 +40,6 @@ import {
   type Troubled,
 } from "./service-findings.ts";
 import { TaskTally } from "./service-tasks.ts";
-import { shellWord } from "./wording.ts";
 
 /** What the store does not know. */
 export interface Observations {

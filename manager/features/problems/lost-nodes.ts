@@ -6,7 +6,7 @@ import { absenceOf } from "../../../shared/domain/node-absence.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { Consequence, NextStep } from "../../../shared/features/problems/problem.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { plainLine } from "../../../shared/util/plain-text.ts";
+import { plainLine, shellWord } from "../../../shared/util/plain-text.ts";
 import { HEARTBEAT_FAILURE } from "../../dispatcher/liveness.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
 import { type Advice, recoveryAdvice } from "../../volumes/advice.ts";
@@ -15,7 +15,7 @@ import { recordsOf } from "../../volumes/records.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { marginOf } from "./quorum.ts";
 import type { ServiceVerdict } from "./service-check.ts";
-import { namesOf, sentence, shellWord } from "./wording.ts";
+import { namesOf, sentence } from "./wording.ts";
 
 /** A short break of the network heals by itself. */
 const DOWN_MS = 6_000;

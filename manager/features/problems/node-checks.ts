@@ -7,13 +7,13 @@ import { EDGE_LABEL } from "../../../shared/features/sites/edge-nodes.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { plainLine } from "../../../shared/util/plain-text.ts";
+import { plainLine, shellWord } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { sitesIn } from "../../store/sites.ts";
 import type { EdgeReports } from "../sites/edge-reports.ts";
 import { statusOfEdge } from "../sites/edges.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
-import { counted, gistOf, hashOf, namesOf, sentence, shellWord } from "./wording.ts";
+import { counted, gistOf, hashOf, namesOf, sentence } from "./wording.ts";
 
 const FILLING_PERCENT = 90;
 /** A disk that has filled must get this empty, so that its problem does not come and go. */

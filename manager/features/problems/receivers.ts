@@ -1,7 +1,7 @@
 /** Finds receivers of notifications that fail, because no message can tell them of that. */
-import { plainLine } from "../../../shared/util/plain-text.ts";
+import { plainLine, shellWord } from "../../../shared/util/plain-text.ts";
 import type { Finding, Scene } from "./finding.ts";
-import { reasonText, shellWord } from "./wording.ts";
+import { reasonText } from "./wording.ts";
 
 const FAILED_ATTEMPTS = 5;
 

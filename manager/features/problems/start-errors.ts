@@ -1,10 +1,10 @@
 /** Explains the errors of tasks that never began to run. */
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import { foundPortTaken } from "../../../shared/domain/taken-port.ts";
-import { plainLine } from "../../../shared/util/plain-text.ts";
+import { plainLine, shellWord } from "../../../shared/util/plain-text.ts";
 import type { Failure } from "./streak.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
-import { gistOf, namesOf, printedIn, reasonText, shellWord } from "./wording.ts";
+import { gistOf, namesOf, printedIn, reasonText } from "./wording.ts";
 
 type Advice = Pick<Trouble, "cause" | "next">;
 

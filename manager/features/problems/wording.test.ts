@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { gistOf, namesOf, shellWord } from "./wording.ts";
+import { shellWord } from "../../../shared/util/plain-text.ts";
+import { gistOf, namesOf } from "./wording.ts";
 
 test.each([
   ["listen tcp 0.0.0.0:8080: bind: in use", "listen tcp 10.1.2.3:81: bind: in use"],

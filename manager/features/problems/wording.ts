@@ -43,12 +43,6 @@ export function sentence(text: string): string {
   return line.charAt(0).toUpperCase() + line.slice(1);
 }
 
-/** Quotes a word for a POSIX shell, if it needs that. */
-export function shellWord(word: string): string {
-  const line = plainLine(word);
-  return /^[\w@%+=:,./-]+$/.test(line) ? line : `'${line.replaceAll("'", "'\\''")}'`;
-}
-
 const VARYING = new RegExp(
   [
     // Ids of containers, and of the cluster's objects with the name of their task.

@@ -1,6 +1,7 @@
 /** The copies of volumes, with the real managers, agents and `skep` on simulated disks. */
 
 import { afterEach, describe, expect, test } from "vitest";
+import { followAdvice } from "../volumes/data-model/advice.ts";
 import { Operator, SERVICE, type Setup, STACK } from "../volumes/data-model/operator.ts";
 import { parseSequence } from "../volumes/data-model/play.ts";
 import { take } from "../volumes/data-model/steps.ts";
@@ -223,5 +224,24 @@ describe("after a restore of the cluster", () => {
     expect([writers(), volumesOn("b"), volumesOn("c")]).toEqual([letter, onB, onC]);
     expect(containers("c")).not.toContain(running[0]);
     expect(operator.cluster.list().map(({ State }) => State)).toEqual(["ready", "ready"]);
+  });
+});
+
+describe("a service that is pinned to its dead home", () => {
+  test.each([
+    ["a copy", []],
+    ["a backup", ["skep volume backup data"]],
+  ])("runs again after the first advice, from %s", async (_, lines) => {
+    await start();
+    await ok("skep volume move data host-c");
+    await ok(`skep service update --detach --constraint-add node.hostname==host-c ${SERVICE}`);
+    for (const line of lines) await ok(line);
+    await take({ operator }, parseSequence("plain: destroy home").steps[0]);
+    await operator.sleep(120);
+    expect(errors()).toContain(
+      `--constraint-rm node.hostname==host-c ${SERVICE} && skep volume ${lines.length ? "restore" : "use"}`,
+    );
+    await followAdvice(operator);
+    expect(writers()).toMatch(/^[ab]$/);
   });
 });
