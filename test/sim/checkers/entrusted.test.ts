@@ -54,3 +54,13 @@ test.each([
 test("rejects a new task of an older spec", () => {
   expect(check(node("n1"), [], 2, true)?.message).toContain("no older spec unasked");
 });
+
+test.each([
+  ["preparing", true],
+  ["rejected", true],
+  ["running", false],
+])("a crashed task may keep its spec while the new one is %s: %s", (state, isAllowed) => {
+  const crashed = task("crashed", "web", { nodeId: "n1", state: "failed" });
+  const next = task("next", "web", { nodeId: "n2", state, specVersion: 2 });
+  expect(check(node("n1"), [crashed, next], 2, true) === undefined).toBe(isAllowed);
+});

@@ -36,16 +36,24 @@ export function checkEntrusted(
   return undefined;
 }
 
-/** A canary and a hold ask for the previous spec. A paused update may leave a slot its own. */
-function isOlder(tx: Tx, { id, serviceId, specVersion }: Task): boolean {
-  const service = tx.get("service", serviceId);
-  const mayBeOlder = (service?.canary ?? service?.hold) !== undefined;
-  const keepsOwn =
-    service?.updateStatus?.state.endsWith("paused") &&
-    tx
-      .by("task", "service", serviceId)
-      .some((one) => one.id !== id && one.specVersion === specVersion);
-  return service !== undefined && !mayBeOlder && !keepsOwn && specVersion < service.specVersion;
+/**
+ * A canary and a hold ask for the previous spec. An update leaves a slot its own while it is paused,
+ * and while the new spec has yet to show that it can start there.
+ */
+function isOlder(tx: Tx, task: Task): boolean {
+  const service = tx.get("service", task.serviceId);
+  if (service === undefined || task.specVersion >= service.specVersion) return false;
+  if ((service.canary ?? service.hold) !== undefined) return false;
+  const others = tx.by("task", "service", service.id).filter(({ id }) => id !== task.id);
+  const own = others.filter(({ specVersion }) => specVersion === task.specVersion);
+  const state = service.updateStatus?.state ?? "updating";
+  if (state.endsWith("paused")) return own.length === 0;
+  const isBeside = (one: Task): boolean => (one.slot || one.nodeId) === (task.slot || task.nodeId);
+  const next = others.filter(({ specVersion }) => specVersion === service.specVersion);
+  const isUnproven =
+    !next.some(({ status }) => status.state === "running") ||
+    next.some((one) => isBeside(one) && one.status.state === "rejected");
+  return state.endsWith("completed") || !isUnproven || !own.some(isBeside);
 }
 
 /** By a removal, scaling, a drain, an update, a job's next run, or the move of a volume. */
