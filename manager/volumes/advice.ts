@@ -11,7 +11,7 @@ import type { VolumeCopy, VolumeHome } from "../../shared/domain/objects.ts";
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import { formatBytes } from "../../shared/util/size.ts";
-import { isDisputed } from "./copies.ts";
+import { canAnswer, isDisputed } from "./copies.ts";
 import { describeBackups } from "./last-backup.ts";
 import { isLost, type VolumeRecords } from "./records.ts";
 import {
@@ -31,6 +31,8 @@ export interface Advice {
   readonly until?: Instant;
   /** The first command line of the text, if it loses no write that the managers know of. */
   readonly safeCommand?: string;
+  /** True while data are on their way. An empty start would be refused then. */
+  readonly isArriving?: true;
 }
 
 /** For each of a task's volumes, what it could go on with. */
@@ -107,7 +109,12 @@ function awayText(records: VolumeRecords, choices: Choices): string | undefined 
     .flatMap(([best, second]) => (best && (second || best.kind === "nothing") ? best.name : []))
     .flatMap((name) => copiesWithData(records, name).slice(0, 1))
     .filter((copy) => !isUsable(records, copy));
-  return away.length === 0 ? undefined : `${whoHas(away)}, but can't offer that now.`;
+  if (away.length === 0) return undefined;
+  // A node that answers sets a copy aside as soon as no container uses it.
+  const busy = away.filter(({ nodeId }) => canAnswer(records.nodeOf(nodeId)));
+  const hosts = [...new Set(busy.map(({ hostname }) => hostname))].join(", ");
+  const remedy = hosts && ` First remove the containers on ${hosts} that use it, if any do.`;
+  return `${whoHas(away)}, but can't offer that now.${remedy}`;
 }
 
 function isHomeDown(records: VolumeRecords, { sources }: Way): boolean {
@@ -122,7 +129,7 @@ function arrivalAdvice(records: VolumeRecords, names: readonly string[]): Advice
   const move = names
     .flatMap((name) => records.movesOf(name))
     .find((one) => bringsData(records, one));
-  return move && { text: `The data are on their way to ${move.targetHostname}.` };
+  return move && { text: `The data are on their way to ${move.targetHostname}.`, isArriving: true };
 }
 
 /**

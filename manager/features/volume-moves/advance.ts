@@ -72,7 +72,7 @@ function probing(facts: MoveFacts): Verdict {
   if (outdated !== undefined)
     return waitAtMost(
       facts,
-      `waits until ${targetHostname} has put away its outdated copy of ${outdated}`,
+      `waits until ${targetHostname} has put away its outdated copy of ${outdated}. First remove the containers on ${targetHostname} that use it, if any do`,
     );
   if (!facts.isDone || probes.includes(undefined)) return waitAtMost(facts, facts.waitsFor);
   const volumes = move.volumes.map((volume, at): MovedVolume => {

@@ -75,7 +75,8 @@ describe("the old copy", () => {
     await cluster.run();
     expect(await cluster.ask("show-volume-moves", "data")).toMatchObject({
       Step: "probing",
-      Waits: "waits until host-a has put away its outdated copy of data",
+      Waits:
+        "waits until host-a has put away its outdated copy of data. First remove the containers on host-a that use it, if any do",
     });
     cluster.disk("a").hanging.clear();
     await cluster.runTo("keeping");

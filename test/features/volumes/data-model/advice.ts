@@ -63,11 +63,14 @@ function survivorsOf({ cluster: { hosts, programs } }: Operator): readonly Copy[
   );
 }
 
-/** Skep stops no container of `docker run`, so a refusal that names one is advice too. */
-function stopOwnContainer(operator: Operator, refusal: string): boolean {
-  const [, name] = /(host-\w): container visitor/.exec(refusal) ?? [];
+/** Skep stops no container of `docker run`, so a text that names one is advice too. */
+function stopOwnContainer(operator: Operator, text: string): boolean {
+  const [, name] =
+    /(host-\w): container visitor/.exec(text) ??
+    /remove the containers on (host-\w)/.exec(text) ??
+    [];
   const machine = operator.cluster.host(name)?.machine;
-  if (machine === undefined) return false;
+  if (machine?.others.has("visitor") !== true) return false;
   operator.transcript.push(`${name}$ docker rm -f visitor`);
   return machine.others.delete("visitor");
 }
@@ -75,6 +78,10 @@ function stopOwnContainer(operator: Operator, refusal: string): boolean {
 /** Returns the task's error, and the command that it leads to, once nothing happens any more. */
 async function awaitAdvice(operator: Operator): Promise<[string, string | undefined] | undefined> {
   let reason = await watch(operator);
+  if (reason !== undefined && stopOwnContainer(operator, reason)) {
+    operator.cluster.clock.freeze(LIMITS_MS);
+    reason = await watch(operator);
+  }
   if (reason !== undefined && (await adviceIn(operator, reason)) === undefined) {
     operator.note("an hour passes");
     operator.cluster.clock.freeze(LIMITS_MS);

@@ -47,6 +47,8 @@ export class Host {
   hasCertificate = true;
   /** True while no message passes between the host and the manager. Its containers run on. */
   isCutOff = false;
+  /** When the last such gap ended. The manager hears the host only at its next attempt. */
+  reconnectedMs = Number.NEGATIVE_INFINITY;
   readonly #ports: HostPorts;
   #skepd: Skepd | undefined;
   #tasks: StoredTask[] = [];

@@ -137,7 +137,10 @@ export class Operator {
   async type(line: string): Promise<Outcome> {
     const words = line.split(" ").slice(1);
     for (const host of VOUCHES.test(line) ? this.cluster.hosts : []) {
-      if (!host.isCutOff) continue;
+      const node = this.cluster.store.view((tx) => tx.get("node", host.nodeId));
+      const { state } = node?.status ?? {};
+      const isUnheard = state === "down" && (node?.downSinceMs ?? 0) < host.reconnectedMs;
+      if (!host.isCutOff && !(host.isOn && isUnheard)) continue;
       this.note(`the operator switches ${host.name} off`);
       await host.powerOff();
     }

@@ -162,6 +162,7 @@ export const ACTIONS = {
     const host = pick(operator.cluster.hosts.filter(({ isCutOff }) => isCutOff));
     if (host === undefined) return;
     operator.note(`${host.name} reaches the manager again`);
+    host.reconnectedMs = operator.cluster.clock.now();
     host.isCutOff = false;
   },
   rejoin: async ({ operator, host, pick }) => {
