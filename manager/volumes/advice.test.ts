@@ -77,6 +77,22 @@ test.each([
   );
 });
 
+test("a backup goes to the node that a faulty home's machine has become", () => {
+  const records = recordsWith({ down: "b", backupMs: 1 });
+  const nodeOf = (id) => {
+    const node = records.nodeOf(id);
+    return id === "a"
+      ? node
+      : {
+          ...node,
+          description: { ...node.description, runtime: "docker", networkHost: "n", engineId: "e" },
+        };
+  };
+  const rejoined = { ...records, nodeOf, nodes: () => ["a", "b", "c"].map(nodeOf) };
+  const home = { ...HOME, engine: "n e", fault: "it is gone" };
+  expect(commandsIn(recoveryAdvice(rejoined, [home]))).toEqual([`${RESTORE} --node host-c`]);
+});
+
 test("a home that is well gets no advice, and one that has lost the volume needs no flag", () => {
   const state = { copies: [copy({})], backupMs: 1 };
   expect(recoveryAdvice(recordsWith(state), [HOME])).toBeUndefined();

@@ -227,7 +227,7 @@ function restoreBackups(
     pinned ??
     [...script.targets].at(-1) ??
     [...script.places.values()][0] ??
-    all.map(({ home }) => records.nodeOf(home.nodeId)).find(isReachable);
+    all.map(({ home }) => keeperOf(records, home)).find((node) => node !== undefined);
   for (const [homeId, group] of groupBy(all, ({ home }) => home.nodeId)) {
     const isAway = target !== undefined && target.id !== homeId;
     const command = restoreCommand(group, records.nodeOf(homeId));
