@@ -245,3 +245,19 @@ describe("a service that is pinned to its dead home", () => {
     expect(writers()).toMatch(/^[ab]$/);
   });
 });
+
+test("a way back to the Swarm that has begun starts nothing on a volume that is gone", async () => {
+  await start("swarm");
+  await ok("skep migrate move");
+  await operator.cluster.store.update((tx) => {
+    const [service] = tx.all("service");
+    tx.update("service", {
+      ...service,
+      migration: { ...service.migration, heading: "swarm", stage: "held" },
+    });
+  });
+  await operator.sleep(10);
+  await take({ operator }, parseSequence("swarm: prune home 9").steps[0]);
+  await refused("skep migrate back");
+  expect([volumesOn("b"), writers()]).toEqual(["", ""]);
+});

@@ -1,4 +1,5 @@
 /** Reads the facts of a group from both clusters and all engines, and does a step's writes. */
+
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
@@ -31,6 +32,7 @@ import { KEEPER_LABEL } from "./places.ts";
 import { withRedeployed } from "./redeployed.ts";
 import { ownOf } from "./status.ts";
 import type { Write } from "./steps.ts";
+import { isStopped } from "./swarm-spec.ts";
 
 export interface Clusters {
   readonly skep: ApiClient;
@@ -111,7 +113,11 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
     }),
   );
   const mayBegin = !members.every(({ migration }) => to !== undefined && migration.heading === to);
-  const known = mayBegin && {
+  const mayStart =
+    to === "swarm" &&
+    members.some((one) => one.migration.stage === "held" && isStopped(one.swarm.spec));
+  const readsDisks = mayBegin || mayStart;
+  const known = readsDisks && {
     volumes: await skep.call<readonly VolumeReport[]>("/skep/v1/volumes"),
     networks: {
       ...(await networksOf(skep, members, "skep")),
@@ -122,7 +128,7 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
     clusters.nodes.map((node) => {
       const isUp = skepNodes.some(({ ID, Status }) => ID === node.id && Status.State !== "down");
       return isUp
-        ? lookAtNode(skep, node, mayBegin ? members : undefined)
+        ? lookAtNode(skep, node, readsDisks ? members : undefined)
         : troubled(node, "is down");
     }),
   );

@@ -65,7 +65,7 @@ export interface NodeFacts {
   readonly containers: readonly Container[];
   /** The ids of Skep's services whose published ports this node leads to Skep. */
   readonly takenOver: readonly string[];
-  /** This and `images` are read only before a group begins its way. */
+  /** This and `images` are read only before a way begins, and before the Swarm starts. */
   readonly engineVolumes?: readonly EngineVolume[];
   /** By name or id. Two images with the same layers and settings have the same text. */
   readonly images?: Readonly<Record<string, string>>;
@@ -75,7 +75,7 @@ export interface Facts {
   readonly members: readonly Member[];
   readonly nodes: readonly NodeFacts[];
   readonly swarmNodes: readonly SwarmNode[];
-  /** What `skep volume ls` lists. This and `networks` are read only before a group begins its way. */
+  /** What `skep volume ls` lists. This and `networks` are read only when `engineVolumes` is. */
   readonly volumes?: readonly VolumeReport[];
   /** The names of both clusters' networks, by id. */
   readonly networks?: Readonly<Record<string, string>>;
@@ -121,4 +121,10 @@ export function wayOf({ migration, choice }: Member): Way {
 
 export function namesOf(members: readonly Pick<Member, "name">[]): string {
   return members.map(({ name }) => name).join(", ");
+}
+
+/** A machine that has joined again, as after a restore of the cluster, answers as its new node. */
+export function isSilent({ nodes }: Facts, { trouble, swarmId, hostname }: NodeFacts): boolean {
+  if (trouble === undefined) return false;
+  return swarmId !== undefined || !nodes.some((one) => one.hostname === hostname && !one.trouble);
 }

@@ -113,6 +113,21 @@ export function faultOfHome(facts: Facts, name: string): string | undefined {
   return fault && faultText(name, fault, Node, advice);
 }
 
+/**
+ * Names a volume of the Swarm's spec that its home's machine is known to lack. That machine may
+ * have joined again, as a new node of the same name.
+ */
+export function goneVolume(facts: Facts, member: Member): string | undefined {
+  const spec = settled(member.swarm.spec);
+  const stores = slotsUpTo(replicasOf(spec)).flatMap((slot) => storesOf(member, spec, slot));
+  return firstOf(stores, ({ name, isFolder, isSingle }) => {
+    const home = isSingle && !isFolder ? homeOf(facts, name) : undefined;
+    const nodes = facts.nodes.filter((one) => one.hostname === home?.Node && one.engineVolumes);
+    const isGone = nodes.length > 0 && holdersOf(facts, name).length === 0;
+    return home && isGone ? faultText(name, "missing", home.Node, undefined) : undefined;
+  });
+}
+
 function identityOf({ Labels, CreatedAt = "" }: EngineVolume): string {
   const creator = Labels?.[CREATOR_LABEL];
   if (creator !== undefined) return markedIdentity(creator);

@@ -6,6 +6,7 @@ import { lossesOfBack, specDifferences } from "./differences.ts";
 import {
   containersWith,
   type Facts,
+  isSilent,
   type Member,
   mayComplete,
   mayWrite,
@@ -21,11 +22,7 @@ import { countUp, neededTasks, stateOf } from "./waits.ts";
 
 /** A node that does not answer may run a task that nobody can stop. */
 export function troubleOfNodes(facts: Facts): string | undefined {
-  // A machine that has joined again, as after a restore of the cluster, answers as its new node.
-  const answering = facts.nodes.flatMap(({ hostname, trouble }) => (trouble ? [] : hostname));
-  const silent = facts.nodes.filter(
-    ({ hostname, swarmId }) => swarmId !== undefined || !answering.includes(hostname),
-  );
+  const silent = facts.nodes.filter((node) => isSilent(facts, node));
   return (
     firstOf(facts.swarmNodes, (node) =>
       node.Status.State === "ready" ? undefined : `${hostnameOf(node)} is down in the Swarm`,

@@ -4,7 +4,7 @@ import type { Way } from "../swarm/choice.ts";
 import { hasData, otherDataOf, wayBackOf } from "./data-to-swarm.ts";
 import { lossesOfBack } from "./differences.ts";
 import { type Facts, type Member, namesOf, nodeOf, wayOf } from "./facts.ts";
-import { seenHomes, unsettledVolume } from "./homes.ts";
+import { goneVolume, seenHomes, unsettledVolume } from "./homes.ts";
 import { keepVolumes, releaseVolumes } from "./places.ts";
 import { isIdle, isJob, otherSpecInSwarm, troubleOfNodes } from "./refusals.ts";
 import {
@@ -147,6 +147,8 @@ function start(facts: Facts, wave: readonly Member[]): Step | undefined {
   return (
     stop(facts, restarting) ??
     awaitEnd(facts, unstarted, ["swarm"]) ??
+    // An earlier run may have begun this way days ago.
+    failing(firstOf(unstarted, (member) => goneVolume(facts, member))) ??
     firstOf(wave.filter(isGrowing), (member) => growBySlot(facts, member)) ??
     (writes.length > 0 ? pauseAllBut(facts, undefined) : undefined) ??
     writing(writes, `starting ${namesOf(starting)} in the Swarm`)

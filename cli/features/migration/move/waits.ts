@@ -1,4 +1,5 @@
 /** The conditions that a group waits for, on its way to either cluster. */
+
 import { isBind, plainPath, USUAL_SOCKETS } from "../../../../shared/domain/api-access.ts";
 import { DEFAULTS } from "../../../../shared/domain/spec.ts";
 import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
@@ -8,6 +9,7 @@ import {
   type ClusterName,
   containersWith,
   type Facts,
+  isSilent,
   type Member,
   mayComplete,
   mayWrite,
@@ -107,7 +109,7 @@ export function silentNodeOf(facts: Facts, member: Member): NodeFacts | undefine
   const live = [...member.swarm.tasks, ...member.skep.tasks].filter(isLive);
   return [...member.migration.places.map(({ nodeId }) => nodeId), ...live.map(nodeIdOf)]
     .map((id) => nodeOf(facts, id))
-    .find((node) => node?.trouble !== undefined);
+    .find((node) => node !== undefined && isSilent(facts, node));
 }
 
 function nodeIdOf({ NodeID = "" }: ApiTask): string {

@@ -25,6 +25,7 @@ test.each([
   "plain: backup, destroy home 0 0, move away 0 4",
   "plain: move c, stack-rm, prune c, drain c, deploy",
   "plain: cut-off, stack-rm, jump, deploy, reconnect",
+  "swarm: migrate-move, rejoin home 3, migrate-back",
   "plain: docker-run, stack-rm, move c, cut-off c, deploy",
 ])("no data are lost in %s", async (text) => {
   const [sequence, acted] = [parseSequence(text), []];
