@@ -8,6 +8,7 @@ import { runFolder } from "./test/runner/run-folder.ts";
 
 const raftSource = fileURLToPath(new URL("./shared/raft-ts/src/index.ts", import.meta.url));
 const oneSeed = fileURLToPath(new URL("./test/lib/one-seed.ts", import.meta.url));
+const tempFolders = fileURLToPath(new URL("./test/lib/temp-folder.ts", import.meta.url));
 const alias = { "raft-ts": raftSource };
 const tags = Object.entries(LATER_TAGS).map(([name, description]) => ({ name, description }));
 
@@ -101,6 +102,7 @@ const integration = {
 export default defineConfig({
   test: {
     reporters: [new FileReporter()],
+    globalSetup: [tempFolders],
     experimental,
     projects: [unit, sim, processes, integration],
   },

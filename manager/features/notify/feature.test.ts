@@ -1,5 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { RECEIVERS_PATH } from "../../../shared/features/notify/receiver-report.ts";
@@ -7,6 +6,7 @@ import { silentLogger } from "../../../shared/util/logger.ts";
 import { renderFamilies } from "../../../shared/util/metrics.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
 import { HandClock } from "../../../test/lib/hand-clock.ts";
+import { tempFolder } from "../../../test/lib/temp-folder.ts";
 import { app, shopForTest } from "../stacks/testing.ts";
 import { START_GRACE_MS } from "./lost-quorum.ts";
 import { AttemptCounts, notifyMetrics } from "./metrics.ts";
@@ -225,8 +225,7 @@ describe("a manager without a quorum", () => {
   async function manager(given = {}) {
     const cluster = await start();
     await cluster.add("ops");
-    const folder = mkdtempSync(join(tmpdir(), "skep-notify-"));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }));
+    const folder = tempFolder();
     const file = join(folder, "notifications.json");
     const status = { raftId: 2, leader: {}, members: members(2, 3), ...given };
     const consensus = { status: () => status, onStatus: () => ({ close: () => {} }) };
