@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
+import { tempFolder } from "../../test/lib/temp-folder.ts";
 import type { EngineClient } from "../engine/client-driver.ts";
 import { localName } from "../engine/image-reference.ts";
 import { neededKeys } from "./brought.ts";
@@ -84,12 +84,11 @@ async function afterLife(needed: readonly string[] = []): Promise<readonly strin
 }
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "skep-brought-"));
+  folder = tempFolder();
   clock = new HandClock();
   [images, containers, events] = [new Map(), [], []];
   restart();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 describe.each([PINNED, "shop:7"])("an image that a task pulled as %s", (image) => {
   test("goes after its life without use, and not before", async () => {

@@ -1,28 +1,19 @@
 import { createHash } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import { duplexPair } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { afterEach, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { serveContent } from "../../shared/node/images/content-server.ts";
 import { ContentStore } from "../../shared/node/images/content-store.ts";
 import type { Digest, NodeId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { seededRng } from "../../shared/util/rng.ts";
+import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { ClusterContent } from "./cluster-content-driver.ts";
 
-const folders: string[] = [];
-afterEach(() => {
-  for (const folder of folders.splice(0)) rmSync(folder, { recursive: true, force: true });
-});
-
 async function storeWith(...texts: readonly string[]): Promise<ContentStore> {
-  const folder = mkdtempSync(join(tmpdir(), "skep-content-"));
-  folders.push(folder);
-  const store = new ContentStore(folder);
+  const store = new ContentStore(tempFolder());
   await store.prepare();
   for (const text of texts) await store.add(digestOf(text), [Buffer.from(text)]);
   return store;

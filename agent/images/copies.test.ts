@@ -1,16 +1,16 @@
 /** Managers with real stores, which talk HTTP in memory. */
 import { createHash } from "node:crypto";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { createServer } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Duplex, duplexPair, type Readable } from "node:stream";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import { systemClock as clock } from "../../shared/node/clock.ts";
 import { serveContent } from "../../shared/node/images/content-server.ts";
 import type { Digest, NodeId } from "../../shared/util/ids.ts";
 import { silentLogger as logger } from "../../shared/util/logger.ts";
 import { seededRng } from "../../shared/util/rng.ts";
+import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { Upstream } from "../http/upstream-driver.ts";
 import { ClusterContent } from "./cluster-content-driver.ts";
 import { Copies } from "./copies-driver.ts";
@@ -53,11 +53,10 @@ async function start(name: string): Promise<Images> {
 }
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "skep-copies-"));
+  folder = tempFolder();
   [managers, gates, layerFetches] = [new Map(), new Map(), 0];
   source = await start("m1");
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 async function ask(
   node: NodeId,

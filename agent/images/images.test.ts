@@ -1,15 +1,13 @@
 import { createHash } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { Readable } from "node:stream";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { systemClock } from "../../shared/node/clock.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import type { Content } from "../../shared/node/images/content-store.ts";
 import type { Digest, NodeId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { seededRng } from "../../shared/util/rng.ts";
+import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { ClusterContent } from "./cluster-content-driver.ts";
 import { Images } from "./images-driver.ts";
 
@@ -22,7 +20,7 @@ let images: Images;
 let texts: Map<Digest, string>;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "skep-images-"));
+  folder = tempFolder();
   nowMs = Date.now();
   const clock = { ...systemClock, now: () => nowMs };
   images = new Images({ dataRoot: folder, hostname: "m1", clock, logger: silentLogger });
@@ -32,7 +30,6 @@ beforeEach(async () => {
   await images.join(new ClusterContent({ nodeId, ...nowhere, ...common }));
   texts = new Map();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 function add(content: string | object): Digest {
   const text = typeof content === "string" ? content : JSON.stringify(content);

@@ -1,10 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PassThrough, Readable } from "node:stream";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { systemClock } from "../../shared/node/clock.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
+import { tempFolder } from "../../test/lib/temp-folder.ts";
 import type { EngineClient, EngineRequest } from "../engine/client-driver.ts";
 import { Origins } from "./origins-loop.ts";
 
@@ -17,11 +17,10 @@ let events: object[];
 let timeMs: number;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "skep-origins-"));
+  folder = tempFolder();
   events = [];
   timeMs = Date.now() - 60_000;
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 function happens(Action: string, id: string, name = id): void {
   const Actor = { ID: id, Attributes: { name } };

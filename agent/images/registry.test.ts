@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import type { Server } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { ContentStore } from "../../shared/node/images/content-store.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
+import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { Registry } from "./registry-server.ts";
 
 let folder: string;
@@ -14,7 +14,7 @@ let registry: Registry;
 let url: string;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "skep-registry-"));
+  folder = tempFolder();
   const store = new ContentStore(folder);
   await store.prepare();
   const elsewhere = async (): Promise<undefined> => undefined;
@@ -22,10 +22,7 @@ beforeEach(async () => {
   registry = new Registry({ store, elsewhere, portFile, logger: silentLogger });
   url = `http://127.0.0.1:${await registry.listen()}`;
 });
-afterEach(() => {
-  registry.close();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterEach(() => registry.close());
 
 test("listens on the port that it is given, or on none", async () => {
   const port = Number(new URL(url).port);

@@ -1,11 +1,11 @@
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { task } from "../../test/lib/objects.ts";
+import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { parseRecords, recordsOf, replay, type StoredTask } from "./task-db.ts";
 import { FileTaskDb } from "./task-db-driver.ts";
 
@@ -69,7 +69,7 @@ test("a flipped bit in one record does not lose other tasks", () => {
 });
 
 test("keeps the records that follow a compaction", async () => {
-  const dir = await mkdtemp(join(tmpdir(), "skep-task-db-"));
+  const dir = tempFolder();
   const db = new FileTaskDb(dir, silentLogger);
   await db.load();
   for (let i = 0; i < 5_000; i++) db.save(record("t1", "web@1"));
@@ -78,11 +78,10 @@ test("keeps the records that follow a compaction", async () => {
   await db.flush();
   const { tasks } = await new FileTaskDb(dir, silentLogger).load();
   expect([...tasks.keys()]).toEqual(["t1", "t2"]);
-  await rm(dir, { recursive: true });
 });
 
 test("loads and saves tasks even when compaction fails", async () => {
-  const dir = await mkdtemp(join(tmpdir(), "skep-task-db-"));
+  const dir = tempFolder();
   const text = records.map((one) => `${JSON.stringify(one)}\n`).join("");
   await writeFile(join(dir, "tasks.jsonl"), `${text}{"kind":"ta`);
   // A folder in place of the file makes writes fail.
@@ -94,5 +93,4 @@ test("loads and saves tasks even when compaction fails", async () => {
   await rm(join(dir, "tasks.jsonl.new"), { recursive: true });
   const { tasks } = await new FileTaskDb(dir, silentLogger).load();
   expect([...tasks.keys()]).toEqual(["t2", "t3"]);
-  await rm(dir, { recursive: true });
 });

@@ -1,7 +1,4 @@
 /** Tests when a task's networks are attached, connected, withdrawn and released. */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { DesiredState } from "../../shared/domain/task-state.ts";
@@ -10,6 +7,7 @@ import type { NetworkId, NodeId, TaskId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { seededRng } from "../../shared/util/rng.ts";
 import { task as plainTask } from "../../test/lib/objects.ts";
+import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { eventually } from "../../test/lib/wait.ts";
 import type { NodeNetwork } from "../network/network.ts";
 import { FakeRuntime } from "../runtime/fake/fake-runtime.ts";
@@ -91,12 +89,12 @@ class NotedNetwork implements NodeNetwork {
 const WAY_UP = ["accepted", "preparing", "attach t1", "ready", "starting"];
 const CONNECTED = "started t1 with a pid";
 
-async function bench() {
+function bench() {
   const log: string[] = [];
   const statuses: TaskStatus[] = [];
   const rng = seededRng(1);
   const runtime = new FakeRuntime({ clock: systemClock, rng });
-  const dir = await mkdtemp(join(tmpdir(), "skep-task-networks-"));
+  const dir = tempFolder();
   const start = async () => {
     const life = new AbortController();
     const network = new NotedNetwork(log);
@@ -126,21 +124,20 @@ async function bench() {
     await eventually("all is done", BOUND_MS, () => log.length >= expected.length).catch(() => {});
     expect(log).toEqual(expected);
   };
-  return { log, statuses, runtime, start, says, remove: () => rm(dir, { recursive: true }) };
+  return { log, statuses, runtime, start, says };
 }
 
 test("attaches a task before creating its container, and connects it before RUNNING", async () => {
-  const { start, says, statuses, remove } = await bench();
+  const { start, says, statuses } = bench();
   const { worker, kill } = await start();
   worker.apply(change([task()]));
   await says([...WAY_UP, CONNECTED, "running"]);
   expect(statuses.at(-1)?.ports).toEqual(hostPorts);
   await kill();
-  await remove();
 });
 
 test("stops a task after its traffic has drained, then releases its networks", async () => {
-  const { log, start, says, runtime, remove } = await bench();
+  const { log, start, says, runtime } = bench();
   const { worker, network, kill } = await start();
   worker.apply(change([task()]));
   await says([...WAY_UP, CONNECTED, "running"]);
@@ -154,11 +151,10 @@ test("stops a task after its traffic has drained, then releases its networks", a
   worker.apply(change([], [ID]));
   await eventually("it is gone", BOUND_MS, async () => (await runtime.list(nodeId)).length === 0);
   await kill();
-  await remove();
 });
 
 test("reports an unhealthy task to the managers before stopping it", async () => {
-  const { log, start, says, runtime, remove } = await bench();
+  const { log, start, says, runtime } = bench();
   const { worker, network, kill } = await start();
   worker.apply(change([task()]));
   await says([...WAY_UP, CONNECTED, "running"]);
@@ -169,22 +165,20 @@ test("reports an unhealthy task to the managers before stopping it", async () =>
   network.drain();
   await says(["running, withdrawn", "withdraw t1", "failed", "release t1"]);
   await kill();
-  await remove();
 });
 
 test("rejects a task whose network fails, and releases its networks", async () => {
-  const { start, says, statuses, remove } = await bench();
+  const { start, says, statuses } = bench();
   const { worker, network, kill } = await start();
   network.refuses = true;
   worker.apply(change([task()]));
   await says(["accepted", "preparing", "attach t1", "rejected", "release t1"]);
   expect(statuses.at(-1)?.err).toBe("no such network");
   await kill();
-  await remove();
 });
 
 test("reconnects a task after a restart of the agent, without a manager", async () => {
-  const { log, start, says, remove } = await bench();
+  const { log, start, says } = bench();
   const first = await start();
   first.worker.apply(change([task()]));
   await says([...WAY_UP, CONNECTED, "running"]);
@@ -193,5 +187,4 @@ test("reconnects a task after a restart of the agent, without a manager", async 
   const second = await start();
   await says(["attach t1", CONNECTED]);
   await second.kill();
-  await remove();
 });

@@ -1,7 +1,6 @@
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { afterEach, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { Secret, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { ContainerSpec } from "../../shared/domain/spec.ts";
 import { NOT_HEALTHY_YET } from "../../shared/domain/start-timeout.ts";
@@ -10,6 +9,7 @@ import type { Clock, Instant, Timer } from "../../shared/util/clock.ts";
 import type { NodeId, SecretId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { seededRng } from "../../shared/util/rng.ts";
+import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { FakeRuntime } from "../runtime/fake/fake-runtime.ts";
 import type { AssignmentChange } from "./assignment.ts";
 import { FileTaskDb } from "./task-db-driver.ts";
@@ -97,17 +97,6 @@ interface Bench {
   readonly log: string[];
   readonly last: Map<string, TaskStatus>;
   worker(dir?: string): Promise<{ worker: TaskWorker; kill: () => Promise<void> }>;
-}
-
-const dirs: string[] = [];
-afterEach(async () => {
-  for (const dir of dirs.splice(0)) await rm(dir, { recursive: true });
-});
-
-async function newDir(): Promise<string> {
-  const dir = await mkdtemp(join(tmpdir(), "skep-tasks-"));
-  dirs.push(dir);
-  return dir;
 }
 
 function bench(): Bench {
@@ -268,7 +257,7 @@ test("a leaving node removes all its containers, orphans included", async () => 
   first.worker.apply(change([task("old"), task("t1")], { complete: true, specs: [specOf({})] }));
   await clock.advance(10_000);
   await first.kill();
-  const { worker } = await start(await newDir());
+  const { worker } = await start(tempFolder());
   const left: unknown[] = [];
   worker
     .removeAll(new AbortController().signal)
@@ -306,7 +295,7 @@ test("a task starts only when the last container with its GPU has ended", async 
 describe("after a restart", () => {
   test("tasks keep running without managers, and their containers stay untouched", async () => {
     const { clock, runtime, worker: start, log, last } = bench();
-    const dir = await newDir();
+    const dir = tempFolder();
     const first = await start(dir);
     first.worker.apply(change([task("t1")], { complete: true, specs: [specOf({})] }));
     await clock.advance(10_000);
@@ -325,7 +314,7 @@ describe("after a restart", () => {
 
   test("a container that exited during the restart is reported, not restarted", async () => {
     const { clock, runtime, worker: start, last } = bench();
-    const dir = await newDir();
+    const dir = tempFolder();
     const first = await start(dir);
     first.worker.apply(change([task("t1")], { complete: true, specs: [specOf({})] }));
     await clock.advance(10_000);
@@ -343,7 +332,7 @@ describe("after a restart", () => {
     first.worker.apply(change([task("t1"), task("t2")], { complete: true, specs: [specOf({})] }));
     await clock.advance(10_000);
     await first.kill();
-    const second = await start(await newDir());
+    const second = await start(tempFolder());
     await clock.advance(60_000);
     expect(await runtime.list(nodeId)).toHaveLength(2);
     second.worker.apply(change([task("t2")], { complete: true, specs: [specOf({})] }));
@@ -367,7 +356,7 @@ describe("after a restart", () => {
 
   test("secrets and registry credentials are never written to disk", async () => {
     const { clock, worker: start } = bench();
-    const dir = await newDir();
+    const dir = tempFolder();
     const { worker, kill } = await start(dir);
     const secret: Secret = {
       id: "x1" as SecretId,
@@ -394,7 +383,7 @@ describe("a task with skep.start.timeout", () => {
   /** The task's check has been failing for most of 30 s. */
   async function slow(Labels: Record<string, string> = { "skep.start.timeout": "1m" }) {
     const b = bench();
-    const dir = await newDir();
+    const dir = tempFolder();
     const { worker, kill } = await b.worker(dir);
     const Healthcheck = { Test: ["CMD", "x"], Interval: 3_600e9 };
     const { id: revision, spec } = specOf({ Healthcheck });

@@ -1,7 +1,6 @@
 /** Checks the table of routes against the routers that really answer. */
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { ask, MANAGER, proxyForTest } from "../../agent/engine-proxy/testing/fakes.ts";
@@ -16,6 +15,7 @@ import { routeOf } from "../../shared/domain/routes/route-of.ts";
 import { PageFiles } from "../../shared/node/page-server/page-files.ts";
 import { Slots } from "../../shared/node/slots.ts";
 import { HandClock } from "../lib/hand-clock.ts";
+import { tempFolder } from "../lib/temp-folder.ts";
 
 /** The rows for whole roots are left out. */
 const ROWS = ROUTE_TABLE.filter(({ method }) => method !== "*");
@@ -78,7 +78,7 @@ test("skepd keeps only the known routes of the gateway from its clients", () => 
 });
 
 test("the live thread has a route for each of its rows", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "skep-routes-"));
+  const folder = tempFolder();
   writeFileSync(join(folder, NAME), "a file of the page");
   const { loop } = loopForTest({ folder: join(folder, "history"), clock: new HandClock(1_000) });
   sendState(loop, { index: 0, atMs: 0 });
@@ -86,7 +86,6 @@ test("the live thread has a route for each of its rows", async () => {
   onTestFinished(() => {
     loop.close();
     server.close();
-    rmSync(folder, { recursive: true });
   });
   const socket = join(folder, "live.sock");
   await once(server.listen(socket), "listening");

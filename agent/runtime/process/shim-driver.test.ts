@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { systemClock } from "../../../shared/node/clock.ts";
+import { tempFolder } from "../../../test/lib/temp-folder.ts";
 import { ShimLink } from "./shim-driver.ts";
 
 /** Obeys `signal`, refuses `kill`, and dies of `start`. */
@@ -22,7 +22,7 @@ createServer((socket) => {
 `;
 
 test("starts the shim, passes on its answers and events, and notices its death", async () => {
-  const root = mkdtempSync(join(tmpdir(), "skep-shim-"));
+  const root = tempFolder();
   const program = join(root, "stub.mjs");
   writeFileSync(program, STUB);
   const events: string[] = [];
@@ -34,10 +34,7 @@ test("starts the shim, passes on its answers and events, and notices its death",
     onExited: (taskId) => void events.push(`${taskId} exited`),
     onLost: () => void events.push("lost"),
   });
-  onTestFinished(() => {
-    shim.close();
-    rmSync(root, { recursive: true });
-  });
+  onTestFinished(() => shim.close());
   expect(await shim.find()).toBe(false);
   await shim.call({ op: "signal", taskId: "t", signal: "TERM" });
   expect(events).toEqual(["t exited"]);

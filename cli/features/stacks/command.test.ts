@@ -1,15 +1,15 @@
-import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { Command } from "commander";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { tempFolder } from "../../../test/lib/temp-folder.ts";
 import type { CliContext } from "../../context.ts";
 import { registerStack } from "./command.ts";
 
 let folder: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "skep-docker-"));
+  folder = tempFolder();
   const docker = join(folder, "docker");
   writeFileSync(
     docker,
@@ -23,7 +23,6 @@ case "$*" in *config*) touch ${folder}/asked; exec sleep 20;; esac
 });
 afterEach(() => {
   vi.unstubAllEnvs();
-  rmSync(folder, { recursive: true });
 });
 
 test("a deployment that is interrupted takes no further step", async () => {

@@ -1,17 +1,9 @@
-import {
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  truncateSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { LiveTask } from "../../../shared/features/live/protocol.ts";
 import { HandClock } from "../../../test/lib/hand-clock.ts";
+import { tempFolder } from "../../../test/lib/temp-folder.ts";
 import type { LiveBatch } from "./feed-messages.ts";
 import { expiredSegments, segmentName } from "./history-segments.ts";
 import type { LiveLoop } from "./live-loop.ts";
@@ -22,12 +14,11 @@ let folder = "";
 const loops: LiveLoop[] = [];
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "skep-history-"));
+  folder = tempFolder();
 });
 
 afterEach(() => {
   for (const loop of loops.splice(0)) loop.close();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 function open(clock: HandClock, maxBytes?: number): LoopForTest {

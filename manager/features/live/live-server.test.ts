@@ -1,6 +1,5 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { type IncomingMessage, request, type Server } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -9,6 +8,7 @@ import { PageFiles } from "../../../shared/node/page-server/page-files.ts";
 import { Slots } from "../../../shared/node/slots.ts";
 import { HandClock, settle } from "../../../test/lib/hand-clock.ts";
 import { collectLines } from "../../../test/lib/live-lines.ts";
+import { tempFolder } from "../../../test/lib/temp-folder.ts";
 import { eventually } from "../../../test/lib/wait.ts";
 import type { LiveBatch, ManagersSeen } from "./feed-messages.ts";
 import type { LiveLoop } from "./live-loop.ts";
@@ -25,7 +25,7 @@ let server: Server;
 let asked = 0;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "skep-live-"));
+  folder = tempFolder();
   mkdirSync(join(folder, "page"));
   writeFileSync(join(folder, "page", "index.html"), "<p>page</p>".repeat(50));
   writeFileSync(join(folder, "page", "chunk-ABCD1234.js"), "let a;");
@@ -50,7 +50,6 @@ afterEach(() => {
   loop.close();
   server.close();
   server.closeAllConnections();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 function ask(path: string, headers = {}, method = "GET"): Promise<IncomingMessage> {

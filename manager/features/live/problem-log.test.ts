@@ -1,16 +1,15 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { HandClock } from "../../../test/lib/hand-clock.ts";
+import { tempFolder } from "../../../test/lib/temp-folder.ts";
 import { EMPTY_LEDGER } from "../problems/ledger.ts";
 import { loopForTest, sendState } from "./testing.ts";
 
 const problem = (id: string, startedMs: number) => ({ id, startedMs, title: `secret ${id}` });
 
 test("the timeline has the problems of its range, also after a restart", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "skep-problems-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = tempFolder();
   const clock = new HandClock();
   const first = loopForTest({ folder, clock }).loop;
   sendState(first, { index: 1, atMs: 1 });

@@ -225,8 +225,7 @@ describe("a manager without a quorum", () => {
   async function manager(given = {}) {
     const cluster = await start();
     await cluster.add("ops");
-    const folder = tempFolder();
-    const file = join(folder, "notifications.json");
+    const file = join(tempFolder(), "notifications.json");
     const status = { raftId: 2, leader: {}, members: members(2, 3), ...given };
     const consensus = { status: () => status, onStatus: () => ({ close: () => {} }) };
     const boot = async () => {

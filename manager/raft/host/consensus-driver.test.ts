@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { type Authorize, GrpcServer } from "../../../shared/node/grpc/server.ts";
 import { createRoot, createSigningRequest, issueCertificate } from "../../../shared/node/pki.ts";
@@ -8,6 +5,7 @@ import { type KeyPair, TlsIdentity } from "../../../shared/node/tls.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ClusterId, NodeId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
+import { tempFolder } from "../../../test/lib/temp-folder.ts";
 import type { ConsensusOptions, RunningConsensus, StartMode, TlsMaterial } from "../options.ts";
 import { serveJoin } from "../peers/adapters/join-server.ts";
 import { startConsensusInline } from "../testing/inline-consensus.ts";
@@ -51,7 +49,7 @@ class Manager {
   }
 
   static async create(name: string, mode: StartMode): Promise<Manager> {
-    const stateDir = mkdtempSync(join(tmpdir(), "skep-raft-"));
+    const stateDir = tempFolder();
     const addr = ownAddress();
     const manager = new Manager({
       stateDir,
@@ -66,10 +64,7 @@ class Manager {
       storeEntries: false,
       logger: silentLogger,
     });
-    cleanups.push(async () => {
-      await manager.running?.stop();
-      rmSync(stateDir, { recursive: true, force: true });
-    });
+    cleanups.push(() => manager.running?.stop());
     manager.running = await startConsensusInline(manager.options);
     await manager.serve();
     return manager;
@@ -190,8 +185,7 @@ describe("joining", () => {
     if (manager === undefined) throw new Error("no manager");
     const remoteAddrs = [manager.options.advertiseAddr];
     const tls = await tlsOf("worker1", "worker");
-    const stateDir = mkdtempSync(join(tmpdir(), "skep-raft-"));
-    cleanups.push(() => rmSync(stateDir, { recursive: true, force: true }));
+    const stateDir = tempFolder();
     const listenAddr = ownAddress();
     const options: ConsensusOptions = {
       ...manager.options,

@@ -1,13 +1,12 @@
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readlinkSync, rmSync } from "node:fs";
+import { readdirSync, readlinkSync } from "node:fs";
 import { createServer } from "node:http";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { type Duplex, duplexPair } from "node:stream";
 import { text } from "node:stream/consumers";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import { HandClock } from "../../../test/lib/hand-clock.ts";
+import { tempFolder } from "../../../test/lib/temp-folder.ts";
 import type { Digest } from "../../util/ids.ts";
 import { serveContent } from "./content-server.ts";
 import { ContentStore } from "./content-store.ts";
@@ -16,11 +15,10 @@ let folder: string;
 let store: ContentStore;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "skep-content-"));
+  folder = tempFolder();
   store = new ContentStore(folder);
   await store.prepare();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 async function add(bytes: Buffer): Promise<Digest> {
   const digest = `sha256:${createHash("sha256").update(bytes).digest("hex")}` as Digest;

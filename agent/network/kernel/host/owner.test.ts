@@ -1,10 +1,9 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { existsSync, readdirSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { systemClock } from "../../../../shared/node/clock.ts";
 import { silentLogger } from "../../../../shared/util/logger.ts";
 import { needing } from "../../../../test/lib/later.ts";
+import { tempFolder } from "../../../../test/lib/temp-folder.ts";
 import { eventually } from "../../../../test/lib/wait.ts";
 import { Ownership } from "./owner-driver.ts";
 
@@ -14,12 +13,11 @@ describe("ownership of a network host", needing("flock"), () => {
   let folder: string;
   let agents: Ownership[];
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), "skep-owner-"));
+    folder = tempFolder();
     agents = [];
   });
   afterEach(() => {
     for (const agent of agents) agent.close();
-    rmSync(folder, { recursive: true, force: true });
   });
 
   function agent(): Ownership {
