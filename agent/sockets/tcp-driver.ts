@@ -1,5 +1,6 @@
 /** Forwards a TCP port's connections to backends. */
 import { connect, createServer, type Socket } from "node:net";
+import { limitConnect } from "../../shared/node/limit-connect.ts";
 import { type Listener, listenTcp } from "./bind-driver.ts";
 import type { Backend } from "./forward.ts";
 import type { Choose } from "./listener.ts";
@@ -22,7 +23,7 @@ function pass(client: Socket, backends: readonly Backend[]): void {
     return;
   }
   const server = connect({ ...backend, allowHalfOpen: true, noDelay: true });
-  server.setTimeout(CONNECT_BOUND_MS, () => server.destroy(new Error("no answer")));
+  limitConnect(server, CONNECT_BOUND_MS, () => server.destroy(new Error("no answer")));
   const next = (): void => {
     client.removeListener("close", giveUp);
     pass(client, others);
@@ -34,7 +35,6 @@ function pass(client: Socket, backends: readonly Backend[]): void {
   client.once("close", giveUp);
   server.once("connect", () => {
     server.off("error", next);
-    server.setTimeout(0);
     join(client, server);
   });
 }

@@ -1,5 +1,6 @@
 /** Connects to a task from this process's network namespace. */
 import { connect, type Socket } from "node:net";
+import { limitConnect } from "../../../shared/node/limit-connect.ts";
 
 export interface TaskPort {
   readonly host: string;
@@ -21,6 +22,7 @@ export const dialDirectly: Dial = ({ host, port }) =>
       socket.destroy();
       resolve(undefined);
     };
-    socket.setTimeout(CONNECT_TIMEOUT_MS, giveUp).once("error", giveUp);
-    socket.once("connect", () => resolve(socket.setTimeout(0).off("error", giveUp)));
+    limitConnect(socket, CONNECT_TIMEOUT_MS, giveUp);
+    socket.once("error", giveUp);
+    socket.once("connect", () => resolve(socket.off("error", giveUp)));
   });

@@ -1,6 +1,7 @@
 /** Opens connections to the Raft ports of other managers. */
 import { connect, type TLSSocket } from "node:tls";
 import { SERVER_NAMES } from "../../../../shared/domain/caller.ts";
+import { limitConnect } from "../../../../shared/node/limit-connect.ts";
 import { callerOfPeer, type TlsKeys } from "../../../../shared/node/tls-keys.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
 import { type Frame, PeerStream } from "./peer-stream.ts";
@@ -30,9 +31,9 @@ export function dialPeer(options: DialOptions): PeerStream {
   const stream = new PeerStream(socket, address, MAX_ANSWER_BYTES);
   const late = (what: string): void =>
     stream.destroy(new ClusterError("UNAVAILABLE", `${what} in time`));
-  let timer = setTimeout(() => late("no connection"), CONNECT_MS);
+  limitConnect(socket, CONNECT_MS, () => late("no connection"));
+  let timer: NodeJS.Timeout | undefined;
   socket.once("connect", () => {
-    clearTimeout(timer);
     timer = setTimeout(() => late("no answer"), HANDSHAKE_MS);
   });
   for (const frame of hello) stream.send(frame);
