@@ -208,10 +208,9 @@ describe("renewal", () => {
   test("follows the CA's window when that moves", async () => {
     const world = await certifiedShop();
     const startMs = world.clock.now() + 10 * DAY_MS;
-    world.ca.suggest = () => ({ startMs, endMs: startMs + DAY_MS, retryAfterMs: 6 * HOUR_MS });
-    await world.pass(12 * DAY_MS, HOUR_MS, () => {
-      if (world.ca.issuedMs.length > 1) world.ca.suggest = () => undefined;
-    });
+    const moved = { startMs, endMs: startMs + DAY_MS, retryAfterMs: 6 * HOUR_MS };
+    world.ca.suggest = () => (world.ca.issuedMs.length > 1 ? undefined : moved);
+    await world.pass(12 * DAY_MS, HOUR_MS);
     expect(world.ca.issuedMs).toHaveLength(2);
     expect(world.ca.issuedMs[1]).toBeGreaterThanOrEqual(startMs);
     const questions = world.ca.requests.filter(({ call }) => call === "readRenewal");
@@ -233,7 +232,7 @@ describe("renewal", () => {
     const world = await shop();
     world.ca.suggest = () => ({ startMs: 0, endMs: 1_000 });
     world.elect();
-    // Well into the third week: signatures take real time, so an order may span many steps.
+    // Well into the third week.
     await world.pass(20 * DAY_MS, HOUR_MS);
     expect(world.ca.issuedMs.length).toBeGreaterThan(10);
     expect(mostWithin(world.ca.issuedMs, WEEK_MS)).toBe(5);

@@ -1,6 +1,7 @@
 /** The world of world.ts on virtual time, with model CAs. */
-import { generateKeyPairSync, sign } from "node:crypto";
-import { promisify } from "node:util";
+import crypto from "node:crypto";
+import { syncBuiltinESMExports } from "node:module";
+import { onTestFinished, vi } from "vitest";
 import { cached } from "../../../../../shared/util/cached.ts";
 import { HandClock, settle } from "../../../../../test/lib/hand-clock.ts";
 import { START_MS } from "./bundles.ts";
@@ -12,9 +13,24 @@ export const ACCOUNT = { Email: "ops@example.com", Directory: DIRECTORY };
 
 /** A duty looks at the clock this often. */
 const LOOK_MS = 2_000;
-const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+const { sign } = crypto;
+
+/** While a busy machine holds up a thread of the pool, days would pass on the virtual clock. */
+function signOnThisThread(): void {
+  const spy = vi.spyOn(crypto, "sign").mockImplementation((hash, data, key, done) => {
+    const signature = sign(hash, data, key);
+    done?.(null, signature);
+    return signature;
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    spy.mockRestore();
+    syncBuiltinESMExports();
+  });
+}
 
 export async function virtualWorld() {
+  signOnThisThread();
   const clock = new HandClock(START_MS);
   const cas = new Map<string, ModelCa>();
   const caAt = (directory: string): ModelCa => cached(cas, directory, () => new ModelCa(clock));
@@ -30,8 +46,6 @@ export async function virtualWorld() {
   const step = async (ms: number): Promise<void> => {
     clock.freeze(Math.max(0, ms - LOOK_MS));
     await clock.advance(Math.min(ms, LOOK_MS));
-    // Signatures are made on other threads, which get a turn here.
-    await promisify(sign)("sha256", Buffer.of(), privateKey);
     await settle();
   };
   return {
