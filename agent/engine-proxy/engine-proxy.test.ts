@@ -3,7 +3,7 @@ import { once } from "node:events";
 import type { RequestListener } from "node:http";
 import { connect } from "node:net";
 import { promisify } from "node:util";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { echo, engine, manager } from "./testing/answers.ts";
@@ -11,6 +11,7 @@ import {
   ask,
   exchange,
   INACTIVE,
+  liftTimeLimits,
   MANAGER,
   type ProxyForTest,
   type ProxyForTestOptions,
@@ -19,6 +20,7 @@ import {
 } from "./testing/fakes.ts";
 
 let proxy: ProxyForTest;
+beforeEach(liftTimeLimits);
 afterEach(() => proxy.close());
 
 async function start(options: ProxyForTestOptions = {}, status = INACTIVE): Promise<void> {

@@ -1,3 +1,4 @@
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { getEventListeners } from "node:events";
 import { connect } from "node:net";
 import { Worker } from "node:worker_threads";
@@ -71,13 +72,18 @@ test("gives up on a host that accepts no connection", async () => {
 
 test("a call's timeout does not apply to the next call on its connection", async () => {
   const sockets = new Set<unknown>();
-  const timeoutMs = 3_000;
   const client = await engine((request, response) => {
     sockets.add(request.socket);
-    setTimeout(() => response.end('"fine"'), request.url?.endsWith("slow") ? timeoutMs + 200 : 0);
+    response.end('"fine"');
   });
-  expect(await client.call("GET", "/fast", { timeoutMs }, never)).toBe("fine");
+  await client.version(never);
+  const limitsMs: unknown[] = [];
+  const note = ({ request }) => limitsMs.push(request.socket.timeout);
+  subscribe("http.client.response.finish", note);
+  onTestFinished(() => void unsubscribe("http.client.response.finish", note));
+  expect(await client.call("GET", "/fast", { timeoutMs: 60_000 }, never)).toBe("fine");
   expect(await client.call("GET", "/slow", {}, never)).toBe("fine");
+  expect(limitsMs).toEqual([60_000, 120_000]);
   expect(sockets.size).toBe(1);
 });
 

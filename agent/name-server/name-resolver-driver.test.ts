@@ -2,7 +2,6 @@ import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { type DecodedPacket, decode, encode, RECURSION_DESIRED } from "dns-packet";
 import { afterEach, expect, test } from "vitest";
-import { systemClock } from "../../shared/node/clock.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { seededRng } from "../../shared/util/rng.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
@@ -230,7 +229,9 @@ test.each<[string, readonly (number | undefined)[], string]>([
   ["returns the first failure when all fail", [2, 5], "SERVFAIL"],
 ])("forwarding: %s", async (_name, codes, expected) => {
   const resolvers = await Promise.all(codes.map(resolver));
-  const reply = await forwardQuestion(question("example.com"), resolvers, "udp", systemClock);
-  const packet = read(reply);
+  const clock = new HandClock();
+  const reply = forwardQuestion(question("example.com"), resolvers, "udp", clock);
+  if (codes[0] === SILENT) await clock.advance(1_000);
+  const packet = read(await reply);
   expect([packet.rcode, packet.id]).toEqual([expected, 9]);
 });

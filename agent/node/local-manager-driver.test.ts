@@ -52,12 +52,13 @@ test("reports a manager's state from its start to its stop", async () => {
 
 test("rests after a crash, and passes on the manager's own error", async () => {
   const { manager, events, start } = supervise([FAILED], true);
+  const before = systemClock.now();
   await expect(manager.start(start)).rejects.toMatchObject({
     code: "FAILED_PRECONDITION",
     message: "no key",
   });
   expect(manager.state).toMatchObject({ phase: "resting", error: "no key" });
-  expect(manager.state.restartAt).toBeGreaterThan(systemClock.now() - 1_000);
+  expect(manager.state.restartAt).toBeGreaterThan(before);
   expect(events.at(-1)).toBe("locked");
 });
 

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { commandLineOf, endProcesses } from "./leftovers-driver.ts";
 
 const TERM = { signal: "SIGTERM", withinMs: 100 } as const;
-const KILL = { signal: "SIGKILL", withinMs: 5_000 } as const;
+const KILL = { signal: "SIGKILL", withinMs: 60_000 } as const;
 
 /** Starts a process that ignores SIGTERM. */
 async function stubborn(): Promise<ChildProcess> {

@@ -68,7 +68,7 @@ describe("a cluster that asks for more than its limit", () => {
   });
 });
 
-describe("more changes than an entry holds", { timeout: 120_000 }, () => {
+describe("more changes than an entry holds", () => {
   test("a joining worker gives 50,000 waiting tasks a new reason", async () => {
     const TaskTemplate = { Placement: { Constraints: ["node.labels.zone==none"] } };
     const world = await worldOf({

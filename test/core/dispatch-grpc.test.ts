@@ -146,7 +146,7 @@ test("over mutual TLS, tasks run, logs are readable, a killed agent is noticed",
   kill();
   await eventually("the node is down", 5_000, () => nodeNow()?.status.state === "down");
   expect(nodeNow()?.status.message).toBe("heartbeat failure");
-}, 120_000);
+});
 
 function statusWithLeader(addr: string) {
   return { leader: { addr }, members: [] };

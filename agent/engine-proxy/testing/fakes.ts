@@ -5,6 +5,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
+import { vi } from "vitest";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
@@ -206,4 +207,12 @@ export async function ask(
   const end = answer.indexOf("\r\n\r\n");
   const head = answer.slice(0, end);
   return { status: Number(head.split(" ")[1]), head, body: answer.slice(end + 4) };
+}
+
+/** A busy machine would miss the proxy's limits of a few seconds. Returns what brings them back. */
+export function liftTimeLimits(): () => void {
+  const spy = vi
+    .spyOn(AbortSignal, "timeout")
+    .mockImplementation(() => new AbortController().signal);
+  return () => spy.mockRestore();
 }

@@ -32,7 +32,7 @@ test("a deployment that is interrupted takes no further step", async () => {
   registerStack(program, context as CliContext);
   const deployed = program.parseAsync(["stack", "deploy", "shop"], { from: "user" });
   const ended = expect(deployed).rejects.toThrow("interrupted");
-  await vi.waitUntil(() => existsSync(join(folder, "asked")), 5_000);
+  await expect.poll(() => existsSync(join(folder, "asked"))).toBe(true);
   interrupt.abort();
   await ended;
   expect(readFileSync(join(folder, "calls"), "utf8").trim().split("\n")).toEqual([

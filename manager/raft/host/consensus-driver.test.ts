@@ -1,4 +1,4 @@
-import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeAll, describe, expect, test } from "vitest";
 import { type Authorize, GrpcServer } from "../../../shared/node/grpc/server.ts";
 import { createRoot, createSigningRequest, issueCertificate } from "../../../shared/node/pki.ts";
 import { type KeyPair, TlsIdentity } from "../../../shared/node/tls.ts";
@@ -10,8 +10,6 @@ import type { ConsensusOptions, RunningConsensus, StartMode, TlsMaterial } from 
 import { serveJoin } from "../peers/adapters/join-server.ts";
 import { startConsensusInline } from "../testing/inline-consensus.ts";
 import { Recorder } from "../testing/recorder.ts";
-
-vi.setConfig({ testTimeout: 120_000 });
 
 const CLUSTER = "testcluster" as ClusterId;
 let root: KeyPair;

@@ -56,7 +56,5 @@ test("finishes its own snapshot although the leader's arrives, so that later one
   host.receive({ kind: "image-wanted" });
   host.receive({ kind: "restore", index: 9 });
   host.receive({ kind: "image-pull" });
-  await expect
-    .poll(() => posted.at(-1), { timeout: 1_000 })
-    .toEqual({ kind: "image-chunk", chunk });
+  await expect.poll(() => posted.at(-1)).toEqual({ kind: "image-chunk", chunk });
 });

@@ -38,7 +38,7 @@ it("reports finished writes in the order requested, also within one batch", asyn
   append("commit", onlyCommit, false);
   append("third", write(3), true);
   append("commit again", onlyCommit, false);
-  await vi.waitFor(() => expect(done).toHaveLength(5));
+  await expect.poll(() => done).toHaveLength(5);
   expect(done).toEqual(["first", "second", "commit", "third", "commit again"]);
   expect(failed).not.toHaveBeenCalled();
   await wal.close();

@@ -74,42 +74,38 @@ function checkPrefixes(cluster: SimCluster): void {
   }
 }
 
-test.each(SEEDS)(
-  "random faults lose no acknowledged proposal: seed %i",
-  async (seed) => {
-    const cluster = new SimCluster(seed);
-    cluster.policy = { snapshotInterval: 40, keepOldSnapshots: 1, logEntriesForSlowFollowers: 10 };
-    await cluster.grow(3);
-    const rng = seededRng(seed * 7919);
-    const faults: Faults = { down: new Set(), cut: new Set() };
-    const acknowledged: string[] = [];
-    let proposed = 0;
-    for (let round = 0; round < 80; round++) {
-      await disturb(cluster, rng, faults);
-      for (const manager of cluster.managers.filter((one) => one.leads)) {
-        for (let i = rng.below(8); i > 0; i--) {
-          const line = `${++proposed}`.padEnd(rng.below(300), ".");
-          cluster.propose(manager, line).then(
-            () => acknowledged.push(line),
-            () => {},
-          );
-        }
+test.each(SEEDS)("random faults lose no acknowledged proposal: seed %i", async (seed) => {
+  const cluster = new SimCluster(seed);
+  cluster.policy = { snapshotInterval: 40, keepOldSnapshots: 1, logEntriesForSlowFollowers: 10 };
+  await cluster.grow(3);
+  const rng = seededRng(seed * 7919);
+  const faults: Faults = { down: new Set(), cut: new Set() };
+  const acknowledged: string[] = [];
+  let proposed = 0;
+  for (let round = 0; round < 80; round++) {
+    await disturb(cluster, rng, faults);
+    for (const manager of cluster.managers.filter((one) => one.leads)) {
+      for (let i = rng.below(8); i > 0; i--) {
+        const line = `${++proposed}`.padEnd(rng.below(300), ".");
+        cluster.propose(manager, line).then(
+          () => acknowledged.push(line),
+          () => {},
+        );
       }
-      await cluster.clock.run(rng.below(2500));
-      checkPrefixes(cluster);
     }
-    await heal(cluster, faults);
-    const leader = await proposeAtLast(cluster);
-    await cluster.converged();
+    await cluster.clock.run(rng.below(2500));
     checkPrefixes(cluster);
-    const { lines } = leader.machine;
-    expect(new Set(lines).size).toBe(lines.length);
-    const kept = new Set(lines);
-    expect(acknowledged.filter((line) => !kept.has(line))).toEqual([]);
-    expect(acknowledged.length).toBeGreaterThan(20);
-  },
-  120_000,
-);
+  }
+  await heal(cluster, faults);
+  const leader = await proposeAtLast(cluster);
+  await cluster.converged();
+  checkPrefixes(cluster);
+  const { lines } = leader.machine;
+  expect(new Set(lines).size).toBe(lines.length);
+  const kept = new Set(lines);
+  expect(acknowledged.filter((line) => !kept.has(line))).toEqual([]);
+  expect(acknowledged.length).toBeGreaterThan(20);
+});
 
 test("replaces an unreachable leader in time, also after split votes", async () => {
   const took: number[] = [];
@@ -126,7 +122,7 @@ test("replaces an unreachable leader in time, also after split votes", async () 
   }
   // An election timeout of at most 800 ms, and a turn or two of votes.
   expect(Math.max(...took)).toBeLessThan(880);
-}, 120_000);
+});
 
 test("a retried join after a leader crash leaves no stale member", async () => {
   const cluster = new SimCluster(1);

@@ -115,7 +115,7 @@ test("a server stops though a client's packets no longer arrive", async () => {
   await expect(stopping.stop(200)).resolves.toBeUndefined();
   far.destroy();
   relay.close();
-}, 15_000);
+});
 
 describe("errors", () => {
   test("carry the code, the message and the leader's address", async () => {

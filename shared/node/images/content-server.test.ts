@@ -55,7 +55,7 @@ test("content that is too large for a manifest leaves no file open", async () =>
   const client = connect();
   client.write(asks(`manifests/${digest}`));
   expect(await text(client)).toContain("expected at most 4 MB");
-  await vi.waitFor(() => expect(openFiles()).toBe(0));
+  await expect.poll(openFiles).toBe(0);
 });
 
 test("a node that does not read its manifests holds one in memory, not all", async () => {

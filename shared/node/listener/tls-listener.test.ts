@@ -1,6 +1,6 @@
 import { connect as connectTcp } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
-import { afterEach, beforeAll, expect, test } from "vitest";
+import { afterEach, beforeAll, expect, test, vi } from "vitest";
 import { captureHello } from "../../../test/lib/siege.ts";
 import type { Caller } from "../../domain/caller.ts";
 import { ClusterError } from "../../util/errors.ts";
@@ -187,12 +187,13 @@ test("uses the newest certificate and roots for new connections", async () => {
 
 test("closes a connection when its certificate expires or its root is replaced", async () => {
   const { listener } = await open();
-  const soon = Date.now() - HOUR_MS + 2_000;
-  const expiring = await dial(listener.port, await certify("w1", root, soon));
+  const expiring = await dial(listener.port, await certify("w1", root, Date.now() - HOUR_MS / 2));
   const ofOldRoot = await dial(listener.port, await certify("w2"));
   identity.setCa(root.certPem + otherRoot.certPem);
   const ofNewRoot = await dial(listener.port, await certify("w3", otherRoot));
   const stranger = await dial(listener.port);
+  vi.setSystemTime(Date.now() + 0.75 * HOUR_MS);
+  cleanups.push(() => vi.useRealTimers());
   await expiring.heard;
   expect(ofOldRoot.socket.destroyed).toBe(false);
   identity.setCa(otherRoot.certPem);
@@ -229,6 +230,9 @@ test("closes a connection that does not speak TLS", async () => {
 test("a flood from one address closes only that address's connections", async () => {
   const limits = { connections: 4, handshakes: 2 };
   const { listener } = await open({ limits });
+  // No connection ends for its silence, however long this takes.
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  cleanups.push(() => vi.useRealTimers());
   const quiet = await knock(listener.port, "127.0.0.2");
   const flood = [];
   for (let i = 0; i < 8; i++) flood.push(await knock(listener.port, "127.0.0.3"));

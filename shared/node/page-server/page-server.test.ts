@@ -215,11 +215,16 @@ describe("the API", () => {
 
 describe("a WebSocket", () => {
   test("carries an answer in binary messages", async () => {
-    expect(await page.receive("/stream/services/web/logs?follow=1", "read-only")).toEqual({
-      messages: ["first", "last"],
-      code: 1000,
-      reason: "",
-    });
+    const socket = page.connect("/stream/services/waiting/logs?follow=1", "read-only");
+    const messages: string[] = [];
+    socket.on("message", (data) => messages.push(String(data)));
+    const closed = once(socket, "close");
+    await expect.poll(() => waiting.length).toBe(1);
+    waiting[0]?.write("first");
+    await once(socket, "message");
+    waiting.pop()?.end("last");
+    expect((await closed).map(String)).toEqual(["1000", ""]);
+    expect(messages).toEqual(["first", "last"]);
   });
 
   test("says when the API broke off", async () => {

@@ -35,7 +35,7 @@ describe("ownership of a network host", needing("flock"), () => {
   const owns = (one: Ownership): Promise<boolean> =>
     eventually("it owns the network host", BOUND_MS, () => one.owned);
 
-  test("passes to the next agent when the owner stops", { timeout: 3 * BOUND_MS }, async () => {
+  test("passes to the next agent when the owner stops", async () => {
     const first = agent();
     await owns(first);
     const next = agent();
@@ -52,7 +52,7 @@ describe("ownership of a network host", needing("flock"), () => {
     expect(existsSync(folder) && readdirSync(folder)).toEqual([]);
   });
 
-  test("is not gained by locking a removed file", { timeout: 3 * BOUND_MS }, async () => {
+  test("is not gained by locking a removed file", async () => {
     const left = agent();
     await owns(left);
     const next = agent();

@@ -6,6 +6,7 @@ import type { TlsIdentity } from "../../../../shared/node/tls.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
 import { silentLogger } from "../../../../shared/util/logger.ts";
+import { freePort } from "../../../../test/lib/free-port.ts";
 import { HandClock } from "../../../../test/lib/hand-clock.ts";
 import { openPeerPort, TestAuthority } from "../../testing/peer-port.ts";
 import type { TransportCounters } from "../transport.ts";
@@ -21,7 +22,7 @@ let trouble: string[];
 let counters: TransportCounters;
 let refused: number;
 
-async function listen(at = 0): Promise<void> {
+async function listen(at: number): Promise<void> {
   const identity = await authority.identify("m");
   port = await openPeerPort({ identity, onStream, onRefused: () => refused++, port: at });
 }
@@ -42,7 +43,7 @@ beforeEach(async () => {
   [connections, got, trouble, refused] = [[], [], [], 0];
   counters = { sent: 0, received: 0, dropped: 0 };
   authority = await TestAuthority.create();
-  await listen();
+  await listen(await freePort());
 });
 
 afterEach(async () => {
@@ -107,15 +108,18 @@ test("keeps the old connection if the peer refuses a renewed certificate", async
 
 test("reports a lost peer once and reconnects when the peer returns", async () => {
   const identity = await authority.identify("m2");
-  const to = linkTo(identity);
+  const clock = new HandClock();
+  const to = linkTo(identity, clock);
+  const soon = (look: () => unknown) => expect.poll(() => clock.advance(50).then(look));
+  const count = (what: string): number => trouble.filter((one) => one === what).length;
   await expect.poll(() => to.connected).toBe(true);
   const at = port.port;
   await port.close();
-  await expect.poll(() => trouble.filter((one) => one === "gone").length).toBe(1);
-  await expect.poll(() => trouble.filter((one) => one === "unreachable").length).toBeGreaterThan(2);
-  expect(trouble.filter((one) => one === "gone").length).toBe(1);
+  await soon(() => count("gone")).toBe(1);
+  await soon(() => count("unreachable")).toBeGreaterThan(2);
+  expect(count("gone")).toBe(1);
   await listen(at);
-  await expect.poll(() => to.connected).toBe(true);
+  await soon(() => to.connected).toBe(true);
 });
 
 test("openNow dials a disconnected peer immediately, and only once", async () => {

@@ -152,6 +152,7 @@ describe("the Raft listener", () => {
     const identity = await authority.identify("m1");
     const first = open(identity, 1, "m1");
     const over = closed(first);
+    await expect.poll(() => first.connected).toBe(true);
     for (let i = 0; i < 8; i++) open(identity, 1, "m1");
     expect(await over).toMatchObject({ code: "RESOURCE_EXHAUSTED" });
   });

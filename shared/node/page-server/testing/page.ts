@@ -10,9 +10,9 @@ import {
 import { type AddressInfo, connect } from "node:net";
 import { text as readText } from "node:stream/consumers";
 import { WebSocket } from "ws";
+import { HandClock } from "../../../../test/lib/hand-clock.ts";
 import type { UiRole } from "../../../domain/objects.ts";
 import { silentLogger } from "../../../util/logger.ts";
-import { systemClock } from "../../clock.ts";
 import type { Login, Logins } from "../logins.ts";
 import { PAGE_LIMITS, servePage } from "../page-server.ts";
 import { PageUpstream } from "../upstream.ts";
@@ -71,7 +71,9 @@ export class TestPage {
     const port = await listen(this.api);
     const upstream = new PageUpstream({ kind: "tcp", host: "127.0.0.1", port });
     const logins = this.#logins;
-    servePage(this.server, { upstream, logins, clock: systemClock, logger: silentLogger });
+    // It stands still, so that a slow test earns no further logins.
+    const clock = new HandClock();
+    servePage(this.server, { upstream, logins, clock, logger: silentLogger });
     this.port = await listen(this.server);
     return this;
   }
