@@ -20,6 +20,8 @@ export interface ApiNode {
   /** Managers of 0.2.0 send neither. */
   readonly SkepVersion?: string;
   readonly FeatureLevel?: number;
+  /** Equal for nodes that have proved that they use one engine. A reboot changes it. */
+  readonly SkepMachine?: string;
   readonly Status: { readonly State: string; readonly Addr?: string; readonly Message?: string };
   readonly ManagerStatus?: {
     readonly Leader?: boolean;

@@ -4,6 +4,7 @@ import { levelOf } from "../../shared/domain/feature-level.ts";
 import type { Node, NodeDescription } from "../../shared/domain/objects.ts";
 import { bareAddress, renderMeta, toBase64 } from "../api/json.ts";
 import type { RaftStatus } from "../raft/consensus.ts";
+import { engineOf } from "../volumes/home.ts";
 import { renderGeneric } from "./render-task.ts";
 
 export function renderNode(node: Node, raft: RaftStatus): object {
@@ -19,6 +20,7 @@ export function renderNode(node: Node, raft: RaftStatus): object {
     Description: renderDescription(node.description),
     SkepVersion: node.description?.skepVersion ?? "",
     FeatureLevel: levelOf(node),
+    ...(engineOf(node) !== "" && { SkepMachine: engineOf(node) }),
     Status: {
       State: node.status.state,
       ...(node.status.message !== "" && { Message: node.status.message }),

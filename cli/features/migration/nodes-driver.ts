@@ -13,6 +13,7 @@ export interface ConnectedNode {
   /** The node's id in Skep. */
   readonly id: string;
   readonly hostname: string;
+  readonly machine?: string | undefined;
   /** The engine's id in the Swarm. Undefined if it is in none, or if it does not answer. */
   readonly swarmId: string | undefined;
   /** True for a manager of Skep. */
@@ -38,7 +39,8 @@ export function engineOfNode(skep: ApiClient, nodeId: string): Engine {
 }
 
 async function connect(skep: ApiClient, node: ApiNode): Promise<ConnectedNode> {
-  const known = { id: node.ID, hostname: hostnameOf(node), isManager: isManager(node) };
+  const { ID: id, SkepMachine: machine } = node;
+  const known = { id, hostname: hostnameOf(node), machine, isManager: isManager(node) };
   const unreached = { ...known, swarmId: undefined, engine: undefined };
   if (node.Status.State === "down") return { ...unreached, trouble: "is down" };
   const engine = engineOfNode(skep, node.ID);

@@ -1,5 +1,4 @@
 /** Reads the facts of a group from both clusters and all engines, and does a step's writes. */
-
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
@@ -32,7 +31,7 @@ import { KEEPER_LABEL } from "./places.ts";
 import { withRedeployed } from "./redeployed.ts";
 import { ownOf } from "./status.ts";
 import type { Write } from "./steps.ts";
-import { isStopped } from "./swarm-spec.ts";
+import { awaitsStart } from "./swarm-slots.ts";
 
 export interface Clusters {
   readonly skep: ApiClient;
@@ -114,11 +113,12 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
   );
   const mayBegin = !members.every(({ migration }) => to !== undefined && migration.heading === to);
   const mayStart =
-    to === "swarm" &&
-    members.some((one) => one.migration.stage === "held" && isStopped(one.swarm.spec));
-  const readsDisks = mayBegin || mayStart;
-  const known = readsDisks && {
+    to === "swarm" && members.some((one) => one.migration.stage === "held" && awaitsStart(one));
+  const wanted = { volumes: mayBegin || mayStart, imagesOf: mayBegin ? members : [] };
+  const homes = wanted.volumes && {
     volumes: await skep.call<readonly VolumeReport[]>("/skep/v1/volumes"),
+  };
+  const known = mayBegin && {
     networks: {
       ...(await networksOf(skep, members, "skep")),
       ...(await networksOf(swarm, members, "swarm")),
@@ -127,12 +127,10 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
   const nodes = await Promise.all(
     clusters.nodes.map((node) => {
       const isUp = skepNodes.some(({ ID, Status }) => ID === node.id && Status.State !== "down");
-      return isUp
-        ? lookAtNode(skep, node, readsDisks ? members : undefined)
-        : troubled(node, "is down");
+      return isUp ? lookAtNode(skep, node, wanted) : troubled(node, "is down");
     }),
   );
-  return { members, nodes, swarmNodes, ...known };
+  return { members, nodes, swarmNodes, ...homes, ...known };
 }
 
 /** Asks for each network, because no list has `host` and `bridge` with the ids that specs have. */
@@ -152,17 +150,16 @@ async function networksOf(
   return Object.fromEntries(await Promise.all(named));
 }
 
-function troubled({ id, swarmId, hostname }: ConnectedNode, trouble: string): NodeFacts {
-  return { id, swarmId, hostname, trouble, containers: [], takenOver: [] };
+function troubled({ id, swarmId, hostname, machine }: ConnectedNode, trouble: string): NodeFacts {
+  return { id, swarmId, hostname, machine, trouble, containers: [], takenOver: [] };
 }
 
-/** @param beginning the members of a group that may begin its way */
 async function lookAtNode(
   skep: ApiClient,
   node: ConnectedNode,
-  beginning: readonly Member[] | undefined,
+  wanted: { readonly volumes: boolean; readonly imagesOf: readonly Member[] },
 ): Promise<NodeFacts> {
-  const { id, swarmId, hostname, engine, trouble } = node;
+  const { id, swarmId, hostname, machine, engine, trouble } = node;
   if (engine === undefined) return troubled(node, trouble ?? "does not answer");
   try {
     const timeoutMs = NODE_TIMEOUT_MS;
@@ -173,8 +170,8 @@ async function lookAtNode(
     const containers = listed
       .map((one) => ({ ...one, Labels: one.Labels ?? {}, Mounts: one.Mounts ?? [] }))
       .filter(({ Labels }) => SERVICE_ID_LABEL in Labels || KEEPER_LABEL in Labels);
-    const stored = beginning && (await lookAtDisk(engine, beginning, containers));
-    return { id, swarmId, hostname, containers, takenOver, ...stored };
+    const stored = wanted.volumes && (await lookAtDisk(engine, wanted.imagesOf, containers));
+    return { id, swarmId, hostname, machine, containers, takenOver, ...stored };
   } catch (error) {
     const known = asCliError(error);
     if (known === undefined) throw error;

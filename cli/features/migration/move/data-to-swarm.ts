@@ -62,7 +62,21 @@ export function wayBackOf(facts: Facts, member: Member): WayBack {
   const places = slots.flatMap((slot) => slot.places);
   const closed = firstOf(places, (place) => whyClosed(facts, member, place));
   if (closed !== undefined && !hasData(facts, member)) return { places: [] };
-  return { places, obstacle: firstOf(slots, ({ obstacle }) => obstacle) ?? closed };
+  const unfound = firstOf(slots, ({ obstacle }) => obstacle);
+  return { places, obstacle: unfound ?? faultOfPlaces(facts, member, places) ?? closed };
+}
+
+/** Asked before the way begins, and again before the Swarm starts, which may be days later. */
+export function faultOfPlaces(
+  facts: Facts,
+  member: Member,
+  places: readonly MigrationPlace[],
+): string | undefined {
+  return firstOf(places, (place) => {
+    const spec = withKeptVolumes(settled(member.swarm.spec), [place], (id) => id);
+    const stores = storesOf(member, spec, place.slot).filter(({ isSingle }) => isSingle);
+    return firstOf(stores, ({ name }) => faultOfHome(facts, name, place.nodeId));
+  });
 }
 
 /** True if the Swarm's tasks would get data that lie on one node. */

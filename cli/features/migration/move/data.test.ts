@@ -3,10 +3,11 @@ import { describe, expect, test } from "vitest";
 import { drive, moveGroup } from "./group-loop.ts";
 import { planLines } from "./plan-text.ts";
 import { withRedeployed } from "./redeployed.ts";
-import { specDigest } from "./swarm-spec.ts";
+import { troubleOfNodes } from "./refusals.ts";
+import { specDigest, started } from "./swarm-spec.ts";
 import { FakeClusters, spec } from "./testing.ts";
 import { homesFor, refusalOfMove } from "./to-skep.ts";
-import { planBack, refusalOfBack } from "./to-swarm.ts";
+import { nextToSwarm, planBack, refusalOfBack } from "./to-swarm.ts";
 
 const TIMEOUT_MS = 120_000;
 const volume = (Source, Target = "/data") => ({ Type: "volume", Source, Target });
@@ -187,6 +188,60 @@ describe("the way back", () => {
     expect(await drive(world.ports, "swarm", TIMEOUT_MS)).toContain("runs db.1 again on c");
     expect(await drive(world.ports, "swarm", TIMEOUT_MS, true)).toBeUndefined();
     expect(swarm.tasks).toMatchObject([{ NodeID: "swarm-b", Status: { State: "running" } }]);
+  });
+});
+
+describe("a way back that an earlier run has begun", () => {
+  const marked = (Name, task) => ({ Name, Labels: { "skep.created-for": task } });
+  const next = (facts) => nextToSwarm(facts, () => 0);
+
+  /** Skep's tasks have ended, and the Swarm has started none. */
+  async function begun(one = DB) {
+    const world = await inSkep(one);
+    const db = world.member("db");
+    db.migration = { ...planBack(world.look(), db), stage: "held" };
+    world.tick(10);
+    return world;
+  }
+
+  test.each([
+    ["is gone from b", {}, { c: ["data"] }],
+    ["is not the one that had the data", { Identity: "task:1" }, { b: [marked("data", "2")] }],
+    ["(disputed)", { State: "disputed" }, { b: ["data"] }],
+  ])("starts nothing if the volume %s", async (reason, more, disks) => {
+    const facts = factsOf(await begun(), [home("data", "b", more)], disks);
+    expect(next(facts)).toEqual({ kind: "fail", reason: expect.stringContaining(reason) });
+  });
+
+  test("starts no further slot once a volume is gone", async () => {
+    const world = await begun(spec("db", { replicas: 2, Mounts: [volume("s{{.Task.Slot}}")] }));
+    const { swarm } = world.member("db");
+    swarm.spec = started(swarm.spec, 1);
+    const facts = factsOf(world, [home("s1", "b"), home("s2", "c")], { b: ["s1"] });
+    expect(next(facts).reason).toContain("volume s2 is gone from c");
+  });
+
+  /** The node b is down, and a new node of that name answers. */
+  async function withNamesake(machine) {
+    const homes = [home("data", "b", { State: "node down" })];
+    const facts = factsOf(await begun(), homes, { b: ["data"] });
+    const [a, b, c] = facts.nodes;
+    const down = { id: b.id, hostname: "b", machine: "1", trouble: "is down" };
+    const nodes = [a, { ...down, containers: [], takenOver: [] }, { ...b, id: "new", machine }, c];
+    return { ...facts, nodes };
+  }
+
+  test("goes on where the home's machine has joined again", async () => {
+    const facts = await withNamesake("1");
+    expect(troubleOfNodes(facts)).toBeUndefined();
+    const [{ spec: written }] = next(facts).writes;
+    expect(written.TaskTemplate.Placement.Constraints).toEqual(["node.id==swarm-b"]);
+  });
+
+  test.each(["2", undefined])("takes no namesake for the home (machine %s)", async (machine) => {
+    const facts = await withNamesake(machine);
+    expect(troubleOfNodes(facts)).toContain("`skep node rm skep-b`");
+    expect(next(facts)).toMatchObject({ kind: "wait", text: expect.stringContaining("b is down") });
   });
 });
 

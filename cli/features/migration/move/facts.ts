@@ -60,12 +60,14 @@ export interface NodeFacts {
   readonly id: string;
   readonly swarmId: string | undefined;
   readonly hostname: string;
+  /** `SkepMachine` of the API. A host name proves nothing, because a cloned machine has it too. */
+  readonly machine?: string | undefined;
   /** With a trouble, the two lists are empty. */
   readonly trouble?: string;
   readonly containers: readonly Container[];
   /** The ids of Skep's services whose published ports this node leads to Skep. */
   readonly takenOver: readonly string[];
-  /** This and `images` are read only before a way begins, and before the Swarm starts. */
+  /** Read only before a way begins, and before the Swarm starts. */
   readonly engineVolumes?: readonly EngineVolume[];
   /** By name or id. Two images with the same layers and settings have the same text. */
   readonly images?: Readonly<Record<string, string>>;
@@ -75,9 +77,9 @@ export interface Facts {
   readonly members: readonly Member[];
   readonly nodes: readonly NodeFacts[];
   readonly swarmNodes: readonly SwarmNode[];
-  /** What `skep volume ls` lists. This and `networks` are read only when `engineVolumes` is. */
+  /** What `skep volume ls` lists. Read only when `engineVolumes` is. */
   readonly volumes?: readonly VolumeReport[];
-  /** The names of both clusters' networks, by id. */
+  /** The names of both clusters' networks, by id. Read only before a way begins, like `images`. */
   readonly networks?: Readonly<Record<string, string>>;
 }
 
@@ -87,9 +89,23 @@ export interface PlacedContainer extends Container {
 
 export const SERVICE_ID_LABEL = "com.docker.swarm.service.id";
 
-/** @param id the node's id in either cluster */
-export function nodeOf({ nodes }: Facts, id: string | undefined): NodeFacts | undefined {
+function recordOf({ nodes }: Facts, id: string | undefined): NodeFacts | undefined {
   return nodes.find((node) => id !== undefined && (node.id === id || node.swarmId === id));
+}
+
+/**
+ * A machine that has joined again, as after a restore of the cluster, answers as its new node.
+ * @param id the node's id in either cluster
+ */
+export function nodeOf(facts: Facts, id: string | undefined): NodeFacts | undefined {
+  const own = recordOf(facts, id);
+  if (own?.trouble === undefined || !own.machine) return own;
+  return facts.nodes.find(({ machine, trouble }) => machine === own.machine && !trouble) ?? own;
+}
+
+/** False if the task's own node does not answer, so that its state may be outdated. */
+export function isReported(facts: Facts, { NodeID }: ApiTask): boolean {
+  return recordOf(facts, NodeID)?.trouble === undefined;
 }
 
 export function containersWith(facts: Facts, label: string, value: string): PlacedContainer[] {
@@ -121,10 +137,4 @@ export function wayOf({ migration, choice }: Member): Way {
 
 export function namesOf(members: readonly Pick<Member, "name">[]): string {
   return members.map(({ name }) => name).join(", ");
-}
-
-/** A machine that has joined again, as after a restore of the cluster, answers as its new node. */
-export function isSilent({ nodes }: Facts, { trouble, swarmId, hostname }: NodeFacts): boolean {
-  if (trouble === undefined) return false;
-  return swarmId !== undefined || !nodes.some((one) => one.hostname === hostname && !one.trouble);
 }

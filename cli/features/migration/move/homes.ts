@@ -36,8 +36,6 @@ export interface Store {
 
 /** The states of `skep volume ls` in which a volume has no data at a home. */
 const HOMELESS: readonly string[] = ["no home yet", "new", "not local"];
-/** Only Skep's tasks keep off a node that is drained or paused in Skep. */
-const SOUND: readonly string[] = ["ready", "node drained", "node paused"];
 
 export function storesOf(member: Member, spec: ServiceSpec, slot: number): readonly Store[] {
   if (isPerNode(spec)) return [];
@@ -63,7 +61,8 @@ function reportOf({ volumes = [] }: Facts, name: string): VolumeReport | undefin
 /** Undefined unless a task has used the volume at its home. */
 export function homeOf(facts: Facts, name: string): VolumeReport | undefined {
   const report = reportOf(facts, name);
-  return report?.NodeID && !HOMELESS.includes(report.State) ? report : undefined;
+  if (!report?.NodeID || HOMELESS.includes(report.State)) return undefined;
+  return { ...report, NodeID: nodeOf(facts, report.NodeID)?.id ?? report.NodeID };
 }
 
 function volumeOn({ engineVolumes }: NodeFacts, name: string): EngineVolume | undefined {
@@ -93,14 +92,20 @@ export function lastNodeOf(
   return nodeOf(facts, last?.NodeID);
 }
 
-/** Says why the home does not have the data. Its state shows only what Skep's last task found. */
-export function faultOfHome(facts: Facts, name: string): string | undefined {
+/**
+ * Says why the home does not have the data. Its state shows only what Skep's last task found.
+ * @param nodeId where the next task starts. Away from the home, any volume of the name will do
+ */
+export function faultOfHome(facts: Facts, name: string, nodeId?: string): string | undefined {
   const home = homeOf(facts, name);
   if (home === undefined) return undefined;
-  const { State, Node, NodeID, Identity: identity = "", Copies } = home;
-  const node = nodeOf(facts, NodeID);
+  const { State, Node, NodeID, Identity = "", Copies } = home;
+  const node = nodeOf(facts, nodeId ?? NodeID);
+  const isHome = (node?.id ?? nodeId ?? NodeID) === NodeID;
   const advice = Copies && "`skep volume ls` lists its other copies.";
-  if (!SOUND.includes(State)) {
+  // A node that is drained in Skep, or has joined again, still has its volumes for the Swarm.
+  const answers = node !== undefined && node.trouble === undefined;
+  if (isHome && State !== "ready" && !(State.startsWith("node ") && answers)) {
     if (State === "missing" || State === "replaced") return faultText(name, State, Node, advice);
     const forget = `To go on without its data: \`skep volume forget ${shownName(name)}\``;
     const fact = `${titleOf(name)} has its home on ${Node} (${State}).`;
@@ -108,24 +113,9 @@ export function faultOfHome(facts: Facts, name: string): string | undefined {
   }
   if (node?.engineVolumes === undefined || parseFolderName(name) !== undefined) return undefined;
   const volume = volumeOn(node, name);
-  const check = { name, mustExist: true, identity, oneWriter: false };
+  const check = { name, mustExist: true, identity: isHome ? Identity : "", oneWriter: false };
   const fault = faultOf(check, volume === undefined ? MISSING : identityOf(volume));
-  return fault && faultText(name, fault, Node, advice);
-}
-
-/**
- * Names a volume of the Swarm's spec that its home's machine is known to lack. That machine may
- * have joined again, as a new node of the same name.
- */
-export function goneVolume(facts: Facts, member: Member): string | undefined {
-  const spec = settled(member.swarm.spec);
-  const stores = slotsUpTo(replicasOf(spec)).flatMap((slot) => storesOf(member, spec, slot));
-  return firstOf(stores, ({ name, isFolder, isSingle }) => {
-    const home = isSingle && !isFolder ? homeOf(facts, name) : undefined;
-    const nodes = facts.nodes.filter((one) => one.hostname === home?.Node && one.engineVolumes);
-    const isGone = nodes.length > 0 && holdersOf(facts, name).length === 0;
-    return home && isGone ? faultText(name, "missing", home.Node, undefined) : undefined;
-  });
+  return fault && faultText(name, fault, node.hostname, advice);
 }
 
 function identityOf({ Labels, CreatedAt = "" }: EngineVolume): string {

@@ -6,10 +6,10 @@ import { lossesOfBack, specDifferences } from "./differences.ts";
 import {
   containersWith,
   type Facts,
-  isSilent,
   type Member,
   mayComplete,
   mayWrite,
+  type NodeFacts,
   nodeOf,
   SERVICE_ID_LABEL,
   wantedTasks,
@@ -22,16 +22,22 @@ import { countUp, neededTasks, stateOf } from "./waits.ts";
 
 /** A node that does not answer may run a task that nobody can stop. */
 export function troubleOfNodes(facts: Facts): string | undefined {
-  const silent = facts.nodes.filter((node) => isSilent(facts, node));
+  const silent = facts.nodes.filter(({ id }) => nodeOf(facts, id)?.trouble !== undefined);
   return (
     firstOf(facts.swarmNodes, (node) =>
       node.Status.State === "ready" ? undefined : `${hostnameOf(node)} is down in the Swarm`,
     ) ??
-    firstOf(silent, ({ hostname, trouble }) => trouble && `${hostname} ${trouble}`) ??
+    firstOf(silent, (node) => silenceOf(facts, node)) ??
     firstOf(facts.swarmNodes, (node) =>
       nodeOf(facts, node.ID) ? undefined : `${hostnameOf(node)} has not joined Skep's cluster`,
     )
   );
+}
+
+function silenceOf({ nodes }: Facts, { id, hostname, trouble }: NodeFacts): string {
+  const hasNamesake = nodes.some((one) => one.hostname === hostname && !one.trouble);
+  if (!hasNamesake) return `${hostname} ${trouble}`;
+  return `node ${id} ${trouble}, and may be another machine than the ${hostname} that answers. If it is the same one, or is off for good: \`skep node rm ${id}\``;
 }
 
 export function changeInSwarm({ name, swarm, migration }: Member): string | undefined {

@@ -64,6 +64,11 @@ export function isGrowing(member: Member): boolean {
   return isStopped(spec) || placedSlots(member).size < replicasOf(settled(spec));
 }
 
+/** True if the Swarm has yet to start one of the member's slots on its data. */
+export function awaitsStart(member: Member): boolean {
+  return wayOf(member) === "restart" && (isStopped(member.swarm.spec) || isGrowing(member));
+}
+
 /** The Swarm keeps a slot's ended tasks from before its stop. */
 function placedSlots({ swarm }: Member): ReadonlySet<number | undefined> {
   return new Set(wantedTasks(swarm).flatMap(({ Slot, NodeID }) => (NodeID ? [Slot] : [])));

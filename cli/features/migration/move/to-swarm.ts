@@ -1,10 +1,10 @@
 /** Decides the next step of a group's way back to the Swarm, from any point of its move. */
 import type { Migration } from "../../../../shared/domain/objects.ts";
 import type { Way } from "../swarm/choice.ts";
-import { hasData, otherDataOf, wayBackOf } from "./data-to-swarm.ts";
+import { faultOfPlaces, hasData, otherDataOf, wayBackOf } from "./data-to-swarm.ts";
 import { lossesOfBack } from "./differences.ts";
 import { type Facts, type Member, namesOf, nodeOf, wayOf } from "./facts.ts";
-import { goneVolume, seenHomes, unsettledVolume } from "./homes.ts";
+import { seenHomes, unsettledVolume } from "./homes.ts";
 import { keepVolumes, releaseVolumes } from "./places.ts";
 import { isIdle, isJob, otherSpecInSwarm, troubleOfNodes } from "./refusals.ts";
 import {
@@ -19,6 +19,7 @@ import {
   writing,
 } from "./steps.ts";
 import {
+  awaitsStart,
   growBySlot,
   isGrowing,
   isSpread,
@@ -144,11 +145,11 @@ function start(facts: Facts, wave: readonly Member[]): Step | undefined {
   const starting = wave.filter((member) => isStopped(member.swarm.spec) && !isSpread(member));
   const writes = starting.map((member) => updated(member, startedSpec(facts, member)));
   const unstarted = restarting.filter(({ swarm }) => isStopped(swarm.spec));
+  const faultOf = (member: Member) => faultOfPlaces(facts, member, member.migration.places);
   return (
     stop(facts, restarting) ??
     awaitEnd(facts, unstarted, ["swarm"]) ??
-    // An earlier run may have begun this way days ago.
-    failing(firstOf(unstarted, (member) => goneVolume(facts, member))) ??
+    failing(firstOf(wave.filter(awaitsStart), faultOf)) ??
     firstOf(wave.filter(isGrowing), (member) => growBySlot(facts, member)) ??
     (writes.length > 0 ? pauseAllBut(facts, undefined) : undefined) ??
     writing(writes, `starting ${namesOf(starting)} in the Swarm`)

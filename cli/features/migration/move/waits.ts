@@ -9,7 +9,7 @@ import {
   type ClusterName,
   containersWith,
   type Facts,
-  isSilent,
+  isReported,
   type Member,
   mayComplete,
   mayWrite,
@@ -99,8 +99,7 @@ function whyNotEnded(facts: Facts, member: Member, cluster: ClusterName): string
   const writers = containersWith(facts, SERVICE_ID_LABEL, side.id).filter(mayWrite);
   const silent = silentNodeOf(facts, member);
   if (silent !== undefined) return `${subject}: ${silent.hostname} ${silent.trouble}`;
-  const isSeen = ({ NodeID }: ApiTask): boolean => nodeOf(facts, NodeID)?.trouble === undefined;
-  return live.some(isSeen) || writers.length > 0 ? subject : undefined;
+  return live.some((task) => isReported(facts, task)) || writers.length > 0 ? subject : undefined;
 }
 
 /** Returns a node that may run a writer of the member's data, and does not answer. */
@@ -109,7 +108,7 @@ export function silentNodeOf(facts: Facts, member: Member): NodeFacts | undefine
   const live = [...member.swarm.tasks, ...member.skep.tasks].filter(isLive);
   return [...member.migration.places.map(({ nodeId }) => nodeId), ...live.map(nodeIdOf)]
     .map((id) => nodeOf(facts, id))
-    .find((node) => node !== undefined && isSilent(facts, node));
+    .find((node) => node?.trouble !== undefined);
 }
 
 function nodeIdOf({ NodeID = "" }: ApiTask): string {
@@ -190,10 +189,9 @@ export function countUp(member: Member, cluster: ClusterName): number {
 }
 
 function isHealthy(facts: Facts, member: Member, cluster: ClusterName): boolean {
-  const isThere = ({ NodeID }: ApiTask): boolean => nodeOf(facts, NodeID)?.trouble === undefined;
   return (
     countUp(member, cluster) >= neededTasks(member, cluster) &&
-    wantedTasks(member[cluster]).every(isThere)
+    wantedTasks(member[cluster]).every((task) => isReported(facts, task))
   );
 }
 
