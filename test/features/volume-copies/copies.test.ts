@@ -261,3 +261,13 @@ test("a way back to the Swarm that has begun starts nothing on a volume that is 
   await refused("skep migrate back");
   expect([volumesOn("b"), writers()]).toEqual(["", ""]);
 });
+
+test("the way back names a service that only Skep has, and leaves it there with --force", async () => {
+  await start("swarm");
+  await ok("skep migrate move");
+  await ok(
+    "skep service create --detach --name reader --replicas 0 --mount source=data,target=/d app",
+  );
+  expect(await refused("skep migrate back")).toContain("the Swarm lacks reader");
+  expect(await ok("skep migrate back --force")).toMatch(/reader +stays in Skep/);
+});

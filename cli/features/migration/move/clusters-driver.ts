@@ -1,6 +1,7 @@
 /** Reads the facts of a group from both clusters and all engines, and does a step's writes. */
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
 import {
   MIGRATING_PATH,
@@ -123,6 +124,7 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
       ...(await networksOf(skep, members, "skep")),
       ...(await networksOf(swarm, members, "swarm")),
     },
+    onlyInSkep: await onlyInSkep(clusters, imported),
   };
   const nodes = await Promise.all(
     clusters.nodes.map((node) => {
@@ -131,6 +133,20 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
     }),
   );
   return { members, nodes, swarmNodes, ...homes, ...known };
+}
+
+/** Leaves out a held service that the Swarm no longer has, because it starts no task. */
+async function onlyInSkep(
+  { skep, swarm }: Clusters,
+  imported: readonly MigratingService[],
+): Promise<readonly ServiceSpec[]> {
+  const [ours, theirs] = await Promise.all([
+    skep.call<readonly ApiService[]>("/services"),
+    swarm.call<readonly SwarmService[]>("/services"),
+  ]);
+  const held = imported.filter(({ Migration }) => Migration.stage === "held");
+  const known = new Set([...theirs, ...held].map(({ Spec }) => Spec.Name));
+  return ours.map(({ Spec }) => Spec).filter(({ Name }) => !known.has(Name));
 }
 
 /** Asks for each network, because no list has `host` and `bridge` with the ids that specs have. */

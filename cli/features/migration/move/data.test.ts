@@ -191,6 +191,31 @@ describe("the way back", () => {
   });
 });
 
+describe("a service that only Skep has", () => {
+  const Labels = { "com.docker.stack.namespace": "s" };
+  const on = (...ids) => ({ Networks: ids.map((Target) => ({ Target })) });
+
+  async function beside(other) {
+    const world = await inSkep({ ...DB, Labels, ...on("1", "2") });
+    return { ...world.look(), networks: { 1: "host", 2: "edge" }, onlyInSkep: [other] };
+  }
+
+  test.each([
+    ["stack", { Labels }],
+    ["network", on("2")],
+    ["volume", { Mounts: [volume("data")] }],
+  ])("is named on the way back of a group whose %s it shares", async (_tie, more) => {
+    const facts = await beside(spec("new", more));
+    expect(refusalOfBack(facts, false)).toMatch(/^the Swarm lacks new, .*--force/);
+    expect(refusalOfBack(facts, true)).toBeUndefined();
+    expect(planLines(facts, "swarm").at(-1)).toContain("new  stays in Skep");
+  });
+
+  test("holds up no group with which it shares only the host's network", async () => {
+    expect(refusalOfBack(await beside(spec("new", on("1"))), false)).toBeUndefined();
+  });
+});
+
 describe("a way back that an earlier run has begun", () => {
   const marked = (Name, task) => ({ Name, Labels: { "skep.created-for": task } });
   const next = (facts) => nextToSwarm(facts, () => 0);

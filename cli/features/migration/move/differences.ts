@@ -5,6 +5,8 @@ import { differences } from "../../../../shared/domain/same-spec.ts";
 import { type Mount, SERVICE_SPEC, type ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { mountsOf, targetOf } from "../../../../shared/features/migration/kept-mounts.ts";
 import type { Shape } from "../../../../shared/util/document.ts";
+import { shareDataOrRoutes } from "../swarm/groups.ts";
+import { isPredefined, stackOf } from "../swarm/snapshot.ts";
 import {
   type ClusterName,
   containersWith,
@@ -151,6 +153,22 @@ export function lossesOfBack(facts: Facts, member: Member): readonly string[] {
   if (fields.length > 0) return fields;
   const hasSameFiles = isAsMoved || filesDigest(skep.spec) === (ofFiles ?? filesDigest({}));
   return hasSameFiles ? otherImageOf(facts, member) : ["the data of its secrets or configs"];
+}
+
+/** Names the services that only Skep has, and that belong to the group by a stack or another tie. */
+export function leftInSkep({ members, networks = {}, onlyInSkep = [] }: Facts): readonly string[] {
+  const networksOf = ({ TaskTemplate, Networks = [] }: ServiceSpec): readonly string[] =>
+    [...(TaskTemplate?.Networks ?? []), ...Networks]
+      .map(({ Target = "" }) => networks[Target] ?? Target)
+      .filter((Name) => !isPredefined({ Name }));
+  const areTied = (a: { Spec: ServiceSpec }, b: { Spec: ServiceSpec }): boolean =>
+    (stackOf(a) !== undefined && stackOf(a) === stackOf(b)) ||
+    networksOf(a.Spec).some((name) => networksOf(b.Spec).includes(name)) ||
+    shareDataOrRoutes(a, b);
+  return onlyInSkep
+    .filter((Spec) => members.some(({ skep }) => areTied({ Spec }, { Spec: skep.spec })))
+    .map(({ Name = "" }) => Name)
+    .sort();
 }
 
 function otherImageOf(facts: Facts, { swarm, skep }: Member): readonly string[] {

@@ -3,6 +3,7 @@ import type { Migration } from "../../../../shared/domain/objects.ts";
 import { isKept, mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
 import { BACKUP_LABEL_NAME } from "../../../../shared/features/volume-backups/backup-secrets.ts";
 import { isLive } from "../swarm/snapshot.ts";
+import { leftInSkep } from "./differences.ts";
 import { type ClusterName, type Facts, type Member, nodeOf, TITLES } from "./facts.ts";
 import { holdersOf, homeOf, storesOf } from "./homes.ts";
 import { replicasOf, settled } from "./swarm-spec.ts";
@@ -10,11 +11,16 @@ import { homesFor, planOf } from "./to-skep.ts";
 import { planBack } from "./to-swarm.ts";
 
 export function planLines(facts: Facts, to: ClusterName): readonly string[] {
-  const width = Math.max(...facts.members.map(({ name }) => name.length));
-  return facts.members.map((member) => {
+  const left = to === "swarm" ? leftInSkep(facts) : [];
+  const names = [...facts.members.map(({ name }) => name), ...left];
+  const width = Math.max(...names.map(({ length }) => length));
+  const lines = facts.members.map((member) => {
     const plan = to === "skep" ? planOf(facts, member) : planBack(facts, member);
     return `  ${member.name.padEnd(width)}  ${fateOf(facts, member, plan, to)}${backupsOf(member, to)}`;
   });
+  const stays = (name: string) =>
+    `  ${name.padEnd(width)}  stays in Skep, because the Swarm lacks it`;
+  return [...lines, ...left.map(stays)];
 }
 
 function backupsOf({ skep }: Member, to: ClusterName): string {

@@ -2,7 +2,7 @@
 import type { Migration } from "../../../../shared/domain/objects.ts";
 import type { Way } from "../swarm/choice.ts";
 import { faultOfPlaces, hasData, otherDataOf, wayBackOf } from "./data-to-swarm.ts";
-import { lossesOfBack } from "./differences.ts";
+import { leftInSkep, lossesOfBack } from "./differences.ts";
 import { type Facts, type Member, namesOf, nodeOf, wayOf } from "./facts.ts";
 import { seenHomes, unsettledVolume } from "./homes.ts";
 import { keepVolumes, releaseVolumes } from "./places.ts";
@@ -94,7 +94,9 @@ export function refusalOfBack(facts: Facts, isForced: boolean): string | undefin
     firstOf(moved, (member) => unsettledVolume(facts, member)) ??
     firstOf(trouble ? [] : restarting, (member) => wayBackOf(facts, member).obstacle);
   if (obstacle !== undefined || isForced) return obstacle;
+  const left = moved.length === 0 ? "" : leftInSkep(facts).join(", ");
   const losses = [
+    ...(left ? [`the Swarm lacks ${left}, which would stay in Skep without this group`] : []),
     ...facts.members.flatMap((member) => otherSpecInSwarm(facts, member) ?? []),
     ...restarting.flatMap((member) => otherDataOf(facts, member) ?? []),
   ];

@@ -2,6 +2,7 @@
 
 import { isAtOrIn, isSystemPath } from "../../../../shared/domain/folders.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
+import type { ApiService } from "../../../commands/api-types.ts";
 import { type Choice, chooseWay } from "./choice.ts";
 import {
   isEngineSocket,
@@ -29,7 +30,7 @@ export function groupsOf(swarm: SwarmSnapshot): readonly Group[] {
   const networks = new Map(swarm.services.map((one) => [one, ownNetworksOf(swarm, one)]));
   const areTied = (a: SwarmService, b: SwarmService): boolean =>
     networks.get(a)?.some((network) => networks.get(b)?.includes(network)) ||
-    [readsDataOf, routesTo].some((tie) => tie(a, b) || tie(b, a));
+    shareDataOrRoutes(a, b);
   const left = new Set(swarm.services);
   const groups: Group[] = [];
   for (const first of left) {
@@ -56,8 +57,14 @@ function ownNetworksOf(swarm: SwarmSnapshot, service: SwarmService): readonly Sw
   return networksOf(swarm, service).filter((one) => one.Ingress !== true && !isPredefined(one));
 }
 
+type Described = Pick<ApiService, "Spec">;
+
+export function shareDataOrRoutes(a: Described, b: Described): boolean {
+  return [readsDataOf, routesTo].some((tie) => tie(a, b) || tie(b, a));
+}
+
 /** True if both mount one volume, or `reader` sees a folder that `writer` may change. */
-function readsDataOf(reader: SwarmService, writer: SwarmService): boolean {
+function readsDataOf(reader: Described, writer: Described): boolean {
   return mountsOf(writer).some(({ Type = "bind", Source: written = "", ReadOnly }) =>
     mountsOf(reader).some(({ Type: kind = "bind", Source: read = "" }) => {
       if (kind !== Type || written === "" || written.includes(".Service.")) return false;
@@ -74,7 +81,7 @@ const PROXIES = [
   { image: /caddy-docker-proxy/, label: /^caddy(?:[._]|$)/ },
 ];
 
-function routesTo(proxy: SwarmService, { Spec }: SwarmService): boolean {
+function routesTo(proxy: Described, { Spec }: Described): boolean {
   const image = proxy.Spec.TaskTemplate?.ContainerSpec?.Image ?? "";
   const label = PROXIES.find((one) => one.image.test(image))?.label;
   if (!mountsOf(proxy).some(({ Source = "" }) => isEngineSocket(Source))) return false;

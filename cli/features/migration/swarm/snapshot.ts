@@ -97,7 +97,7 @@ export interface SwarmSnapshot {
   readonly images: Readonly<Record<string, ImageFacts>>;
 }
 
-export function stackOf({ Spec }: SwarmService): string | undefined {
+export function stackOf({ Spec }: Pick<ApiService, "Spec">): string | undefined {
   return Spec.Labels?.[STACK_LABEL];
 }
 
@@ -110,7 +110,7 @@ export function isJob({ Spec }: SwarmService): boolean {
 }
 
 /** True for the engines' own networks, which each node has under these names. */
-export function isPredefined({ Name }: SwarmNetwork): boolean {
+export function isPredefined({ Name }: Pick<SwarmNetwork, "Name">): boolean {
   return Name === "host" || Name === "bridge";
 }
 
@@ -123,7 +123,7 @@ export function networksOf(swarm: SwarmSnapshot, { Spec }: SwarmService): readon
 }
 
 /** As the user wrote them: a service that went back names the volumes that were anonymous. */
-export function mountsOf({ Spec }: SwarmService): readonly Mount[] {
+export function mountsOf({ Spec }: Pick<ApiService, "Spec">): readonly Mount[] {
   return withoutKeptVolumes(Spec).TaskTemplate?.ContainerSpec?.Mounts ?? [];
 }
 
