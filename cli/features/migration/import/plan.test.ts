@@ -220,3 +220,18 @@ describe("a service", () => {
     expect([removals(), removals({ stage: "serving" })]).toEqual([["DELETE /services/ours"], []]);
   });
 });
+
+test("a held service loses the digest that a deploy to Skep has pinned, and keeps its labels", () => {
+  const theirs = service("db", { container: { Image: "db:7" } });
+  const pinned = service("db", { container: { Image: "db:7@sha256:1" } }).Spec;
+  const Labels = { ...pinned.Labels, "skep.backup": "@daily" };
+  const stepsFor = (Spec) =>
+    planServices(sidesOf(swarmOf([theirs]), { migrating: [{ ...imported(theirs), Spec }] }), [])
+      .steps;
+  const [{ text, request }] = stepsFor({ ...pinned, Labels });
+  expect([text, request.body.Spec]).toEqual([
+    "has the Swarm's image again",
+    { ...theirs.Spec, Labels },
+  ]);
+  expect(stepsFor(request.body.Spec)).toEqual([]);
+});

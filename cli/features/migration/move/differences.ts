@@ -57,8 +57,13 @@ function fieldsOf(a: object, b: object, shape: Shape): readonly string[] {
   });
 }
 
-function imageOf({ TaskTemplate }: ServiceSpec): string {
+export function imageOf({ TaskTemplate }: ServiceSpec): string {
   return TaskTemplate?.ContainerSpec?.Image ?? "";
+}
+
+/** Returns the digest in the image's name, if that has one. */
+export function pinOf(spec: ServiceSpec): string | undefined {
+  return imageOf(spec).split("@")[1];
 }
 
 /** Only Skep pins an image that no registry has. `otherImageOf` compares what the nodes have. */

@@ -2,7 +2,7 @@
 
 import { isJob as isJobSpec } from "../../stacks/waiting/snapshot.ts";
 import { hostnameOf, isLive } from "../swarm/snapshot.ts";
-import { lossesOfBack, specDifferences } from "./differences.ts";
+import { imageOf, lossesOfBack, pinOf, specDifferences } from "./differences.ts";
 import {
   containersWith,
   type Facts,
@@ -66,8 +66,11 @@ export function changeOfImage(facts: Facts, member: Member): string | undefined 
       theirs.some((one) => one.node === node && one.ImageID !== ImageID),
     );
   if (other === undefined) return undefined;
-  const image = swarm.spec.TaskTemplate?.ContainerSpec?.Image;
-  return `on ${other.node.hostname}, ${image} is no longer the image that ${name} runs: update the service in the Swarm to the image that you want`;
+  const remedy =
+    pinOf(skep.spec) === pinOf(swarm.spec)
+      ? "update the service in the Swarm to the image that you want"
+      : "a deploy to Skep has pinned another one. Run `skep migrate import` first";
+  return `on ${other.node.hostname}, ${imageOf(swarm.spec)} is no longer the image that ${name} runs: ${remedy}`;
 }
 
 /** A deploy to the held service, or `back --force`, has left another spec in Skep. */

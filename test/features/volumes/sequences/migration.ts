@@ -159,6 +159,8 @@ export const MIGRATION: Sequences = {
       await ok(migrate(stage, "back"));
       await write(3);
       await ok(stage.skep("migrate", "import"));
+      await ok(migrate(stage, "move"));
+      await write(3);
     },
   },
   "swarm-changes": {
