@@ -10,8 +10,9 @@ import { shellWord } from "../../../shared/util/plain-text.ts";
 import { reportsCopies } from "../../volumes/copies.ts";
 import { binds } from "../../volumes/home.ts";
 import { overdueMs } from "../volume-backups/due.ts";
+import { type ShadowedFolder, shadowedFolders } from "../volume-backups/left-out.ts";
 import type { CopiesView } from "../volume-copies/copies-loop.ts";
-import { type Finding, nodeSubject, type Scene } from "./finding.ts";
+import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { gistOf, hashOf, namesOf, printedIn, reasonText, sentence } from "./wording.ts";
 
 const OVERDUE_MS = 3_600_000;
@@ -22,6 +23,7 @@ export function backupFindings(scene: Scene, copies?: CopiesView): readonly Find
     ...failureFindings(scene),
     ...records.flatMap((record) => dropFinding(scene, record) ?? []),
     ...records.flatMap((record) => lapseFinding(scene, record, copies) ?? []),
+    ...shadowedFolders(scene.tx).map((folder) => shadowFinding(scene, folder)),
   ];
 }
 
@@ -88,6 +90,22 @@ function lapseFinding(
       text: "Change the service so that the volume is backed up. If it needs no backups, say so.",
       command: acceptCommand("stop", shellWord(id)),
     },
+  };
+}
+
+function shadowFinding(scene: Scene, { service, home, owner }: ShadowedFolder): Finding {
+  const [name, other] = [serviceSubject(service).name, serviceSubject(owner).name];
+  return {
+    ...aboutVolume(scene, `backup-shadowed ${service.id}`, home.id),
+    title: `Volume ${namesOf([home.id])} of ${name} is not backed up`,
+    cause: `The volume binds a folder on each node, and only the one on the node of ${other} is backed up.`,
+    startedMs: scene.now,
+    consequences: [{ text: `No backup holds what ${name} writes on ${home.hostname}` }],
+    next: {
+      text: `Give the volume of ${name} a name of its own, with the same options. Or run both services on one node.`,
+      command: `docker service inspect ${shellWord(name)}`,
+    },
+    nodes: [{ id: home.nodeId, name: home.hostname }],
   };
 }
 

@@ -74,7 +74,7 @@ export function isLeftToSwarm(tx: ReadTx, service: Pick<Service, "migration">): 
   return isHeldForMigration(service) && storesGuards(tx);
 }
 
-/** A volume that several services want backed up belongs to the oldest of them. */
+/** A volume that several services want backed up belongs to the oldest that has run with it. */
 export function jobsOf(
   tx: ReadTx,
   services: Iterable<Service> = tx.all("service"),
@@ -100,13 +100,13 @@ export function jobsOf(
     slots.sort((a, b) => Number(!a.task) - Number(!b.task) || a.slot - b.slot);
     return slots.flatMap(({ slot, task }) => {
       const names = volumesToBackUp(service, slot).filter((name) => !taken.has(name));
-      for (const name of names) taken.add(name);
       const homes = names.flatMap((name) => {
         if (isBound(tx, service, slot, name))
           return standInHome(tx, name, tasks.get(slot) ?? []) ?? [];
         const home = tx.get("volumeHome", name);
         return binds(home) && home.used ? home : [];
       });
+      for (const { id } of homes) taken.add(id);
       // A volume that its node can't back up fails alone.
       const byNode = groupBy(homes, (home) => `${home.nodeId} ${isTooOldFor(tx, home)}`);
       return [...byNode.values()].map((some) => ({ service, settings, slot, task, homes: some }));

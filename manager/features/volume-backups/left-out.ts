@@ -1,11 +1,12 @@
 /** Names the mounts that a service may write, and that its backups leave out. */
 import { isSystemPath } from "../../../shared/domain/folders.ts";
-import type { Service } from "../../../shared/domain/objects.ts";
+import type { Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { Mount } from "../../../shared/domain/spec.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { isAt } from "../../volumes/home.ts";
 import { needsHome } from "../../volumes/policy.ts";
 import { isBound } from "./bound.ts";
-import { findJob, volumeOfMount } from "./jobs.ts";
+import { type BackupJob, findJob, jobsOf, volumeOfMount } from "./jobs.ts";
 import { isNotLocal, NOT_LOCAL, severalTasks } from "./lapse.ts";
 
 type Described = Pick<Service, "id" | "spec">;
@@ -18,6 +19,34 @@ export function leftOutMounts(tx: ReadTx, service: Described): readonly string[]
     const reason = whyLeftOut(tx, service, mount);
     const what = Source ? `${Type === "bind" ? "folder" : "volume"} ${Source}` : "the volume";
     return reason === undefined ? [] : `${what} at ${Target}, because ${reason}`;
+  });
+}
+
+/** A node's folder that no backup holds, because another node's has the volume's name too. */
+export interface ShadowedFolder {
+  readonly service: Service;
+  /** The stand-in on the service's node. */
+  readonly home: VolumeHome;
+  /** The service whose node is backed up. */
+  readonly owner: Service;
+}
+
+export function shadowedFolders(tx: ReadTx): readonly ShadowedFolder[] {
+  const homesOf = ({ service, homes }: BackupJob) => homes.map((home) => ({ service, home }));
+  const saved = new Map(
+    jobsOf(tx)
+      .flatMap(homesOf)
+      .map((one) => [one.home.id, one]),
+  );
+  const wanted = [...tx.all("service")].flatMap((one) => jobsOf(tx, [one]).flatMap(homesOf));
+  return wanted.flatMap(({ service, home }) => {
+    const other = saved.get(home.id);
+    if (other === undefined || isAt(other.home, home.nodeId, (id) => tx.get("node", id))) return [];
+    // Without a task, the stand-in is only the node of the last backup.
+    const wasThere = tx
+      .by("task", "service", service.id)
+      .some(({ nodeId }) => nodeId === home.nodeId);
+    return wasThere ? { service, home, owner: other.service } : [];
   });
 }
 

@@ -298,6 +298,30 @@ describe("a volume that binds a folder", () => {
     ]);
   });
 
+  test("is a problem while a second service with backups runs on another node", async () => {
+    const first = await deploy({}, [MOUNT]);
+    const on = (is: string) => ({ Placement: { Constraints: [`node.id${is}${first}`] } });
+    const spec = mounting([MOUNT], { Labels: LABELS });
+    await cluster.create("other", { ...spec, TaskTemplate: { ...spec.TaskTemplate, ...on("!=") } });
+    await cluster.run();
+    await seriesAt(first);
+    expect(problems()).toEqual([
+      expect.stringMatching(/data of other is not backed up.*node of db/),
+    ]);
+    await cluster.update("other", { TaskTemplate: on("==") });
+    await cluster.run();
+    expect(problems()).toEqual([]);
+  });
+
+  test("is backed up for a younger service if the older one has never run", async () => {
+    await cluster.create(
+      "idle",
+      mounting([MOUNT], { Labels: LABELS, Mode: { Replicated: { Replicas: 0 } } }),
+    );
+    await cluster.run();
+    await seriesAt(await deploy({}, [MOUNT]));
+  });
+
   test("is restored as a plain volume only for a service that mounts one", async () => {
     const Series = await seriesAt(await deploy({}, [MOUNT]));
     await cluster.remove("db");
