@@ -110,11 +110,15 @@ function awayText(records: VolumeRecords, choices: Choices): string | undefined 
     .flatMap((name) => copiesWithData(records, name).slice(0, 1))
     .filter((copy) => !isUsable(records, copy));
   if (away.length === 0) return undefined;
-  // A node that answers sets a copy aside as soon as no container uses it.
   const busy = away.filter(({ nodeId }) => canAnswer(records.nodeOf(nodeId)));
   const hosts = [...new Set(busy.map(({ hostname }) => hostname))].join(", ");
-  const remedy = hosts && ` First remove the containers on ${hosts} that use it, if any do.`;
+  const remedy = hosts && ` ${freeCopyAdvice(hosts)}.`;
   return `${whoHas(away)}, but can't offer that now.${remedy}`;
+}
+
+/** A node that answers sets a copy aside as soon as no container uses it. */
+export function freeCopyAdvice(hosts: string): string {
+  return `First remove the containers on ${hosts} that use it, if any do`;
 }
 
 function isHomeDown(records: VolumeRecords, { sources }: Way): boolean {

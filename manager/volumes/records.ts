@@ -1,5 +1,4 @@
 /** What the store says about a volume. A `VolumeView` answers the same from memory. */
-import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type {
   Cluster,
   Node,
@@ -11,7 +10,7 @@ import type {
 } from "../../shared/domain/objects.ts";
 import type { ReadTx } from "../store/types.ts";
 import { engineOf, isAt, isReachable, type NodeOf } from "./home.ts";
-import { needsHome } from "./policy.ts";
+import { VolumeView } from "./volume-view.ts";
 
 export interface VolumeRecords {
   readonly nodeOf: NodeOf;
@@ -27,6 +26,7 @@ export interface VolumeRecords {
 }
 
 export function recordsOf(tx: ReadTx): VolumeRecords {
+  let view: VolumeView | undefined;
   return {
     nodeOf: (id) => tx.get("node", id),
     get restored() {
@@ -36,22 +36,12 @@ export function recordsOf(tx: ReadTx): VolumeRecords {
     homeOf: (name) => tx.get("volumeHome", name),
     backupOf: (name) => tx.get("volumeBackup", name),
     movesOf: (name) => tx.by("volumeMove", "volume", name),
-    servicesOf: (name) =>
-      [...tx.all("service")]
-        .filter((service) => keeps(tx, service, name))
-        .sort((a, b) => (a.id < b.id ? -1 : 1)),
+    servicesOf: (name) => {
+      view ??= VolumeView.of(tx);
+      return view.servicesOf(name);
+    },
     recordedCopiesOf: (name) => tx.by("volumeCopy", "volume", name),
   };
-}
-
-function keeps(tx: ReadTx, { id, spec }: Service, name: string): boolean {
-  const isPerSlot = localVolumesOf(spec, id, 1).some(({ perSlot }) => perSlot);
-  const slots = isPerSlot ? tx.by("task", "service", id).map(({ slot }) => slot) : [];
-  return [1, ...slots].some((slot) =>
-    localVolumesOf(spec, id, slot).some(
-      (volume) => volume.name === name && needsHome(spec, volume),
-    ),
-  );
 }
 
 /** The home's node if that is up; else the ready node that its machine has become by joining again. */

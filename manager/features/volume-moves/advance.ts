@@ -7,6 +7,7 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { isJob, modeOf, restartRulesOf } from "../../orchestrator/policy.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
+import { freeCopyAdvice } from "../../volumes/advice.ts";
 import { copiesOf, hasOtherData, storesCopies } from "../../volumes/copies.ts";
 import { isLive } from "../../volumes/current-home.ts";
 import { isReachable } from "../../volumes/home.ts";
@@ -72,7 +73,7 @@ function probing(facts: MoveFacts): Verdict {
   if (outdated !== undefined)
     return waitAtMost(
       facts,
-      `waits until ${targetHostname} has put away its outdated copy of ${outdated}. First remove the containers on ${targetHostname} that use it, if any do`,
+      `waits until ${targetHostname} has put away its outdated copy of ${outdated}. ${freeCopyAdvice(targetHostname)}`,
     );
   if (!facts.isDone || probes.includes(undefined)) return waitAtMost(facts, facts.waitsFor);
   const volumes = move.volumes.map((volume, at): MovedVolume => {
