@@ -271,3 +271,16 @@ test("the way back names a service that only Skep has, and leaves it there with 
   expect(await refused("skep migrate back")).toContain("the Swarm lacks reader");
   expect(await ok("skep migrate back --force")).toMatch(/reader +stays in Skep/);
 });
+
+test("the way back knows a machine that has joined again", async () => {
+  await played("swarm: migrate-move, rejoin home 3");
+  await operator.sleep(30);
+  expect(await ok("skep migrate back")).toContain("runs in the Swarm");
+  expect(writers()).toBe("b");
+});
+
+test("the way back takes no rebooted namesake for a node that is down", async () => {
+  await played("swarm: migrate-move, rejoin home 0");
+  await operator.sleep(30);
+  expect(await refused("skep migrate back")).toContain("may be another machine than the host-b");
+});
