@@ -10,6 +10,8 @@ export interface CondaPackage {
 }
 
 export const CONDA = {
+  // Debian's build of it starts three times as slowly, and the tests start it thousands of times.
+  "docker-cli-28": { spec: "docker-cli=28", folder: "docker-cli-28", command: "docker" },
   "docker-cli": { spec: "docker-cli=29", folder: "docker-cli-29", command: "docker" },
   node: { spec: "nodejs=26", folder: "conda-node-26", command: "node" },
   rclone: { spec: "rclone", folder: "conda-rclone", command: "rclone" },

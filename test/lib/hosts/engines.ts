@@ -28,6 +28,7 @@ interface EngineKind {
   readonly programs?: string;
 }
 
+export const CLI_28 = `${CONDA["docker-cli-28"].folder}/bin`;
 export const CLI_29 = `${CONDA["docker-cli"].folder}/bin`;
 /** No package source has this engine: see CONTRIBUTING.md. */
 export const DOCKER_29 = "docker-29";
@@ -103,7 +104,7 @@ const podman: DaemonCommand = (folder, socket) => [
 
 export const ENGINES: Readonly<Record<EngineName, EngineKind>> = {
   "docker-20": { release: BOOKWORM, command: dockerd },
-  "docker-28": { release: FORKY, command: dockerd },
+  "docker-28": { release: FORKY, command: dockerd, programs: CLI_28 },
   // The image store that Docker 29 uses by default.
   "docker-28-containerd": {
     release: FORKY,
@@ -112,5 +113,5 @@ export const ENGINES: Readonly<Record<EngineName, EngineKind>> = {
   },
   "docker-29": { release: FORKY, command: dockerd, programs: DOCKER_29 },
   podman: { release: FORKY, command: podman, programs: CLI_29 },
-  none: { release: FORKY },
+  none: { release: FORKY, programs: CLI_28 },
 };

@@ -11,7 +11,7 @@ import { cannotInstall, findCommand, install } from "../machine.ts";
 import { prepareReleases } from "../release.ts";
 import { installCondaPackages } from "./conda.ts";
 import { CACHE, debianRoot } from "./debian.ts";
-import { ENGINES, FORKY, SERVERS, TRIXIE } from "./engines.ts";
+import { CLI_28, ENGINES, FORKY, SERVERS, TRIXIE } from "./engines.ts";
 import { Sandbox } from "./sandbox.ts";
 import { STANDARD_PATH, System } from "./system.ts";
 
@@ -67,7 +67,7 @@ export async function runInside(
       const link = system.file(`/usr/local/bin/${name}`);
       if (!existsSync(link)) symlinkSync(join(dirname(npm), `${name}-cli.js`), link);
     }
-    const path = `PATH=${STANDARD_PATH}:${dirname(process.execPath)}`;
+    const path = `PATH=${join(CACHE, CLI_28)}:${STANDARD_PATH}:${dirname(process.execPath)}`;
     const network = ownNetwork ? ["sh", "-euc", OWN_NETWORK, "sh"] : [];
     const inside = ["env", "-C", process.cwd(), path, ...network, ...words];
     const [command = "", ...args] = [...system.enter, ...inside];
