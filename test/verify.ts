@@ -58,19 +58,17 @@ async function installNewestNode(folder: string): Promise<OtherNode> {
 }
 
 /** Returns nothing if the run has stopped. */
-async function checksAndNpmTest(
+async function npmTest(
   steps: Steps,
   newest: Promise<OtherNode>,
 ): Promise<AfterNpmTest | undefined> {
-  for (const [name, command] of Object.entries(CHECKS)) await steps.run(name, () => check(command));
   let after: AfterNpmTest | undefined;
   await steps.run("npm test", async () => {
+    const report = await runForReport("npm test", ["npm", "test", "--silent"]);
     // A test may quote code whose imports lead nowhere.
     const read = (path: string): string => (existsSync(path) ? readFileSync(path, "utf8") : "");
     const repeated = (await filesOf("unit")).filter((path) => touchesNode(path, read));
-    const other = await newest;
-    const report = await runForReport("npm test", ["npm", "test", "--silent"]);
-    after = { unfinished: unfinishedFiles(report), newest: other, repeated };
+    after = { unfinished: unfinishedFiles(report), newest: await newest, repeated };
     return withoutLeftOut(report);
   });
   return STOP.isAsked ? undefined : after;
@@ -83,15 +81,11 @@ function processorMs(): { all: number; busy: number } {
   return { all, busy: times.reduce((rest, { idle }) => rest - idle, all) };
 }
 
-async function allTests(
-  steps: Steps,
-  newest: Promise<OtherNode>,
-  debian: Promise<boolean>,
-): Promise<RunReport> {
+async function otherTests(after: AfterNpmTest, debian: Promise<boolean>): Promise<RunReport> {
   const before = processorMs();
   const files = await filesOf("integration");
   const queue = new Queue(files, DURATIONS);
-  const lanes = verifyLanes(checksAndNpmTest(steps, newest), queue, cannotInstall() === undefined);
+  const lanes = verifyLanes(after, queue, cannotInstall() === undefined);
   const report = await runTests(lanes, debian);
   const { all, busy } = processorMs();
   const percent = Math.round((100 * (busy - before.busy)) / (all - before.all));
@@ -107,7 +101,12 @@ async function verify(steps: Steps): Promise<void> {
   const [debian, newest] = [prepareDebian(), installNewestNode(join(RUN_FOLDER, "node"))];
   const downloads = Promise.allSettled([debian, newest]);
   await steps.run("types and build", () => check(["npm", "run", "--silent", "build"]));
-  await steps.run("all checks and tests", () => allTests(steps, newest, debian));
+  // No cluster runs yet: these get no second try, and their failures should show soon.
+  await Promise.all(
+    Object.entries(CHECKS).map(([name, command]) => steps.run(name, () => check(command))),
+  );
+  const after = await npmTest(steps, newest);
+  if (after !== undefined) await steps.run("all other tests", () => otherTests(after, debian));
   await downloads;
   await steps.run("a cluster with exec on the newest Node", async () => {
     if (skipBecause(cannotInstall())) return EMPTY_REPORT;

@@ -23,48 +23,48 @@ function piecesOf(project: string, tests: string, paths: readonly string[]): rea
 }
 
 /** Returns each lane's batches. The lanes take turns. */
-function play(lanes: readonly Lane[]): Promise<readonly (readonly Batch[])[]> {
-  return Promise.all(
-    lanes.map(async (lane) => {
-      const batches: Batch[] = [];
-      for await (const batch of lane) batches.push(batch);
-      return batches;
-    }),
-  );
+function play(lanes: readonly Lane[]): readonly (readonly Batch[])[] {
+  const iterators = lanes.map((lane) => lane[Symbol.iterator]());
+  const batches = lanes.map((): Batch[] => []);
+  for (;;) {
+    const turn = iterators.map((lane) => lane.next());
+    if (turn.every(({ done }) => done)) return batches;
+    for (const [at, { done, value }] of turn.entries()) if (!done) batches[at].push(value);
+  }
 }
 
-async function coveredBy(lanes: readonly Lane[]): Promise<readonly string[]> {
-  return (await play(lanes))
+function coveredBy(lanes: readonly Lane[]): readonly string[] {
+  return play(lanes)
     .flat()
     .filter(({ repeatsOn }) => repeatsOn === undefined)
     .flatMap(({ projects, tests, paths }) => projects.flatMap((p) => piecesOf(p, tests, paths)))
     .sort();
 }
 
-test.each([true, false])("verify runs every test once, with a Debian: %s", async (hasDebian) => {
-  const lanes = verifyLanes(Promise.resolve(AFTER), queue(), hasDebian);
-  expect(await coveredBy([...EARLY_LANES, ...lanes])).toEqual(EVERYTHING);
+test.each([true, false])("verify runs every test once, with a Debian: %s", (hasDebian) => {
+  const lanes = verifyLanes(AFTER, queue(), hasDebian);
+  expect(coveredBy([...EARLY_LANES, ...lanes])).toEqual(EVERYTHING);
 });
 
-test.each([true, false])("so does npm test with paths, with a Debian: %s", async (hasDebian) => {
-  expect(await coveredBy(chosenLanes(["a"], queue(), hasDebian))).toEqual(EVERYTHING);
+test.each([true, false])("so does npm test with paths, with a Debian: %s", (hasDebian) => {
+  expect(coveredBy(chosenLanes(["a"], queue(), hasDebian))).toEqual(EVERYTHING);
 });
 
-test("one lane has all files that use the machine's network", async () => {
-  const lanes = await play(verifyLanes(Promise.resolve(AFTER), queue(), true));
+test("one lane has all files that use the machine's network", () => {
+  const lanes = play(verifyLanes(AFTER, queue(), true));
   const online = lanes
     .map((lane) => lane.filter(({ inDebian }) => inDebian === "with the machine's network"))
     .filter((batches) => batches.length > 0);
   expect(online.map((lane) => lane.flatMap(({ paths }) => paths))).toEqual([PACKAGES]);
 });
 
-test("without a Debian, one lane has all integration tests", async () => {
-  const lanes = await play(verifyLanes(Promise.resolve(AFTER), queue(), false));
+test("without a Debian, one lane has all integration tests", () => {
+  const lanes = play(verifyLanes(AFTER, queue(), false));
   const isIntegration = ({ projects }: Batch): boolean => projects.includes("integration");
   expect(lanes.filter((lane) => lane.some(isIntegration))).toHaveLength(1);
 });
 
-test("npm test needs the tests' Debian only for chosen integration tests", async () => {
-  const lanes = await play([...EARLY_LANES, ...chosenLanes(["a"], new Queue([], {}), false)]);
+test("npm test needs the tests' Debian only for chosen integration tests", () => {
+  const lanes = play([...EARLY_LANES, ...chosenLanes(["a"], new Queue([], {}), false)]);
   expect(lanes.flat().filter(({ inDebian }) => inDebian)).toEqual([]);
 });

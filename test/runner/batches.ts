@@ -27,9 +27,9 @@ export interface OtherNode {
 }
 
 /** A lane runs its batches one after the other. All lanes run at the same time. */
-export type Lane = Iterable<Batch> | AsyncIterable<Batch>;
+export type Lane = Iterable<Batch>;
 
-/** What verify's lanes wait for. */
+/** What verify's lanes need to know. */
 export interface AfterNpmTest {
   /** The files of which `npm test` left tests out. */
   readonly unfinished: readonly string[];
@@ -61,33 +61,28 @@ export function chosenLanes(
 }
 
 /**
- * Two lanes start at once, beside `npm test`. The other two wait for it, because its tests get no
- * second try and need their share of the processor.
- * @param npmTest resolves with nothing if the run has failed by then
+ * The lanes that follow `npm test`. The first one also has the files that download.
+ * @param hasDebian without it, all files share the machine's network, and must take turns
  */
 export function verifyLanes(
-  npmTest: Promise<AfterNpmTest | undefined>,
+  after: AfterNpmTest,
   queue: Queue,
   hasDebian: boolean,
 ): readonly Lane[] {
-  async function* onMachineNetwork(): AsyncIterable<Batch> {
-    const after = await npmTest;
-    if (after === undefined) return;
-    const { repeated: paths, newest: repeatsOn } = after;
-    yield { projects: ["unit"], tests: "all", paths, repeatsOn, isNiced: true };
+  function* onMachineNetwork(): Iterable<Batch> {
     yield* integration(queue, (path) => !isOffline(path));
     yield* integration(queue);
   }
-  async function* withoutClusters(): AsyncIterable<Batch> {
-    const after = await npmTest;
-    if (after === undefined) return;
+  function* withoutClusters(): Iterable<Batch> {
+    const { unfinished, repeated, newest: repeatsOn } = after;
     const projects = ["unit", "sim", "processes"] as const;
     const inDebian = "with its own network";
-    yield { projects, tests: "later", paths: after.unfinished, inDebian, isNiced: true };
+    yield { projects, tests: "later", paths: unfinished, inDebian, isNiced: true };
+    yield { projects: ["unit"], tests: "all", paths: repeated, repeatsOn, isNiced: true };
     if (hasDebian) yield* integration(queue, (path) => LIGHT.test(path));
   }
-  const atOnce = hasDebian ? [integration(queue, isOffline), integration(queue, isOffline)] : [];
-  return [onMachineNetwork(), withoutClusters(), ...atOnce];
+  const offline = hasDebian ? [integration(queue, isOffline), integration(queue, isOffline)] : [];
+  return [onMachineNetwork(), withoutClusters(), ...offline];
 }
 
 function isOffline(path: string): boolean {

@@ -44,7 +44,7 @@ export async function runLanes(lanes: readonly Lane[], runner: Runner): Promise<
 
 async function runLane(lane: Lane, runner: Runner): Promise<readonly FirstRun[]> {
   const runs: FirstRun[] = [];
-  for await (const batch of lane) {
+  for (const batch of lane) {
     if (runner.stop.isAsked) break;
     const report = await runBatch(batch, runner);
     if (hasFinalFailure(report)) runner.stop.ask();

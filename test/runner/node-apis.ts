@@ -6,6 +6,8 @@ const IMPORT = /^(?:import|export) (?!type )[^;]*?from "([^"]+)"|\bimport\("([^"
 const PURE = /^(vitest|fast-check|raft-ts|protobufjs|node:(assert|events|path))\b/;
 /** These search Skep's own logic with many examples, which a second Node would only replay. */
 const SEARCH = /\.(prop|sim)\.test\.ts$/;
+/** The tests' own tools are no part of Skep. */
+const TOOLS = /^test\/(lib|programs|runner)\//;
 
 /**
  * True if the test, or a module that it imports, imports a module of Node or a package. Modules
@@ -13,7 +15,7 @@ const SEARCH = /\.(prop|sim)\.test\.ts$/;
  * @param read returns a file's text
  */
 export function touchesNode(test: string, read: (path: string) => string): boolean {
-  if (SEARCH.test(test)) return false;
+  if (SEARCH.test(test) || TOOLS.test(test)) return false;
   const importsOf = (path: string): readonly string[] =>
     [...read(path).matchAll(IMPORT)].map(([, plain, lazy]) => plain ?? lazy ?? "");
   const isOwn = (name: string): boolean => name.startsWith(".");
