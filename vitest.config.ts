@@ -27,6 +27,20 @@ const RUN = runFolder();
 const experimental =
   RUN === undefined ? {} : { fsModuleCache: true, fsModuleCachePath: join(RUN, "modules") };
 
+/**
+ * Node itself loads what these tests import, and tsconfig.json leads it to raft-ts's source. That is
+ * faster than Vite's runner, in which every use of an import calls a getter.
+ */
+const inOneProcess = {
+  tags,
+  execArgv: ["--import", "tsx"],
+  experimental,
+  server: { deps: { external: [/(?<!\.test)\.tsx?$/] } },
+  // They keep nothing in modules, so that files can share a process and what it has loaded.
+  isolate: false,
+  maxWorkers: availableParallelism(),
+};
+
 /** Tests of one process: they need nothing but Node. */
 const unit = {
   resolve: { alias },
@@ -35,16 +49,12 @@ const unit = {
     // It takes every file that no other project takes, so that no test is forgotten.
     include: ["**/*.test.ts"],
     exclude: [...BUILT, ...SIM, ...INTEGRATION],
-    tags,
-    experimental,
+    ...inOneProcess,
     setupFiles: [oneSeed],
     // Properties have many examples, and `npm test` runs them at a low priority.
     testTimeout: 240_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 20_000 } },
-    // They keep nothing in modules, so that files can share a process and what it has loaded.
-    isolate: false,
-    maxWorkers: availableParallelism(),
     sequence: { groupOrder: 0 },
   },
 };
@@ -56,10 +66,8 @@ const sim = {
     name: "sim",
     include: SIM,
     exclude: BUILT,
-    tags,
-    experimental,
+    ...inOneProcess,
     testTimeout: 600_000,
-    maxWorkers: availableParallelism(),
     sequence: { groupOrder: 1 },
   },
 };
