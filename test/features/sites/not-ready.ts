@@ -66,7 +66,13 @@ export function notReady(use: () => World): void {
     const world = use();
     await world.create("half", "half.example.com:8080", ...SPREAD);
     await bothAnswer(world, "half.example.com");
-    // A request that the node had taken would be lost with it, so the load starts afterwards.
+    // A request on a connection to the node would be lost with it. So the load starts afterwards,
+    // and after the edges have closed their idle connections.
+    for (const edge of world.edges) {
+      await eventually(`${edge.name} has no connection to a task`, WAIT_MS, async () => {
+        return (await edge.runOk("ss", "-Htn", "state", "established", "dport = :8080")) === "";
+      });
+    }
     world.worker.powerOff();
     try {
       const { byTask, slowestMs } = await world.expectNoFailure(

@@ -110,7 +110,8 @@ export function upkeep(use: () => World): void {
     await world.served("xn--bcher-kva.example.com");
     await world.served("odd.example.com/api/books");
     await world.served("www.odd.example.com", world.edges, 308);
-    const window = ["--since=10m", "--until=0s", "--filter=type=certificate"];
+    // The CLI would round `0s` down to a whole second.
+    const window = ["--since=10m", `--until=${Date.now() / 1000}`, "--filter=type=certificate"];
     expect(await world.docker("events", ...window)).toMatch(/create odd\.example\.com/);
   });
 
