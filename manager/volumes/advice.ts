@@ -117,8 +117,13 @@ function awayText(records: VolumeRecords, choices: Choices): string | undefined 
 }
 
 /** A node that answers sets a copy aside as soon as no container uses it. */
-export function freeCopyAdvice(hosts: string): string {
+function freeCopyAdvice(hosts: string): string {
   return `First remove the containers on ${hosts} that use it, if any do`;
+}
+
+/** For whatever can't go on while the node has an outdated copy under the volume's name. */
+export function putAwayReason(hostname: string, name: string): string {
+  return `waits until ${hostname} has put away its outdated copy of volume ${name}. ${freeCopyAdvice(hostname)}`;
 }
 
 function isHomeDown(records: VolumeRecords, { sources }: Way): boolean {

@@ -5,7 +5,7 @@ import type { Node, Task, VolumeMove } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type NodeId, specRevisionId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
-import { disputeAdvice } from "./advice.ts";
+import { disputeAdvice, putAwayReason } from "./advice.ts";
 import { reportsCopies } from "./copies.ts";
 import { isAt, isReachable } from "./home.ts";
 import { recordsOf, type VolumeRecords } from "./records.ts";
@@ -50,7 +50,7 @@ function reasonOf(move: VolumeMove, name: string, nodeId: NodeId | undefined): s
   }
   if (nodeId === undefined || !leavesCopyOn(move, name, nodeId)) return undefined;
   const hostname = nodeId === move.sourceId ? move.sourceHostname : move.targetHostname;
-  return `waits until ${hostname} has put away its outdated copy of volume ${name}`;
+  return putAwayReason(hostname, name);
 }
 
 function copyReason(records: VolumeRecords, name: string, nodeId?: NodeId): string | undefined {
@@ -59,7 +59,7 @@ function copyReason(records: VolumeRecords, name: string, nodeId?: NodeId): stri
     if (copy.isInUse && isReachable(records.nodeOf(copy.nodeId)))
       return `waits for the end of a container on ${hostname}, which may still write volume ${name}. If it never ends: \`docker node rm --force ${copy.nodeId}\``;
     if (role === "other" && fate && nodeId !== undefined && isAt(copy, nodeId, records.nodeOf))
-      return `waits until ${hostname} has put away its copy of volume ${name}`;
+      return putAwayReason(hostname, name);
   }
   return undefined;
 }

@@ -1,5 +1,6 @@
 /** What the beginning of a service's way asks of its volumes, and does to their homes. */
 
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import type { Node, Service } from "../../../shared/domain/objects.ts";
 import type { FoundHome, SeenHome } from "../../../shared/features/migration/api.ts";
 import { volumesOfSlots } from "../../../shared/features/migration/swarm-volumes.ts";
@@ -7,6 +8,7 @@ import { isVolumeName } from "../../../shared/features/volume-copies/copy-names.
 import { refuse, show } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { WriteTx } from "../../store/types.ts";
+import { putAwayReason } from "../../volumes/advice.ts";
 import { storesHomes } from "../../volumes/claim.ts";
 import { currentHome } from "../../volumes/current-home.ts";
 import { binds, homeAt, writeHome } from "../../volumes/home.ts";
@@ -27,9 +29,9 @@ export function checkVolumesRest(
     const doomed = view.recordedCopiesOf(name).filter(({ role, fate }) => role === "other" && fate);
     const isBusy = ({ id }: Node): boolean =>
       hasOutdatedCopy(view, name, id) || doomed.some(({ nodeId }) => nodeId === id);
-    if ([...view.nodes()].some(isBusy)) {
-      refuse("", `a node has yet to put away its outdated copy of volume ${name}`, "UNAVAILABLE");
-    }
+    const busy = [...view.nodes()].find(isBusy);
+    if (busy !== undefined)
+      refuse("", `the migration ${putAwayReason(hostnameOf(busy), name)}`, "UNAVAILABLE");
   }
   for (const { Name, NodeID } of seen) {
     const home = currentHome(view, Name);

@@ -7,7 +7,7 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { isJob, modeOf, restartRulesOf } from "../../orchestrator/policy.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
-import { freeCopyAdvice } from "../../volumes/advice.ts";
+import { putAwayReason } from "../../volumes/advice.ts";
 import { copiesOf, hasOtherData, storesCopies } from "../../volumes/copies.ts";
 import { isLive } from "../../volumes/current-home.ts";
 import { isReachable } from "../../volumes/home.ts";
@@ -70,11 +70,7 @@ function probing(facts: MoveFacts): Verdict {
   const { targetId, targetHostname } = move;
   const probes = move.volumes.map((_, at) => facts.done(at, "target"));
   const outdated = namesOf(move).find((name) => hasOutdatedCopy(view, name, targetId));
-  if (outdated !== undefined)
-    return waitAtMost(
-      facts,
-      `waits until ${targetHostname} has put away its outdated copy of ${outdated}. ${freeCopyAdvice(targetHostname)}`,
-    );
+  if (outdated !== undefined) return waitAtMost(facts, putAwayReason(targetHostname, outdated));
   if (!facts.isDone || probes.includes(undefined)) return waitAtMost(facts, facts.waitsFor);
   const volumes = move.volumes.map((volume, at): MovedVolume => {
     if (volume.copy !== undefined) return volume;

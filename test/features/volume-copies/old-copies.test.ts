@@ -76,7 +76,7 @@ describe("the old copy", () => {
     expect(await cluster.ask("show-volume-moves", "data")).toMatchObject({
       Step: "probing",
       Waits:
-        "waits until host-a has put away its outdated copy of data. First remove the containers on host-a that use it, if any do",
+        "waits until host-a has put away its outdated copy of volume data. First remove the containers on host-a that use it, if any do",
     });
     cluster.disk("a").hanging.clear();
     await cluster.runTo("keeping");

@@ -350,7 +350,7 @@ describe("a move is given up", () => {
     await cluster.update("db", on("node.id==b"));
     await cluster.run();
     expect(cluster.reasonOf("db")).toBe(
-      "waits until host-b has put away its outdated copy of volume data",
+      "waits until host-b has put away its outdated copy of volume data. First remove the containers on host-b that use it, if any do",
     );
   });
 

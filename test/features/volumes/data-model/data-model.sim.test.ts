@@ -27,6 +27,7 @@ test.each([
   "plain: cut-off, stack-rm, jump, deploy, reconnect",
   "swarm: migrate-move, rejoin home 3, migrate-back",
   "plain: docker-run, stack-rm, move c, cut-off c, deploy",
+  "anywhere: move away, docker-run a, use a, use c, drain",
 ])("no data are lost in %s", async (text) => {
   const [sequence, acted] = [parseSequence(text), []];
   const failure = await play(sequence, { onActed: (step) => acted.push(step) });
