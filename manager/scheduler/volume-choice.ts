@@ -179,7 +179,7 @@ function waitFor(
     homes.every(({ fault }) => fault === undefined);
   const advice = areUp ? undefined : recoveryAdvice(input.view.volumes, homes, now);
   const text = areUp ? (moveAdvice(input, homes, keepers) ?? rollbackAdvice(input)) : advice?.text;
-  const reason = [cause, text, !advice?.isArriving && waysOut(names)].filter(Boolean).join(" ");
+  const reason = [cause, text, !advice?.isPending && waysOut(names)].filter(Boolean).join(" ");
   return { kind: "wait", reason, ...(advice?.until !== undefined && { until: advice.until }) };
 }
 

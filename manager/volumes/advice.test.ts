@@ -202,6 +202,36 @@ test("a dispute whose copy is out of reach offers a later backup before the home
   expect(advice.safeCommand).toBeUndefined();
 });
 
+const UNMEASURED = copy({ ...ON_C, size: undefined, meta: { createdMs: 999 } });
+
+test.each([
+  ["another copy", recoveryAdvice, { down: "b", copies: [copy({}), UNMEASURED] }],
+  ["a backup", recoveryAdvice, { down: "b", backupMs: 1, copies: [UNMEASURED] }],
+  ["a restored home", disputeAdvice, { copies: [{ ...UNMEASURED, isDisputed: true }] }],
+])("no command chooses between an unmeasured copy and %s", (_name, advise, state) => {
+  const advice = advise(recordsWith(state), [advise === disputeAdvice ? "data" : HOME]);
+  expect(advice).toEqual({ text: expect.stringMatching(/^host-c has a copy/), isPending: true });
+  expect(commandsIn(advice)).toEqual(["skep volume ls"]);
+});
+
+test.each([
+  ["is the only one", [UNMEASURED], "skep volume use data host-c"],
+  ["can't beat one that a container uses", [UNMEASURED, copy({ isInUse: true })], OLD],
+  ["is out of reach", [{ ...UNMEASURED, nodeId: "b" }, copy({})], OLD],
+])("the advice does not wait for the measurement of a copy that %s", (_name, copies, command) => {
+  expect(commandsIn(recoveryAdvice(recordsWith({ down: "b", copies }), [HOME]))).toEqual([command]);
+});
+
+test("a disputed copy comes before a namesake that somebody has made and written since", () => {
+  const namesake = copy({ ...ON_C, ...at(950), identity: "created:940" });
+  const copies = [copy({ isDisputed: true }), namesake];
+  const records = restoredWith({ home: { fault: "missing", isRestored: true }, copies }, "");
+  expect(commandsIn(disputeAdvice(records, ["data"]))).toEqual([OLD, "skep volume forget data"]);
+  // Without a home, such a volume is never disputed, although tasks may have used it.
+  const homeless = { ...records, homeOf: () => undefined };
+  expect(commandsIn(disputeAdvice(homeless, ["data"]))[0]).toBe("skep volume use data host-c");
+});
+
 test("a dispute about a copy that a Swarm runs with ends in the Swarm", () => {
   const copies = [copy({ ...ON_C, isDisputed: true, swarmService: "db" })];
   expect(commandsIn(disputeAdvice(recordsWith({ copies }), ["data"]))[0]).toBe(

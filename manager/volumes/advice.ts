@@ -22,6 +22,7 @@ import {
   isUsable,
   type Source,
   sourcesOf,
+  unmeasuredCopies,
 } from "./recovery.ts";
 
 export interface Advice {
@@ -31,8 +32,8 @@ export interface Advice {
   readonly until?: Instant;
   /** The first command line of the text, if it loses no write that the managers know of. */
   readonly safeCommand?: string;
-  /** True while data are on their way. An empty start would be refused then. */
-  readonly isArriving?: true;
+  /** True while data are on their way or being measured. That is no time to offer an empty start. */
+  readonly isPending?: true;
 }
 
 /** For each of a task's volumes, what it could go on with. */
@@ -138,7 +139,22 @@ function arrivalAdvice(records: VolumeRecords, names: readonly string[]): Advice
   const move = names
     .flatMap((name) => records.movesOf(name))
     .find((one) => bringsData(records, one));
-  return move && { text: `The data are on their way to ${move.targetHostname}.`, isArriving: true };
+  return move && { text: `The data are on their way to ${move.targetHostname}.`, isPending: true };
+}
+
+/** No command goes by a guess at which data are the newest. */
+function measuringAdvice(records: VolumeRecords, choices: Choices): Advice | undefined {
+  const copies = choices.flatMap((own) => {
+    const offered = own.find(({ kind }) => kind === "copy");
+    if (offered === undefined) return [];
+    const hasRival =
+      own.some(({ kind }) => kind === "home" || kind === "backup") ||
+      copiesWithData(records, offered.name).length > 1;
+    return hasRival ? unmeasuredCopies(records, offered.name) : [];
+  });
+  if (copies.length === 0) return undefined;
+  const text = `${whoHas(copies)}. Skep names the newest data once it has measured that. To choose sooner, take a copy from \`skep volume ls\` with the command "skep volume use".`;
+  return { text, isPending: true };
 }
 
 /**
@@ -159,6 +175,8 @@ export function recoveryAdvice(
   );
   if (arrival !== undefined) return arrival;
   const choices = homes.map((home) => sourcesOf(records, home.id, home));
+  const measuring = measuringAdvice(records, choices);
+  if (measuring !== undefined) return measuring;
   const ways = waysOf(records, choices, ["copy", "backup"]);
   const losesNothing = ({ sources }: Way): boolean =>
     sources.every(
@@ -202,6 +220,8 @@ export function disputeAdvice(
   const arrival = arrivalAdvice(records, names);
   if (arrival !== undefined) return arrival;
   const choices = names.map((name) => sourcesOf(records, name, records.homeOf(name)));
+  const measuring = measuringAdvice(records, choices);
+  if (measuring !== undefined) return measuring;
   const ways = waysOf(records, choices, ["copy", "home", "nothing"]);
   const texts = ways.map((way) => {
     const decided = way.sources.filter(({ name }) => disputed.includes(name));

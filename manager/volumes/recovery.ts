@@ -7,7 +7,7 @@ import { nodeMeets } from "../../shared/domain/constraint.ts";
 import { parseFolderName, shownName } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import type { Node, VolumeCopy, VolumeHome, VolumeMove } from "../../shared/domain/objects.ts";
-import { UNMARKED } from "../../shared/domain/volume-identity.ts";
+import { isMarked, UNMARKED } from "../../shared/domain/volume-identity.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
@@ -30,10 +30,25 @@ export function isTheVolume(records: VolumeRecords, { volume, identity }: Volume
   return identity !== "" && identity !== UNMARKED && identity === records.homeOf(volume)?.identity;
 }
 
-/** The copy has every write of its volume up to this time. */
+function hasEveryWrite(records: VolumeRecords, copy: VolumeCopy): boolean {
+  return copy.isInUse || isTheVolume(records, copy);
+}
+
+/**
+ * True for a namesake that Skep did not make, while other copies are disputed. Beside a restored
+ * home, it would be disputed too if it had the writes that followed the cluster's backup.
+ */
+function isBystander(records: VolumeRecords, copy: VolumeCopy): boolean {
+  const isForeign = copy.role === "other" && !isMarked(copy.identity);
+  const isOpen = records.homeOf(copy.volume)?.isRestored === true;
+  return isForeign && isOpen && !copy.isDisputed && isDisputed(records, copy.volume);
+}
+
+/** The copy has every write of its volume up to this time. Without a measurement it is a guess. */
 function dataTimeOf(records: VolumeRecords, copy: VolumeCopy): Instant {
-  if (copy.isInUse || isTheVolume(records, copy)) return Number.MAX_SAFE_INTEGER;
+  if (hasEveryWrite(records, copy)) return Number.MAX_SAFE_INTEGER;
   const writtenMs = copy.size?.lastWriteMs ?? copy.copiedMs ?? copy.meta.createdMs;
+  if (isBystander(records, copy)) return Math.min(writtenMs, records.restored?.backupMs ?? 0);
   return Math.max(writtenMs, copy.holder === undefined ? 0 : (copy.copiedMs ?? 0));
 }
 
@@ -48,6 +63,16 @@ export function copiesWithData(records: VolumeRecords, name: string): readonly V
 
 export function isUsable(records: VolumeRecords, copy: VolumeCopy): boolean {
   return canAnswer(records.nodeOf(copy.nodeId)) && !awaitsSetAside(copy);
+}
+
+/** The copies that may be the volume's newest or be empty, until their nodes have measured them. */
+export function unmeasuredCopies(records: VolumeRecords, name: string): readonly VolumeCopy[] {
+  const usable = copiesWithData(records, name).filter((copy) => isUsable(records, copy));
+  if (usable.some((copy) => hasEveryWrite(records, copy))) return [];
+  const recorded = records.recordedCopiesOf(name);
+  return usable.filter(
+    (copy) => recorded.includes(copy) && (copy.size ?? copy.copiedMs) === undefined,
+  );
 }
 
 /** In a dispute, `skep volume use` with the home also takes the one copy that a move left there. */

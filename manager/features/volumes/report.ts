@@ -108,9 +108,11 @@ function adviceOf(
   const homes = all.map((one) => currentHome(view, one)).filter(binds);
   const lost = homes.filter((one) => isLost(view, one));
   const names = lost.map(({ id }) => shownName(id)).join(" ");
+  const advice = disputeAdvice(view, all) ?? recoveryAdvice(view, homes);
+  const offersEmpty = waiting.length > 0 && !advice?.isPending;
   const ways = [
-    disputeAdvice(view, all)?.text ?? recoveryAdvice(view, homes)?.text,
-    waiting.length > 0 && `To start without the data: \`skep volume forget ${names}\`.`,
+    advice?.text,
+    offersEmpty && `To start without the data: \`skep volume forget ${names}\`.`,
   ].filter(Boolean);
   return ways.length === 0 ? {} : { Advice: `volume ${name} is out of reach. ${ways.join(" ")}` };
 }
