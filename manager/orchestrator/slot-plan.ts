@@ -63,7 +63,7 @@ export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): 
         holder === undefined ? startOf(plan, service, task, slot) : endOfDelay(task, now);
       if (startsAt > now) plan.wake(startsAt, slot.key);
       else if (holder === undefined) plan.act(desire(task, goal));
-      else planTakeover(plan, task, holder);
+      else planTakeover(plan, service, task, holder);
     }
   }
 }

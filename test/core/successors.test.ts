@@ -421,3 +421,17 @@ describe.each([
     expect([status(), versions(cluster)]).toEqual([undefined, [2, 2, 2]]);
   });
 });
+
+test.each([
+  ["no volume", mounting([], on("b"))],
+  ["a volume that may be anywhere", mounting(["data"], { ...on("b"), ...labelled("anywhere") })],
+])("a service with %s leaves its dead node once its constraint is gone", async (_, spec) => {
+  const { cluster, status } = await running(spec);
+  await cluster.setState("b", "down");
+  await cluster.run(20);
+  await cluster.update("s", { TaskTemplate: { Placement: { Constraints: [] } } });
+  await cluster.run(15);
+  const wanted = cluster.tasks("s").filter(isWanted);
+  expect(wanted).toMatchObject([{ specVersion: 2, status: { state: "running" } }]);
+  expect(status().state).toBe("completed");
+});
