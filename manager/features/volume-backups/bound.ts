@@ -27,22 +27,32 @@ export function isBound(tx: ReadTx, { id, spec }: Described, slot: number, name:
   return !mounts(spec, id, slot, name) && mounts(withPlainVolumes(spec), id, slot, name);
 }
 
-/**
- * Returns a stand-in for the home, which is never stored: the node where the slot last ran with the
- * volume, or else the node of its last backup.
- */
-export function standInHome(
-  tx: ReadTx,
-  name: string,
-  tasks: readonly Task[],
-): VolumeHome | undefined {
+function lastUserOf(tx: ReadTx, name: string, tasks: readonly Task[]): Task | undefined {
   const hasUsedIt = (task: Task): boolean => {
     const { serviceId, specVersion, slot } = task;
     const { spec = {} } = tx.get("specRevision", specRevisionId(serviceId, specVersion)) ?? {};
     return hasRun(task) && mounts(withPlainVolumes(spec), serviceId, slot, name);
   };
-  const [task] = tasks.filter(hasUsedIt).sort((a, b) => b.meta.createdMs - a.meta.createdMs);
-  const last = tx.get("volumeBackup", name)?.last;
+  return tasks.filter(hasUsedIt).sort((a, b) => b.meta.createdMs - a.meta.createdMs)[0];
+}
+
+/**
+ * Returns a stand-in for the home, which is never stored: the node where the slot last ran with the
+ * volume. If no task is left that did, the service that has the backups keeps their last node.
+ *
+ * @param rivals returns the other services that want the volume backed up
+ */
+export function standInHome(
+  tx: ReadTx,
+  name: string,
+  tasks: readonly Task[],
+  rivals: () => readonly Service[],
+): VolumeHome | undefined {
+  const { last, serviceId } = tx.get("volumeBackup", name) ?? {};
+  const comesFirst = ({ id }: Service): boolean =>
+    id === serviceId || lastUserOf(tx, name, tx.by("task", "service", id)) !== undefined;
+  const task = lastUserOf(tx, name, tasks);
+  if (task === undefined && rivals().some(comesFirst)) return undefined;
   const nodeId =
     task?.nodeId ?? [...tx.all("node")].find(({ id }) => boundSeries(id) === last?.series)?.id;
   if (nodeId === undefined) return undefined;

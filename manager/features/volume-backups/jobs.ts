@@ -101,8 +101,12 @@ export function jobsOf(
     return slots.flatMap(({ slot, task }) => {
       const names = volumesToBackUp(service, slot).filter((name) => !taken.has(name));
       const homes = names.flatMap((name) => {
+        const rivals = (): readonly Service[] =>
+          wanting
+            .map((other) => other.service)
+            .filter((other) => other !== service && volumesToBackUp(other, slot).includes(name));
         if (isBound(tx, service, slot, name))
-          return standInHome(tx, name, tasks.get(slot) ?? []) ?? [];
+          return standInHome(tx, name, tasks.get(slot) ?? [], rivals) ?? [];
         const home = tx.get("volumeHome", name);
         return binds(home) && home.used ? home : [];
       });

@@ -1,6 +1,7 @@
 /** The leader notices a backup that shrinks, loses its repository, stops or leaves data out. */
 
 import { beforeEach, describe, expect, test } from "vitest";
+import { jobsOf } from "../../../manager/features/volume-backups/jobs.ts";
 import { leftOutMounts } from "../../../manager/features/volume-backups/left-out.ts";
 import { newCopy } from "../../../manager/volumes/copies.ts";
 import { mounting } from "../../lib/volume-cluster.ts";
@@ -319,7 +320,18 @@ describe("a volume that binds a folder", () => {
       mounting([MOUNT], { Labels: LABELS, Mode: { Replicated: { Replicas: 0 } } }),
     );
     await cluster.run();
-    await seriesAt(await deploy({}, [MOUNT]));
+    const nodeId = await deploy({}, [MOUNT]);
+    const owners = () => cluster.store.view((tx) => jobsOf(tx).map((job) => job.service.spec.Name));
+    await seriesAt(nodeId);
+    expect(owners()).toEqual(["db"]);
+    await cluster.update("db", { Mode: { Replicated: { Replicas: 0 } } });
+    await cluster.run();
+    expect(owners()).toEqual(["db"]);
+    await cluster.remove("db");
+    await cluster.run();
+    expect(owners()).toEqual(["idle"]);
+    await deploy({}, [MOUNT]);
+    expect(owners()).toEqual(["db"]);
   });
 
   test("is restored as a plain volume only for a service that mounts one", async () => {
