@@ -16,7 +16,7 @@ import { VOLUME_LABEL } from "../volumes/labels.ts";
 import { awaitsNodesUntil, excusesOf, holdReason } from "../volumes/moving.ts";
 import { needsHome, waitsForHome } from "../volumes/policy.ts";
 import { isLost } from "../volumes/records.ts";
-import { nodeWord } from "../volumes/recovery.ts";
+import { emptyStartOf, nodeWord } from "../volumes/recovery.ts";
 import { foldersBeside, followedHomes } from "../volumes/shared-folders.ts";
 import { rejectionOf } from "./filters.ts";
 import type { Requirements } from "./requirements.ts";
@@ -25,7 +25,7 @@ import type { SchedulerView } from "./scheduler-view.ts";
 
 /**
  * A volume's first task waits this long for other services that share the volume, because their
- * constraints count too. `docker stack deploy` creates a stack's services one by one.
+ * constraints count too. `skep stack deploy` creates a stack's services one by one.
  */
 const SETTLE_MS = 1_000;
 const STACK_SETTLE_MS = 3_000;
@@ -147,9 +147,9 @@ function chooseHome(input: VolumeTask, homes: readonly VolumeHome[], now: Instan
     all.some(({ node }) => isAt(home, node.id, view.volumes.nodeOf));
   if (!homes.every(isThere)) {
     const places = homes.map(({ id, hostname }) => `${shownName(id)} on ${hostname}`).join(", ");
-    const lost = homes.filter((home) => isLost(view.volumes, home)).map(({ id }) => shownName(id));
+    const lost = homes.filter((home) => isLost(view.volumes, home)).map(({ id }) => id);
     const cause = `its volumes have different homes: ${places}.`;
-    return waitFor(input, homes, cause, lost.join(" ") || "NAME", now);
+    return waitFor(input, homes, cause, lost.length > 0 ? lost : ["NAME"], now);
   }
   const writer = all.some(({ ready }) => ready) ? writerReason(input) : undefined;
   if (writer !== undefined) return { kind: "wait", reason: writer };
@@ -161,7 +161,8 @@ function chooseHome(input: VolumeTask, homes: readonly VolumeHome[], now: Instan
     own === undefined
       ? `${first.hostname} (it was removed)`
       : `${hostnameOf(own.node)} (${refusalOf(input, own)})`;
-  return waitFor(input, homes, `waits for ${volumes} on ${place}.`, names.join(" "), now);
+  const ids = homes.map(({ id }) => id);
+  return waitFor(input, homes, `waits for ${volumes} on ${place}.`, ids, now);
 }
 
 /** The advice begins with what keeps the newest data, and ends with an empty start. */
@@ -169,7 +170,7 @@ function waitFor(
   input: VolumeTask,
   homes: readonly VolumeHome[],
   cause: string,
-  names: string,
+  names: readonly string[],
   now: Instant,
 ): VolumeChoice {
   const keepers = homes.flatMap((home) => keeperOf(input, home) ?? []);
@@ -179,7 +180,9 @@ function waitFor(
     homes.every(({ fault }) => fault === undefined);
   const advice = areUp ? undefined : recoveryAdvice(input.view.volumes, homes, now);
   const text = areUp ? (moveAdvice(input, homes, keepers) ?? rollbackAdvice(input)) : advice?.text;
-  const reason = [cause, text, !advice?.isPending && waysOut(names)].filter(Boolean).join(" ");
+  const reason = [cause, text, !advice?.isPending && waysOut(input, names)]
+    .filter(Boolean)
+    .join(" ");
   return { kind: "wait", reason, ...(advice?.until !== undefined && { until: advice.until }) };
 }
 
@@ -196,7 +199,7 @@ function moveAdvice(
     const volume = homes.find(({ id }) => parseFolderName(id) === undefined)?.id;
     const move =
       volume && ` To take the data to another node: \`skep volume move ${volume} NODE\`.`;
-    return `To run it there: \`docker node update --availability active ${word}\`.${move ?? ""}`;
+    return `To run it there: \`skep node update --availability active ${word}\`.${move ?? ""}`;
   }
   // A move sets another volume of its name aside only where the task has some of its data.
   const takesAll = (one: SchedulerNode): boolean =>
@@ -219,12 +222,12 @@ function rollbackAdvice({ view, task, needs }: VolumeTask): string | undefined {
   if (uses.some((use) => isLive(use.task) && isSameSlot(use.task, task))) return undefined;
   const { updateStatus, previousSpec } = view.volumes.service(task.serviceId) ?? {};
   if (previousSpec === undefined || updateStatus?.state !== "updating") return undefined;
-  return `To take the update back: \`docker service rollback ${task.serviceName}\`.`;
+  return `To take the update back: \`skep service rollback ${task.serviceName}\`.`;
 }
 
-function waysOut(names: string): string {
+function waysOut({ view }: VolumeTask, names: readonly string[]): string {
   const label = `${VOLUME_LABEL.name}=anywhere`;
-  return `To start without the data: \`skep volume forget ${names}\`, or the label ${label}`;
+  return `To start without the data: \`${emptyStartOf(view.volumes, names)}\`, or the label ${label}`;
 }
 
 /** Why a filter refuses the node, for people. */
@@ -248,7 +251,7 @@ export function writerReason({ view, task, needs }: VolumeTask): string | undefi
     const hostname = node === undefined ? writer.nodeId : hostnameOf(node);
     const wayOut =
       node?.status.state === "down"
-        ? `If it has ended: \`docker node rm ${node.id}\``
+        ? `If it has ended: \`skep node rm ${node.id}\``
         : `If both may write: the label ${VOLUME_LABEL.name}=shared`;
     const earlier = `task ${writer.id.slice(0, 12)} on ${hostname}`;
     return `waits for the end of ${earlier}, which may still write ${titleOf(need.name)}. ${wayOut}`;

@@ -4,6 +4,8 @@ import { copy, HOME, recordsWith } from "./testing.ts";
 
 const OLD = "skep volume use data host-a --copy c1";
 const RESTORE = "skep volume restore data --snapshot 1a2b3c4d --home-is-off";
+const UPDATE = "skep service update --detach";
+const HOLD = "--label-add skep.volume=home";
 const at = (lastWriteMs, files = 1) => ({ size: { bytes: 1, files, lastWriteMs } });
 const commandsIn = (advice) => [...(advice?.text ?? "").matchAll(/`(.+?)`/g)].map(([, one]) => one);
 const ON_C = { id: "c2", nodeId: "c", role: "other" };
@@ -26,6 +28,15 @@ test.each([
     "the volume itself, on a machine that has joined again",
     { copies: [copy({}), copy({ ...ON_C, ...at(1), identity: HOME.identity })], backupMs: 500 },
     ["skep volume use data host-c", RESTORE],
+  ],
+  [
+    "a newer backup before a clone that was there while the home ran",
+    {
+      copies: [copy({ ...ON_C, ...at(1), identity: HOME.identity })],
+      backupMs: 500,
+      downSinceMs: 600,
+    },
+    [RESTORE, "skep volume use data host-c"],
   ],
   ["no torn copy", { copies: [copy({ isTorn: true })], backupMs: 1 }, [RESTORE]],
   ["no empty copy", { copies: [copy(at(900, 0))] }, []],
@@ -59,13 +70,28 @@ test.each([
   [
     "first the end of the constraints that exclude the copy's node, or every node",
     { copies: [copy({})], backupMs: 1, constraints: ["node.id != a", "node.id!=z"] },
-    [`docker service update --detach --constraint-rm 'node.id != a' db && ${OLD}`, RESTORE],
+    [`skep service update --detach --constraint-rm 'node.id != a' db && ${OLD}`, RESTORE],
   ],
   [
     "first the end of the constraint that pins the service to that home",
     { backupMs: 1, constraints: ["node.hostname==host-b"] },
-    [`docker service update --detach --constraint-rm node.hostname==host-b db && ${RESTORE}`],
+    [`skep service update --detach --constraint-rm node.hostname==host-b db && ${RESTORE}`],
   ],
+  [
+    "a label that keeps a service that fails over waiting, and then its old one",
+    { backupMs: 1, constraints: ["node.id==b"], waits: false, labels: { "skep.volume": "shared" } },
+    [
+      `${UPDATE} --constraint-rm node.id==b ${HOLD} db && ${RESTORE} && ${UPDATE} --label-add skep.volume=shared db`,
+    ],
+  ],
+  [
+    "that label also before a node takes tasks again",
+    { copies: [copy({})], drained: "a", waits: false },
+    [
+      `${UPDATE} ${HOLD} db && skep node update --availability active host-a && ${OLD} && ${UPDATE} --label-rm skep.volume db`,
+    ],
+  ],
+  ["nothing for a pinned service that can only start empty", { constraints: ["node.id==b"] }, []],
   [
     "no command during a restore",
     { backupMs: 1, moves: [{ ...MOVE, volumes: [{ name: "data", snapshot: {} }] }] },
@@ -103,7 +129,7 @@ test("a home that is well gets no advice, and one that has lost the volume needs
 test("the advice first activates a drained node that has the copy", () => {
   const records = recordsWith({ down: "b", drained: "a", copies: [copy({})] });
   expect(commandsIn(recoveryAdvice(records, [HOME]))).toEqual([
-    `docker node update --availability active host-a && ${OLD}`,
+    `skep node update --availability active host-a && ${OLD}`,
   ]);
 });
 
@@ -135,7 +161,7 @@ test.each([
     "a backup and a drained home",
     { home: { fault: "missing" }, backupMs: 1, others: { logs: {} }, drained: "b" },
     [
-      "docker node update --availability active host-b",
+      "skep node update --availability active host-b",
       "skep volume restore data --snapshot 1a2b3c4d",
     ],
   ],

@@ -18,6 +18,7 @@ import {
   bringsData,
   commandsFor,
   copiesWithData,
+  emptyStartOf,
   isTheVolume,
   isUsable,
   type Source,
@@ -182,8 +183,12 @@ export function recoveryAdvice(
     sources.every(
       (one) => one.kind === "home" || (one.kind === "copy" && isTheVolume(records, one.copy)),
     );
+  const isEmptyStart = ({ sources, line }: Way): boolean => {
+    const lacking = sources.flatMap(({ kind, name }) => (kind === "nothing" ? name : []));
+    return line === emptyStartOf(records, lacking);
+  };
   const texts = ways
-    .filter(({ line }) => !/^skep volume forget [^&]*$/.test(line))
+    .filter((way) => !isEmptyStart(way))
     .map((way) => {
       const facts = describeWay(way, now);
       const kinds = way.sources

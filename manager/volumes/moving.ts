@@ -6,7 +6,7 @@ import type { Instant } from "../../shared/util/clock.ts";
 import { type NodeId, specRevisionId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 import { disputeAdvice, putAwayReason } from "./advice.ts";
-import { reportsCopies } from "./copies.ts";
+import { isDisputed, reportsCopies } from "./copies.ts";
 import { isAt, isReachable } from "./home.ts";
 import { recordsOf, type VolumeRecords } from "./records.ts";
 import { isUnderWay, STOPPED } from "./under-way.ts";
@@ -57,17 +57,19 @@ function copyReason(records: VolumeRecords, name: string, nodeId?: NodeId): stri
   for (const copy of records.recordedCopiesOf(name)) {
     const { hostname, role, fate } = copy;
     if (copy.isInUse && isReachable(records.nodeOf(copy.nodeId)))
-      return `waits for the end of a container on ${hostname}, which may still write volume ${name}. If it never ends: \`docker node rm --force ${copy.nodeId}\``;
+      return `waits for the end of a container on ${hostname}, which may still write volume ${name}. If it never ends: \`skep node rm --force ${copy.nodeId}\``;
     if (role === "other" && fate && nodeId !== undefined && isAt(copy, nodeId, records.nodeOf))
       return putAwayReason(hostname, name);
   }
   return undefined;
 }
 
+/** @param advise returns the advice for a dispute, which is costly */
 function reasonAmong(
   records: VolumeRecords,
   names: readonly string[],
   nodeId: NodeId | undefined,
+  advise: () => string = () => "",
 ): string | undefined {
   for (const name of names) {
     for (const move of records.movesOf(name)) {
@@ -75,8 +77,8 @@ function reasonAmong(
       if (reason !== undefined) return reason;
     }
   }
-  const dispute = disputeAdvice(records, names);
-  if (dispute !== undefined) return `waits for your decision: ${dispute.text}`;
+  if (names.some((name) => isDisputed(records, name)))
+    return `waits for your decision: ${advise()}`;
   return names.map((name) => copyReason(records, name, nodeId)).find(Boolean);
 }
 
@@ -88,7 +90,8 @@ function reasonAmong(
  */
 export function holdReason(view: VolumeView, task: Task, nodeId?: NodeId): string | undefined {
   const names = view.volumesOf(task).map(({ name }) => name);
-  return names.length === 0 ? undefined : reasonAmong(view, names, nodeId);
+  if (names.length === 0) return undefined;
+  return reasonAmong(view, names, nodeId, () => disputeAdvice(view, names)?.text ?? "");
 }
 
 /** Like `holdReason`, for the write of a placement: a move may have gone on since the decision. */

@@ -8,8 +8,10 @@ import type {
   VolumeHome,
   VolumeMove,
 } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ReadTx } from "../store/types.ts";
 import { engineOf, isAt, isReachable, type NodeOf } from "./home.ts";
+import { clusterWaits, waitsForHome } from "./policy.ts";
 import { VolumeView } from "./volume-view.ts";
 
 export interface VolumeRecords {
@@ -19,8 +21,10 @@ export interface VolumeRecords {
   homeOf(name: string): VolumeHome | undefined;
   backupOf(name: string): VolumeBackup | undefined;
   movesOf(name: string): readonly VolumeMove[];
-  /** The services that keep the volume at a home, ordered by id. */
+  /** The services that keep the volume at a home, ordered by id. It leaves out finished jobs. */
   servicesOf(name: string): readonly Service[];
+  /** True if the service's tasks wait for the home of their volumes. */
+  waits(spec: ServiceSpec): boolean;
   /** Ordered by id. `copiesOf` in copies.ts adds those that only a move's record names. */
   recordedCopiesOf(name: string): readonly VolumeCopy[];
 }
@@ -40,6 +44,7 @@ export function recordsOf(tx: ReadTx): VolumeRecords {
       view ??= VolumeView.of(tx);
       return view.servicesOf(name);
     },
+    waits: (spec) => waitsForHome(spec, clusterWaits(tx)),
     recordedCopiesOf: (name) => tx.by("volumeCopy", "volume", name),
   };
 }

@@ -6,7 +6,14 @@
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import { parseFolderName, shownName } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
-import type { Node, VolumeCopy, VolumeHome, VolumeMove } from "../../shared/domain/objects.ts";
+import { labelOf } from "../../shared/domain/label-values.ts";
+import type {
+  Node,
+  Service,
+  VolumeCopy,
+  VolumeHome,
+  VolumeMove,
+} from "../../shared/domain/objects.ts";
 import { isMarked, UNMARKED } from "../../shared/domain/volume-identity.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
@@ -14,8 +21,9 @@ import type { NodeId } from "../../shared/util/ids.ts";
 import { shellWord } from "../../shared/util/plain-text.ts";
 import { awaitsSetAside, canAnswer, copiesOf, hasOtherData, isDisputed } from "./copies.ts";
 import { binds, isReachable } from "./home.ts";
+import { VOLUME_LABEL } from "./labels.ts";
 import { type BackedUp, backupToRestore, restoreCommand } from "./last-backup.ts";
-import { keeperOf, type VolumeRecords } from "./records.ts";
+import { isLost, keeperOf, type VolumeRecords } from "./records.ts";
 import { isUnderWay } from "./under-way.ts";
 
 export type Source = { readonly name: string; readonly home: VolumeHome | undefined } & (
@@ -25,9 +33,15 @@ export type Source = { readonly name: string; readonly home: VolumeHome | undefi
   | { readonly kind: "nothing" }
 );
 
-/** True for the home's own volume, on a machine that has joined again as a new node. */
-export function isTheVolume(records: VolumeRecords, { volume, identity }: VolumeCopy): boolean {
-  return identity !== "" && identity !== UNMARKED && identity === records.homeOf(volume)?.identity;
+/**
+ * True for the home's own volume, on a machine that has joined again as a new node. A clone of that
+ * machine has the same identity, so the copy must have turned up after the home's node went down.
+ */
+export function isTheVolume(records: VolumeRecords, copy: VolumeCopy): boolean {
+  const home = records.homeOf(copy.volume);
+  if (home?.identity !== copy.identity || ["", UNMARKED].includes(copy.identity)) return false;
+  const downMs = records.nodeOf(home.nodeId)?.downSinceMs;
+  return downMs !== undefined && copy.meta.createdMs >= downMs;
 }
 
 function hasEveryWrite(records: VolumeRecords, copy: VolumeCopy): boolean {
@@ -173,8 +187,8 @@ export function commandsFor(records: VolumeRecords, sources: readonly Source[]):
   )?.node;
   useCopies(records, script, sources);
   const target = restoreBackups(records, script, sources, pinned);
-  const empty = sources.filter(({ kind }) => kind === "nothing").map(({ name }) => shownName(name));
-  if (empty.length > 0) script.commands.push(`skep volume forget ${[...new Set(empty)].join(" ")}`);
+  const empty = namesIn(sources.filter(({ kind }) => kind === "nothing"));
+  if (empty.length > 0) script.commands.push(forgetCommand(empty));
   for (const [name, node] of script.places) {
     if (target === undefined || node.id === target.id || parseFolderName(name)) continue;
     script.add(`skep volume move ${name} ${script.word(target)}`, node.id, [name], target);
@@ -186,41 +200,79 @@ export function commandsFor(records: VolumeRecords, sources: readonly Source[]):
   // A move's id is right also when that move has failed meanwhile.
   const moves = sources.flatMap(({ name }) => records.movesOf(name).filter(isUnderWay));
   const inSwarm = sources.flatMap((one) => (one.kind === "copy" && one.copy.swarmService) || []);
+  const changing = sources.filter(({ kind, name }) => kind !== "home" && !parseFolderName(name));
+  const services = changing.length === 0 ? [] : servicesOfAll(records, namesIn(sources));
+  const lifts = liftsOf(records, services, target);
+  // Once a node takes it, a service that fails over would start there before its data arrive.
+  const hasData = changing.some(({ kind }) => kind !== "nothing");
+  const held = services.filter(
+    (one) => hasData && !records.waits(one.spec) && (lifts.has(one) || idle.length > 0),
+  );
+  const hold = (one: Service): string[] => (held.includes(one) ? [labelFlag("home")] : []);
   return [
     ...[...new Set(moves)].map(({ id }) => `skep volume move --cancel ${id}`),
-    ...idle.map((node) => `docker node update --availability active ${script.word(node)}`),
-    ...liftConstraints(records, sources, target),
+    ...services.flatMap((one) => updateCommand(one, [...(lifts.get(one) ?? []), ...hold(one)])),
+    ...idle.map((node) => `skep node update --availability active ${script.word(node)}`),
     ...script.commands,
+    ...held.flatMap((one) => updateCommand(one, [labelFlag(labelOf(one.spec, VOLUME_LABEL))])),
     ...[...new Set(inSwarm)].map((service) => `skep migrate back ${service}`),
   ];
 }
 
+/** Returns the command line after which the task of these volumes starts without their data. */
+export function emptyStartOf(records: VolumeRecords, names: readonly string[]): string {
+  const lost = names.filter((name) => {
+    const home = records.homeOf(name);
+    return binds(home) && !parseFolderName(name) && isLost(records, home);
+  });
+  const lifts = [...liftsOf(records, servicesOfAll(records, lost), undefined)];
+  const updates = lifts.flatMap(([service, flags]) => updateCommand(service, flags));
+  return [...updates, forgetCommand(names)].join(" && ");
+}
+
+function forgetCommand(names: readonly string[]): string {
+  return `skep volume forget ${[...new Set(names.map(shownName))].join(" ")}`;
+}
+
+/** Not `docker`, which reaches the Docker Swarm during a migration. */
+function updateCommand({ spec }: Service, flags: readonly string[]): readonly string[] {
+  return flags.length === 0 ? [] : [`skep service update --detach ${flags.join(" ")} ${spec.Name}`];
+}
+
+function labelFlag(value: string | undefined): string {
+  const { name } = VOLUME_LABEL;
+  return value === undefined ? `--label-rm ${name}` : `--label-add ${name}=${value}`;
+}
+
+function servicesOfAll(records: VolumeRecords, names: readonly string[]): readonly Service[] {
+  return [...new Set(names.flatMap((name) => records.servicesOf(name)))];
+}
+
 /**
- * A service is often pinned to the node that has died. Returns the updates that let the volumes'
- * services run on the target, or, where Skep chooses the node, on the one that needs the fewest.
+ * A service is often pinned to the node that has died. Returns the flags that let the services run
+ * on the target, or, where Skep chooses the node, on the one that needs the fewest.
  */
-function liftConstraints(
+function liftsOf(
   records: VolumeRecords,
-  sources: readonly Source[],
+  services: readonly Service[],
   target: Node | undefined,
-): readonly string[] {
-  if (
-    !sources.some(({ kind, name }) => ["copy", "backup"].includes(kind) && !parseFolderName(name))
-  )
-    return [];
-  const services = [...new Set(sources.flatMap(({ name }) => records.servicesOf(name)))];
-  const unmetOn = (node: Node): readonly (readonly string[])[] =>
-    services.map(({ spec }) =>
-      (spec.TaskTemplate?.Placement?.Constraints ?? []).filter((one) => !nodeMeets([one], node)),
-    );
+): ReadonlyMap<Service, readonly string[]> {
+  const constraints = services.flatMap((service) =>
+    (service.spec.TaskTemplate?.Placement?.Constraints ?? []).map((text) => ({ service, text })),
+  );
+  if (constraints.length === 0) return new Map();
   const takesTasks = (node: Node): boolean =>
     node.status.state === "ready" && node.spec.Availability === "active";
   const nodes = target === undefined ? [...records.nodes()].filter(takesTasks) : [target];
-  const [unmet = []] = nodes.map(unmetOn).sort((a, b) => a.flat().length - b.flat().length);
-  return unmet.flatMap((constraints, at) => {
-    const flags = constraints.map((one) => `--constraint-rm ${shellWord(one)}`).join(" ");
-    return flags === "" ? [] : `docker service update --detach ${flags} ${services[at]?.spec.Name}`;
-  });
+  const [unmet = []] = nodes
+    .map((node) => constraints.filter(({ text }) => !nodeMeets([text], node)))
+    .sort((a, b) => a.length - b.length);
+  return new Map(
+    [...groupBy(unmet, ({ service }) => service)].map(([service, own]) => [
+      service,
+      own.map(({ text }) => `--constraint-rm ${shellWord(text)}`),
+    ]),
+  );
 }
 
 function namesIn(sources: readonly Source[]): readonly string[] {

@@ -34,11 +34,14 @@ export function recordsWith(state) {
   const { home = {}, others = {}, moves = [], copies = [], backupMs, listed } = state;
   const { down = "", drained = "", hostnames = {} } = state;
   const last = { snapshot: "1a2b3c4d", series: "s", takenMs: backupMs, bytes: 1 };
+  const TaskTemplate = { Placement: { Constraints: state.constraints } };
+  const service = { id: "s", spec: { Name: "db", Labels: state.labels, TaskTemplate } };
   const nodeOf = (id) => {
     const { status, spec, description, ...ready } = node(id);
     return {
       ...ready,
       status: down.includes(id) ? { ...status, state: "down" } : status,
+      ...(down.includes(id) && { downSinceMs: state.downSinceMs ?? 0 }),
       spec: drained.includes(id) ? { ...spec, Availability: "drain" } : spec,
       description: { ...description, hostname: hostnames[id] ?? description.hostname },
     };
@@ -49,12 +52,8 @@ export function recordsWith(state) {
     homeOf: (id) => ({ ...HOME, id, ...(others[id] ?? home) }),
     backupOf: (id) => (backupMs === undefined || id !== "data" ? undefined : { id, last, listed }),
     movesOf: () => moves,
-    servicesOf: () => [
-      {
-        id: "s",
-        spec: { Name: "db", TaskTemplate: { Placement: { Constraints: state.constraints } } },
-      },
-    ],
+    servicesOf: () => [service],
+    waits: () => state.waits ?? true,
     recordedCopiesOf: (name) => copies.filter(({ volume }) => volume === name),
   };
 }

@@ -22,6 +22,7 @@ import type {
 } from "../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { isTerminal } from "../../shared/domain/task-state.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { compareNames } from "../../shared/util/compare-names.ts";
@@ -235,7 +236,18 @@ export class VolumeView implements VolumeRecords {
   }
 
   servicesOf(name: string): readonly Service[] {
-    return this.usersOf(name).map(({ service }) => service);
+    return this.usersOf(name).flatMap(({ service }) =>
+      this.isFinishedJob(service) ? [] : service,
+    );
+  }
+
+  /** Such a job needs no node, and any update would run it again. */
+  isFinishedJob({ id, spec, schedule, jobIteration }: Service): boolean {
+    if (spec.Mode?.ReplicatedJob === undefined || schedule !== undefined) return false;
+    const run = [...(this.#taskVolumes.get(id) ?? NONE)]
+      .flatMap(([taskId, [first]]) => this.#uses.get(first?.name ?? "")?.get(taskId)?.task ?? [])
+      .filter((task) => task.jobIteration === jobIteration);
+    return run.length > 0 && run.every(({ status }) => isTerminal(status.state));
   }
 
   /** Like `usersOf`, but also those services that keep it at no home. */

@@ -5,6 +5,7 @@ import type { Node, Service } from "../../../shared/domain/objects.ts";
 import type { Problem, ProblemKind, Subject } from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ReadTx } from "../../store/types.ts";
+import type { VolumeRecords } from "../../volumes/records.ts";
 
 /** Something that is wrong now. The ledger gives it an id, or finds the problem that it continues. */
 export interface Finding extends Omit<Problem, "id" | "endedMs"> {
@@ -21,6 +22,8 @@ export interface Finding extends Omit<Problem, "id" | "endedMs"> {
 
 export interface Scene {
   readonly tx: ReadTx;
+  /** One for the pass, because it may have to index all services. */
+  readonly volumes: VolumeRecords;
   readonly now: Instant;
   /**
    * True once a check has asked in every pass for `graceMs`, and at once while a problem of this

@@ -8,6 +8,7 @@ import { shellWord } from "../../../shared/util/plain-text.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
+import { recordsOf } from "../../volumes/records.ts";
 import { certificatesOf } from "../sites/certificates/status.ts";
 import { EDGE_REPORTS } from "../sites/edge-reports.ts";
 import { COPIES_VIEW } from "../volume-copies/copies-loop.ts";
@@ -135,6 +136,7 @@ export class Judge {
     }
     return {
       tx,
+      volumes: recordsOf(tx),
       now,
       outputs,
       keyOf: (serviceId) => keys.get(serviceId),

@@ -11,7 +11,6 @@ import { HEARTBEAT_FAILURE } from "../../dispatcher/liveness.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
 import { type Advice, recoveryAdvice } from "../../volumes/advice.ts";
 import { copiesOf } from "../../volumes/copies.ts";
-import { recordsOf } from "../../volumes/records.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { marginOf } from "./quorum.ts";
 import type { ServiceVerdict } from "./service-check.ts";
@@ -67,7 +66,7 @@ function downMs({ downSinceMs, meta }: Node): number {
 }
 
 function findingOf(
-  { tx }: Scene,
+  { volumes: records }: Scene,
   nodes: readonly Node[],
   harmed: readonly ServiceVerdict[],
   members: readonly RaftMember[],
@@ -81,7 +80,6 @@ function findingOf(
   const worstFirst = harmed.toSorted((a, b) => Number(b.isOut) - Number(a.isOut));
   const ofServices = worstFirst.flatMap((verdict) => consequenceOf(verdict, ids));
   const hasData = harmed.some((verdict) => volumesOf(verdict, ids).length > 0);
-  const records = recordsOf(tx);
   const copied = worstFirst
     .map(({ homes }) => homes)
     .find((homes) =>

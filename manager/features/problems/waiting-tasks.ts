@@ -14,7 +14,6 @@ import { recoveryAdvice } from "../../volumes/advice.ts";
 import { binds } from "../../volumes/home.ts";
 import { isHeldByMove } from "../../volumes/moving.ts";
 import { clusterWaits, waitsFor } from "../../volumes/policy.ts";
-import { recordsOf } from "../../volumes/records.ts";
 import { readLogs } from "./failure-cause.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 import { gistOf, reasonText, sentence } from "./wording.ts";
@@ -84,7 +83,7 @@ export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undef
   if (homes.length === 0) return { ...noPlace(scene, err), kind, sinceMs };
   // The rest of the reason offers to start without the data, which is no first step.
   const [reason = err] = err.split(/(?<=\.) (?=To start without|The last backup)/);
-  const safe = recoveryAdvice(recordsOf(scene.tx), homes)?.safeCommand;
+  const safe = recoveryAdvice(scene.volumes, homes)?.safeCommand;
   return {
     kind,
     sharedKey: `volume ${homes.map(({ id }) => id).join(" ")}`,

@@ -51,7 +51,7 @@ function nodeTrouble({ tx, view, move, now }: MoveFacts): Verdict | undefined {
     if (node.status.state !== "down") continue;
     const reason = `${hostname} is down`;
     if (!canGiveUp(move, view.nodeOf))
-      return wait(`${reason}; if it is gone for good: docker node rm ${hostname}`);
+      return wait(`${reason}; if it is gone for good: skep node rm ${hostname}`);
     const until = Math.min(node.downSinceMs ?? 0, now) + PATIENCE_MS;
     const isPatient = (move.step === "probing" || move.step === "copying") && now < until;
     return isPatient ? { kind: "wait", reason, until } : write(givenUp(move, reason, now));

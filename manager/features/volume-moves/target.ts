@@ -72,6 +72,7 @@ export function targetObstacle(
   for (const sharer of arrivals) occupy(view, copy, sharer);
   // A sharer that is stopped needs room only when its turn comes, so those are tried first.
   for (const sharer of sharers.toSorted((a, b) => Number(a.isActive) - Number(b.isActive))) {
+    if (view.volumes.isFinishedJob(sharer.service)) continue;
     for (const version of versionsToRun(sharer)) {
       const task = standInFor(sharer, version);
       const requirements = view.requirementsOf(task);

@@ -5,7 +5,7 @@
  * the scheduler commits no placement of such a task until the move lets go (../../volumes/moving.ts).
  */
 
-import type { Task, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
+import type { Task, VolumeCopy, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
@@ -19,6 +19,8 @@ import { hasOtherData, passHolding, settleDisputes } from "../../volumes/copies.
 import { isLive } from "../../volumes/current-home.ts";
 import { homeAt, writeHome } from "../../volumes/home.ts";
 import { noteRestore } from "../../volumes/last-backup.ts";
+import { recordsOf } from "../../volumes/records.ts";
+import { isTheVolume } from "../../volumes/recovery.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import type { MoveFacts } from "./facts.ts";
 import { isActive, sharersOf, tasksOf } from "./group.ts";
@@ -104,10 +106,14 @@ function changeHomes(tx: WriteTx, { move, view, now, done }: MoveFacts): void {
       identity,
       ...(before?.series !== undefined && { series: before.series }),
     };
-    writeHome(tx, before, after);
+    const records = recordsOf(tx);
+    const isTaken = (one: VolumeCopy): boolean =>
+      one.nodeId === move.targetId && one.name === copy?.name;
     // A machine that has joined again brings the old home's very volume.
     const losesNothing =
-      !hasOtherData(volume) || (!!copy?.identity && identity === before?.identity);
+      !hasOtherData(volume) ||
+      records.recordedCopiesOf(name).some((one) => isTaken(one) && isTheVolume(records, one));
+    writeHome(tx, before, after);
     if (before !== undefined) passHolding(tx, before, losesNothing ? after : undefined);
     for (const { id, nodeId, name: own } of tx.by("volumeCopy", "volume", name)) {
       if (nodeId === move.targetId && (own === name || own === copy?.name))

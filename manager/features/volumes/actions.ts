@@ -114,7 +114,7 @@ function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): read
 /** A task without a container goes on where it is, with the volume that it finds or a new one. */
 function refuseIfStarted(task: Task, { id, hostname }: VolumeHome): void {
   if (compareTaskStates(task.status.state, "preparing") <= 0) return;
-  const remedy = `stop it first, as with \`docker service scale ${task.serviceName}=0\``;
+  const remedy = `stop it first, as with \`skep service scale ${task.serviceName}=0\``;
   const message = `${titleOf(id)} is in use by ${slotName(task)} on ${hostname}; ${remedy}`;
   refuse("", message, "FAILED_PRECONDITION");
 }

@@ -12,7 +12,7 @@ import { currentHome } from "../../volumes/current-home.ts";
 import { binds, isOnEveryNode } from "../../volumes/home.ts";
 import { summaryOf } from "../../volumes/last-backup.ts";
 import { isLost } from "../../volumes/records.ts";
-import { bringsData } from "../../volumes/recovery.ts";
+import { bringsData, emptyStartOf } from "../../volumes/recovery.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { reportCopy } from "./copy-report.ts";
@@ -107,12 +107,12 @@ function adviceOf(
   const all = waiting.length > 0 ? beside() : [name];
   const homes = all.map((one) => currentHome(view, one)).filter(binds);
   const lost = homes.filter((one) => isLost(view, one));
-  const names = lost.map(({ id }) => shownName(id)).join(" ");
+  const names = lost.map(({ id }) => id);
   const advice = disputeAdvice(view, all) ?? recoveryAdvice(view, homes);
   const offersEmpty = waiting.length > 0 && !advice?.isPending;
   const ways = [
     advice?.text,
-    offersEmpty && `To start without the data: \`skep volume forget ${names}\`.`,
+    offersEmpty && `To start without the data: \`${emptyStartOf(view, names)}\`.`,
   ].filter(Boolean);
   return ways.length === 0 ? {} : { Advice: `volume ${name} is out of reach. ${ways.join(" ")}` };
 }

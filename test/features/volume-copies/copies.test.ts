@@ -1,6 +1,7 @@
 /** The copies of volumes, with the real managers, agents and `skep` on simulated disks. */
 
 import { afterEach, describe, expect, test } from "vitest";
+import { mounting } from "../../lib/volume-cluster.ts";
 import { followAdvice } from "../volumes/data-model/advice.ts";
 import { Operator, SERVICE, type Setup, STACK } from "../volumes/data-model/operator.ts";
 import { parseSequence } from "../volumes/data-model/play.ts";
@@ -244,6 +245,73 @@ describe("a service that is pinned to its dead home", () => {
     await followAdvice(operator);
     expect(writers()).toMatch(/^[ab]$/);
   });
+
+  const PIN = "node.hostname==host-b";
+  const pin = () => ok(`skep service update --detach --constraint-add ${PIN} ${SERVICE}`);
+  const specOf = (name) => operator.cluster.store.view((tx) => tx.by("service", "name", name)[0]);
+
+  async function recover(follow = () => followAdvice(operator)): Promise<void> {
+    await take({ operator }, parseSequence("plain: destroy home").steps[0]);
+    await operator.sleep(30);
+    await follow();
+    expect(writers()).toMatch(/^[ac]$/);
+  }
+
+  test("starts empty after the advice if there is no copy or backup", async () => {
+    await start();
+    await pin();
+    await recover();
+  });
+
+  test("gets its backup although it fails over, and keeps that policy", async () => {
+    await start("anywhere");
+    await pin();
+    await ok("skep volume backup data");
+    const saved = [...host("b").machine.folderOf("data").writes].slice(0, 1);
+    await recover(async () => {
+      const [, line] = /`(skep service update .+?)`/.exec(await ok("skep volume ls"));
+      for (const command of line.split(" && ")) await ok(command);
+    });
+    expect([...host(writers()).machine.folderOf("data").writes].slice(0, 1)).toEqual(saved);
+    expect(specOf(SERVICE).spec.Labels["skep.volume"]).toBe("anywhere");
+  });
+
+  test("does not run a finished job again that has the same pin", async () => {
+    await start();
+    await pin();
+    await ok(`skep service scale --detach ${SERVICE}=0`);
+    const spec = mounting(["data"], { Name: "seed", Mode: { ReplicatedJob: {} } });
+    const body = {
+      ...spec,
+      TaskTemplate: { ...spec.TaskTemplate, Placement: { Constraints: [PIN] } },
+    };
+    await operator.cluster.during(
+      operator.terminal.api.call("/services/create", { method: "POST", body }),
+    );
+    await operator.sleep(8);
+    host("b").machine.endAll(0);
+    await operator.sleep(3);
+    await ok(`skep service scale --detach ${SERVICE}=1`);
+    await ok("skep volume backup data");
+    await recover();
+    expect(specOf("seed").specVersion).toBe(1);
+  });
+});
+
+test("a clone of the home's machine does not pass for the volume", async () => {
+  await start();
+  await operator.cluster.leave(host("c"));
+  const [b, c] = [host("b").machine, host("c").machine];
+  await c.engine.create("data", b.engineVolumes.get("data"));
+  c.folderOf("data").writes = new Set(b.folderOf("data").writes);
+  await operator.cluster.addNode("c");
+  await operator.sleep(30);
+  await pass(30);
+  await ok("skep volume backup data");
+  await take({ operator }, parseSequence("plain: off b").steps[0]);
+  await operator.sleep(30);
+  expect(errors()).toMatch(/skep volume restore data.*skep volume use data/);
+  await followAdvice(operator);
 });
 
 test("a way back to the Swarm that has begun starts nothing on a volume that is gone", async () => {
@@ -283,4 +351,16 @@ test("the way back takes no rebooted namesake for a node that is down", async ()
   await played("swarm: migrate-move, rejoin home 0");
   await operator.sleep(30);
   expect(await refused("skep migrate back")).toContain("may be another machine than the host-b");
+});
+
+test("the advice unpins a service in Skep between the move and the end of a migration", async () => {
+  await start("swarm");
+  await ok("skep migrate move");
+  await ok(`skep service update --detach --constraint-add node.hostname==host-b ${SERVICE}`);
+  await ok("skep volume backup data");
+  await take({ operator }, parseSequence("plain: destroy home").steps[0]);
+  await operator.sleep(30);
+  expect(errors()).toContain("`skep service update --detach --constraint-rm node.hostname==host-b");
+  await followAdvice(operator);
+  expect(writers()).toMatch(/^[ac]$/);
 });

@@ -189,7 +189,7 @@ describe("a restore", () => {
     await cluster.restore("data");
     await cluster.runTo("starting");
     await cluster.run(10);
-    expect(/`(.+?)`/.exec(cluster.reasonOf("db"))?.[1]).toBe("docker service rollback db");
+    expect(/`(.+?)`/.exec(cluster.reasonOf("db"))?.[1]).toBe("skep service rollback db");
   });
 
   test("that fails stops nothing", async () => {

@@ -201,7 +201,7 @@ describe("a task waits for its home", () => {
     const move = /^it (is down|was removed)$/.test(detail)
       ? ""
       : detail.includes("drain")
-        ? `To run it there: \`docker node update --availability active host-${home}\`. ` +
+        ? `To run it there: \`skep node update --availability active host-${home}\`. ` +
           "To take the data to another node: `skep volume move data NODE`. "
         : "To take the data to another node: `skep volume move data host-d`. ";
     expect(cluster.reasonOf("db")).toBe(
