@@ -45,7 +45,7 @@ const TRIALS: Readonly<Record<string, (keepers: Keepers) => Promise<void>>> = {
     rmSync(join(keepers.folder(), "odd"), { recursive: true });
     const copies = (await keepers.report()).OldCopies ?? [];
     assert.equal(copies.length, 2);
-    await keepers.manager.skepOk("volume", "discard", "data");
+    for (const name of ["data", "more"]) await keepers.manager.skepOk("volume", "discard", name);
     await keepers.lacks(keepers.other, /\.old\./);
     await keepers.lacks(keepers.home, /\.old\./);
   },
