@@ -264,3 +264,13 @@ test("a dispute about a copy that a Swarm runs with ends in the Swarm", () => {
     "skep volume use data host-c && skep migrate back db",
   );
 });
+
+test.each([
+  [600, "skep volume use data host-c"],
+  [400, undefined],
+])("a removed home's identity counts only after its last backup: at %i", (createdMs, safe) => {
+  const copies = [copy({ ...ON_C, ...at(1), identity: HOME.identity, meta: { createdMs } })];
+  const records = recordsWith({ down: "b", copies, backupMs: 500 });
+  const nodeOf = (id) => (id === "b" ? undefined : records.nodeOf(id));
+  expect(recoveryAdvice({ ...records, nodeOf }, [HOME]).safeCommand).toBe(safe);
+});

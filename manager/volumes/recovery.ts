@@ -40,8 +40,15 @@ export type Source = { readonly name: string; readonly home: VolumeHome | undefi
 export function isTheVolume(records: VolumeRecords, copy: VolumeCopy): boolean {
   const home = records.homeOf(copy.volume);
   if (home?.identity !== copy.identity || ["", UNMARKED].includes(copy.identity)) return false;
-  const downMs = records.nodeOf(home.nodeId)?.downSinceMs;
-  return downMs !== undefined && copy.meta.createdMs >= downMs;
+  return copy.meta.createdMs >= lastSeenMs(records, home);
+}
+
+/** Of a node that was removed, only the backups and copies that it has made still tell. */
+function lastSeenMs(records: VolumeRecords, { id, nodeId }: VolumeHome): Instant {
+  const node = records.nodeOf(nodeId);
+  if (node !== undefined) return node.downSinceMs ?? Number.POSITIVE_INFINITY;
+  const copied = copiesOf(records, id).map(({ copiedMs = 0 }) => copiedMs);
+  return Math.max(records.backupOf(id)?.last?.takenMs ?? 0, ...copied);
 }
 
 function hasEveryWrite(records: VolumeRecords, copy: VolumeCopy): boolean {
