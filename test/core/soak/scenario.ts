@@ -17,6 +17,8 @@ const FILLING = [
   { figure: "log and history", folder: "swarm/raft", until: "a week" },
   { figure: "kept images", folder: "swarm/images", until: "a week" },
 ];
+/** The agent appends to its files here, and rewrites each when it has about a mebibyte. */
+const JOURNALS = { figure: "journals", folder: "swarm/worker", mostMib: 3 };
 const FAST = ["--stop-signal=SIGKILL", "--update-parallelism=0", "--update-monitor=100ms"];
 const TALK = "httpd -p 8080 -h /www; while :; do echo alive; sleep 1; done";
 
@@ -83,7 +85,7 @@ async function figuresOf(host: Host): Promise<readonly (readonly [string, number
   const diskOf = async (...words: readonly string[]): Promise<number> =>
     Number.parseInt((await host.run("du", "-skx", ...words)).stdout, 10) / 1024;
   const { dataRoot, execRoot } = host.plan;
-  const filling = host.plan.role === "manager" ? FILLING : [];
+  const filling = [JOURNALS, ...(host.plan.role === "manager" ? FILLING : [])];
   const others = filling.map(({ folder }) => `--exclude=${dataRoot}/${folder}`);
   const ofFolders = filling.map(
     async ({ figure, folder }) =>
@@ -114,7 +116,9 @@ function judge(run: Run, minutes: readonly number[], series: ReadonlyMap<string,
   console.log(row("minute", minutes, 1));
   for (const [name, samples] of series) {
     const until = FILLING.find(({ figure }) => name.includes(figure))?.until;
-    const grows = keepsGrowing(samples);
+    const grows = name.includes(JOURNALS.figure)
+      ? Math.max(...samples) > JOURNALS.mostMib
+      : keepsGrowing(samples);
     const remark = until === undefined ? "  keeps growing" : `  fills until ${until}`;
     console.log(row(name, samples, name.endsWith("MiB") ? 1 : 0) + (grows ? remark : ""));
     if (grows && until === undefined) run.fault(`${name} keeps growing`);
