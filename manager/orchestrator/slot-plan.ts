@@ -14,6 +14,7 @@ import {
   isTerminal,
   isWanted,
 } from "../../shared/domain/task-state.ts";
+import { pinnedNodeOf } from "../../shared/features/migration/stage.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { isLostRun } from "../features/cron/scheduled-job.ts";
 import { serviceForTask } from "./canary-plan.ts";
@@ -48,7 +49,11 @@ export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): 
     const node = nodes.get(task.nodeId);
     const drains = node?.spec.Availability === "drain";
     const awaitsMove = drains && isOnNode(task) && plan.context.leavesByMove?.(service) === true;
-    const isStranded = task.nodeId !== "" && (awaitsMove ? isUnreachable(node) : isLost(node));
+    const isUnassigned = !isOnNode(task) && !isTerminal(task.status.state);
+    // A migration would give its replacement the same node, which would be replaced at once, for ever.
+    const awaitsNode = isUnassigned && task.nodeId === pinnedNodeOf(service, task.slot);
+    const isStranded =
+      task.nodeId !== "" && !awaitsNode && (awaitsMove ? isUnreachable(node) : isLost(node));
     // A drain asks for the task's end, also on a node that is down.
     const isDrained = drains && !awaitsMove && service.schedule === undefined;
     if (plan.isOutOfTouch(task) && !isDrained) {
