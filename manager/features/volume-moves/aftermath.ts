@@ -62,7 +62,10 @@ export function startDeadline({ releasedMs = 0 }: VolumeMove): Instant {
   return releasedMs + STALL_MS;
 }
 
-/** Leaves out a task that waits for another of its volumes or for a Swarm. Each needs a command of its own. */
+/**
+ * Leaves out a task that waits for another of its volumes, for a Swarm or for `skep migrate`. Each
+ * needs a command of its own.
+ */
 export function lateTaskOf(view: VolumeView, move: VolumeMove): Task | undefined {
   const lacksAnother = (task: Task): boolean =>
     needsOf(view, task).some(({ name, home, waits }) => {
@@ -73,6 +76,9 @@ export function lateTaskOf(view: VolumeView, move: VolumeMove): Task | undefined
     });
   return tasksOf(view, namesOf(move))
     .filter((task) => isActive(task) && task.status.state !== "running")
+    .filter(({ serviceId }) =>
+      [undefined, "out"].includes(view.service(serviceId)?.migration?.heading),
+    )
     .find((task) => !lacksAnother(task) && !task.status.err?.includes(SWARM_RUNS_IT));
 }
 

@@ -11,7 +11,10 @@ import type {
   VolumeMove,
 } from "../../../shared/domain/objects.ts";
 import { EXTERNAL, faultText } from "../../../shared/domain/volume-identity.ts";
-import { migrationObstacle } from "../../../shared/features/migration/swarm-volumes.ts";
+import {
+  awaitsNewHome,
+  migrationObstacle,
+} from "../../../shared/features/migration/swarm-volumes.ts";
 import { isVolumeName } from "../../../shared/features/volume-copies/copy-names.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
@@ -190,7 +193,9 @@ export function volumeObstacle(view: VolumeView, move: VolumeMove): string | und
     const home = homes[at];
     const isThere = binds(home) ? isAt(home, move.sourceId, view.nodeOf) : move.sourceId === "";
     if (!isThere) return `the home of ${name} has changed`;
-    const obstacle = migrationObstacle(view.services(), name) ?? sharingObstacle(view, name);
+    const inSwarm = migrationObstacle(view.services(), name);
+    if (inSwarm !== undefined && !awaitsNewHome(view.services(), name, view.nodeOf)) return inSwarm;
+    const obstacle = sharingObstacle(view, name);
     if (obstacle !== undefined) return obstacle;
     if (home === undefined || hasOtherData(volume)) continue;
     const dispute = disputeAdvice(view, [name]);

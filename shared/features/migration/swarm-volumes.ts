@@ -1,6 +1,7 @@
 /** Says which volumes a Docker Swarm may use. Skep can't stop its tasks, so it leaves those alone. */
 import { localVolumesOf } from "../../domain/local-volumes.ts";
 import type { Service } from "../../domain/objects.ts";
+import type { NodeId } from "../../util/ids.ts";
 import { mountsOf } from "./kept-mounts.ts";
 
 /** Part of the error of a task that waits for the end of a Swarm's container. */
@@ -20,6 +21,23 @@ export function volumesOfSlots({ id, spec, migration }: Service): readonly strin
   return Array.from({ length }, (_, index) => localVolumesOf(spec, id, index + 1))
     .flat()
     .map(({ name }) => name);
+}
+
+/**
+ * True if services on their way have the volume only on nodes that were removed. `skep migrate`
+ * then starts nothing on it until a person has given it a new home.
+ */
+export function awaitsNewHome(
+  services: Iterable<Service>,
+  name: string,
+  nodeOf: (id: NodeId) => object | undefined,
+): boolean {
+  const places = [...services].flatMap(({ id, spec, migration }) =>
+    (migration?.heading === undefined ? [] : migration.places).filter(({ slot }) =>
+      localVolumesOf(spec, id, slot).some((volume) => volume.name === name),
+    ),
+  );
+  return places.length > 0 && places.every(({ nodeId }) => nodeOf(nodeId) === undefined);
 }
 
 /** Says why no node may move, replace, rename or delete its volume of this name. */

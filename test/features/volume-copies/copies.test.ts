@@ -336,7 +336,7 @@ test("the way back names a service that only Skep has, and leaves it there with 
   await ok(
     "skep service create --detach --name reader --replicas 0 --mount source=data,target=/d app",
   );
-  expect(await refused("skep migrate back")).toContain("the Swarm lacks reader");
+  expect(await refused("skep migrate back")).toContain("can't take back reader");
   expect(await ok("skep migrate back --force")).toMatch(/reader +stays in Skep/);
 });
 

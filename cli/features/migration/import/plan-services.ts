@@ -1,7 +1,7 @@
 /** Creates the Swarm's services in Skep, where they are held until they move. */
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { type HeldService, MIGRATING_PATH } from "../../../../shared/features/migration/api.ts";
-import { differencesOf, imageOf, pinOf } from "../move/differences.ts";
+import { differencesOf, pinOf, withImageOf } from "../move/differences.ts";
 import { specDigest } from "../move/swarm-spec.ts";
 import { type Remark, serviceObstacle } from "../swarm/obstacles.ts";
 import type { SwarmService } from "../swarm/snapshot.ts";
@@ -51,10 +51,7 @@ function planService(sides: Sides, service: SwarmService, left: readonly Remark[
   if (fields.length > 0) return holding(`has the Swarm's spec again: ${fields.join(", ")}`, spec);
   // A deploy to Skep pins a tag, which may mean another image on the nodes that run the Swarm's tasks.
   if (pinOf(ours.Spec) !== pinOf(spec)) {
-    const { TaskTemplate: task } = ours.Spec;
-    const ContainerSpec = { ...task?.ContainerSpec, Image: imageOf(spec) };
-    const TaskTemplate = { ...task, ContainerSpec };
-    return holding("has the Swarm's image again", { ...ours.Spec, TaskTemplate });
+    return holding("has the Swarm's image again", withImageOf(ours.Spec, spec));
   }
   // No API shows a login, so only the leader can tell whether it is new.
   return RegistryAuth ? holding("has a new login", ours.Spec, `/services/${ours.ID}`) : {};

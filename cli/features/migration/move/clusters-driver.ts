@@ -1,7 +1,6 @@
 /** Reads the facts of a group from both clusters and all engines, and does a step's writes. */
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
 import {
   MIGRATING_PATH,
@@ -29,9 +28,10 @@ import {
   SERVICE_ID_LABEL,
 } from "./facts.ts";
 import { KEEPER_LABEL } from "./places.ts";
-import { withRedeployed } from "./redeployed.ts";
+import { onlyInSkep, withRedeployed } from "./redeployed.ts";
 import { ownOf } from "./status.ts";
 import type { Write } from "./steps.ts";
+import { isStranded } from "./stranded.ts";
 import { awaitsStart } from "./swarm-slots.ts";
 
 export interface Clusters {
@@ -112,7 +112,9 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
       },
     }),
   );
-  const mayBegin = !members.every(({ migration }) => to !== undefined && migration.heading === to);
+  const mayBegin =
+    to === undefined ||
+    members.some((one) => one.migration.heading !== to || isStranded(one, clusters.nodes));
   const mayStart =
     to === "swarm" && members.some((one) => one.migration.stage === "held" && awaitsStart(one));
   const wanted = { volumes: mayBegin || mayStart, imagesOf: mayBegin ? members : [] };
@@ -124,7 +126,11 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
       ...(await networksOf(skep, members, "skep")),
       ...(await networksOf(swarm, members, "swarm")),
     },
-    onlyInSkep: await onlyInSkep(clusters, imported),
+    onlyInSkep: onlyInSkep(
+      imported,
+      await skep.call<readonly ApiService[]>("/services"),
+      await swarm.call<readonly SwarmService[]>("/services"),
+    ),
   };
   const nodes = await Promise.all(
     clusters.nodes.map((node) => {
@@ -133,20 +139,6 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
     }),
   );
   return { members, nodes, swarmNodes, ...homes, ...known };
-}
-
-/** Leaves out a held service that the Swarm no longer has, because it starts no task. */
-async function onlyInSkep(
-  { skep, swarm }: Clusters,
-  imported: readonly MigratingService[],
-): Promise<readonly ServiceSpec[]> {
-  const [ours, theirs] = await Promise.all([
-    skep.call<readonly ApiService[]>("/services"),
-    swarm.call<readonly SwarmService[]>("/services"),
-  ]);
-  const held = imported.filter(({ Migration }) => Migration.stage === "held");
-  const known = new Set([...theirs, ...held].map(({ Spec }) => Spec.Name));
-  return ours.map(({ Spec }) => Spec).filter(({ Name }) => !known.has(Name));
 }
 
 /** Asks for each network, because no list has `host` and `bridge` with the ids that specs have. */

@@ -57,7 +57,7 @@ export function registerMoves(migrate: Command, context: CliContext): void {
   );
   journey("back", "Take groups back to the Swarm, with their data", "swarm").option(
     "--force",
-    "Go back although the Swarm has another spec than Skep",
+    "Go back although the Swarm has another spec than Skep, or the node of some data was removed",
   );
   step("finish", "Save the Swarm's state, and let all engines leave the Swarm")
     .option("-o, --output <file>", "The copy of the Swarm's state (default swarm-TIME.tar.gz)")

@@ -46,7 +46,10 @@ export function wayBackOf(facts: Facts, member: Member): WayBack {
   const running = survey(facts, skep);
   if (swarm.spec.Mode?.Global !== undefined) {
     const resting = migration.places.filter(
-      ({ nodeId, volumes }) => volumes.length > 0 && !running.some((one) => one.nodeId === nodeId),
+      ({ nodeId, volumes }) =>
+        volumes.length > 0 &&
+        nodeOf(facts, nodeId) &&
+        !running.some((one) => one.nodeId === nodeId),
     );
     return { places: sorted([...running, ...resting]) };
   }
@@ -75,7 +78,11 @@ export function faultOfPlaces(
   return firstOf(places, (place) => {
     const spec = withKeptVolumes(settled(member.swarm.spec), [place], (id) => id);
     const stores = storesOf(member, spec, place.slot).filter(({ isSingle }) => isSingle);
-    return firstOf(stores, ({ name }) => faultOfHome(facts, name, place.nodeId));
+    const isOutside = nodeOf(facts, place.nodeId)?.swarmId === undefined;
+    return (
+      firstOf(stores, ({ name }) => faultOfHome(facts, name, place.nodeId)) ??
+      (isOutside ? whyClosed(facts, member, place) : undefined)
+    );
   });
 }
 
@@ -90,7 +97,7 @@ export function hasData(facts: Facts, member: Member): boolean {
 }
 
 /** @param live the place of the task that runs for the slot in Skep */
-function wayOfSlot(
+export function wayOfSlot(
   facts: Facts,
   member: Member,
   slot: number,
@@ -98,7 +105,8 @@ function wayOfSlot(
 ): WayBack {
   const { name, swarm, skep, migration } = member;
   const recorded = migration.places.find((place) => place.slot === slot);
-  const last = live?.nodeId ?? lastNodeOf(facts, skep.tasks, slot)?.id ?? recorded?.nodeId;
+  const last =
+    live?.nodeId ?? lastNodeOf(facts, skep.tasks, slot)?.id ?? nodeOf(facts, recorded?.nodeId)?.id;
   const volumes = keptVolumesOf(member, slot, live, recorded);
   const place = { slot, nodeId: (last ?? "") as NodeId, volumes };
   const spec = withKeptVolumes(settled(swarm.spec), [place], (id) => id);
@@ -174,7 +182,7 @@ function find(
 }
 
 /** Says why the Swarm would leave the slot's task pending, after Skep's has stopped. */
-function whyClosed(
+export function whyClosed(
   facts: Facts,
   { name, swarm }: Member,
   { slot, nodeId }: MigrationPlace,

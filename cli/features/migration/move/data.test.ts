@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { drive, moveGroup } from "./group-loop.ts";
 import { planLines } from "./plan-text.ts";
-import { withRedeployed } from "./redeployed.ts";
+import { onlyInSkep, withRedeployed } from "./redeployed.ts";
 import { troubleOfNodes } from "./refusals.ts";
 import { specDigest, started } from "./swarm-spec.ts";
 import { FakeClusters, spec } from "./testing.ts";
@@ -206,9 +206,23 @@ describe("a service that only Skep has", () => {
     ["volume", { Mounts: [volume("data")] }],
   ])("is named on the way back of a group whose %s it shares", async (_tie, more) => {
     const facts = await beside(spec("new", more));
-    expect(refusalOfBack(facts, false)).toMatch(/^the Swarm lacks new, .*--force/);
+    expect(refusalOfBack(facts, false)).toMatch(
+      /^the Swarm can't take back new, .*service rm new.*--force/,
+    );
     expect(refusalOfBack(facts, true)).toBeUndefined();
     expect(planLines(facts, "swarm").at(-1)).toContain("new  stays in Skep");
+  });
+
+  test("is not the namesake that somebody has created in the Swarm", () => {
+    const names = ["moved", "held", "added", "replaced"];
+    const skep = names.map((ID) => ({ ID, Version: { Index: 1 }, Spec: spec(ID) }));
+    const swarm = ["moved", "added", "replaced"].map((name) => ({ ID: name, Spec: spec(name) }));
+    const imported = [
+      { ID: "moved", Migration: { swarmId: "moved", stage: "serving" } },
+      { ID: "held", Migration: { swarmId: "gone", stage: "held" } },
+      { ID: "replaced", Migration: { swarmId: "gone too", stage: "serving" } },
+    ];
+    expect(onlyInSkep(imported, skep, swarm)).toEqual([spec("added"), spec("replaced")]);
   });
 
   test("holds up no group with which it shares only the host's network", async () => {
@@ -244,6 +258,50 @@ describe("a way back that an earlier run has begun", () => {
     swarm.spec = started(swarm.spec, 1);
     const facts = factsOf(world, [home("s1", "b"), home("s2", "c")], { b: ["s1"] });
     expect(next(facts).reason).toContain("volume s2 is gone from c");
+  });
+
+  /** The Swarm's node b belongs to a node of Skep with another id now. */
+  function rejoined(world, homes, disks) {
+    world.nodes[1].id = "new";
+    return factsOf(world, homes, disks);
+  }
+  const placesIn = (step) => step.writes[0].changes[0].Migration.places.map((one) => one.nodeId);
+
+  test("leaves the Swarm's task running on the machine of a removed node", async () => {
+    const world = await begun();
+    const { swarm } = world.member("db");
+    swarm.spec = started(swarm.spec, undefined, "swarm-b");
+    world.tick(10);
+    const facts = rejoined(world, [home("data", "b", { State: "node removed" })], { b: ["data"] });
+    expect(placesIn(next(facts))).toEqual(["new"]);
+  });
+
+  test("starts a service again that the Swarm keeps on a node that is gone", async () => {
+    const world = await begun();
+    const { swarm } = world.member("db");
+    swarm.spec = started(swarm.spec, undefined, "gone");
+    expect(await drive(world.ports, "swarm", TIMEOUT_MS)).toBeUndefined();
+    expect(swarm.tasks).toMatchObject([{ NodeID: "swarm-b" }]);
+  });
+
+  test("gives a replica of a shared name another node only with --force", async () => {
+    const world = await begun(spec("db", { replicas: 2, Mounts: [volume("data")] }));
+    const facts = rejoined(world, [], { b: ["data"], c: ["data"] });
+    expect(next(facts).reason).toContain("db.1 had its data on a node that was removed");
+    expect(placesIn(nextToSwarm(facts, () => 0, true))).toEqual(["new", "skep-c"]);
+  });
+
+  test.each([
+    ["replicated", spec("db"), ["skep-a"]],
+    ["global", spec("db", { Mode: { Global: {} } }), ["skep-a", "skep-c"]],
+  ])("needs no removed node for a %s service without data", async (_mode, one, places) => {
+    expect(placesIn(next(rejoined(await begun(one), [], {})))).toEqual(places);
+  });
+
+  test("starts nothing on a node that has left the Swarm", async () => {
+    const facts = factsOf(await begun(), [home("data", "b")], { b: ["data"] });
+    facts.nodes[1].swarmId = undefined;
+    expect(next(facts).reason).toContain("on b, which is not in the Swarm");
   });
 
   /** The node b is down, and a new node of that name answers. */
@@ -318,6 +376,18 @@ describe("a move", () => {
     db.migration = { stage: "held", places: [], swarmDigest: specDigest(db.swarm.spec) };
     expect(await drive(world.ports, "skep", TIMEOUT_MS)).toBeUndefined();
     expect(db.skep.spec.TaskTemplate.ContainerSpec.Mounts).toEqual(Mounts);
+  });
+
+  test.each([
+    ["overlap", 2],
+    ["idle", 0],
+  ])("drops the pin that a deploy to Skep has left (%s)", async (choice, replicas) => {
+    const web = spec("web", { replicas });
+    const world = new FakeClusters([{ spec: web, choice }]);
+    const { skep } = world.member("web");
+    skep.spec = { ...web, TaskTemplate: { ContainerSpec: { Image: "app:latest@sha256:1" } } };
+    expect(await moveGroup(world.ports, TIMEOUT_MS)).toEqual({ kind: "moved" });
+    expect(skep.spec).toEqual(web);
   });
 
   test("does not run the spec that a forced way back has left in Skep", async () => {

@@ -61,6 +61,11 @@ export function imageOf({ TaskTemplate }: ServiceSpec): string {
   return TaskTemplate?.ContainerSpec?.Image ?? "";
 }
 
+export function withImageOf(spec: ServiceSpec, other: ServiceSpec): ServiceSpec {
+  const ContainerSpec = { ...spec.TaskTemplate?.ContainerSpec, Image: imageOf(other) };
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } };
+}
+
 /** Returns the digest in the image's name, if that has one. */
 export function pinOf(spec: ServiceSpec): string | undefined {
   return imageOf(spec).split("@")[1];

@@ -81,7 +81,7 @@ export interface Facts {
   readonly volumes?: readonly VolumeReport[];
   /** The names of both clusters' networks, by id. Read only before a way begins, like `images`. */
   readonly networks?: Readonly<Record<string, string>>;
-  /** The specs of Skep's services that the Swarm lacks, in any group. Read when `networks` is. */
+  /** The specs of Skep's services that can't go back, in any group. Read when `networks` is. */
   readonly onlyInSkep?: readonly ServiceSpec[];
 }
 

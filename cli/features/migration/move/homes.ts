@@ -99,7 +99,7 @@ export function lastNodeOf(
 export function faultOfHome(facts: Facts, name: string, nodeId?: string): string | undefined {
   const home = homeOf(facts, name);
   if (home === undefined) return undefined;
-  const { State, Node, NodeID, Identity = "", Copies } = home;
+  const { State, Node, NodeID, Identity = "", Copies, Advice } = home;
   const node = nodeOf(facts, nodeId ?? NodeID);
   const isHome = (node?.id ?? nodeId ?? NodeID) === NodeID;
   const advice = Copies && "`skep volume ls` lists its other copies.";
@@ -107,9 +107,13 @@ export function faultOfHome(facts: Facts, name: string, nodeId?: string): string
   const answers = node !== undefined && node.trouble === undefined;
   if (isHome && State !== "ready" && !(State.startsWith("node ") && answers)) {
     if (State === "missing" || State === "replaced") return faultText(name, State, Node, advice);
+    if (State === "node removed" && Advice) return `${Node} was removed, and ${Advice}`;
     const forget = `To go on without its data: \`skep volume forget ${shownName(name)}\``;
     const fact = `${titleOf(name)} has its home on ${Node} (${State}).`;
-    return [fact, advice, forget].filter(Boolean).join(" ");
+    // The managers advise nothing if the home's machine is known to have joined again.
+    const hasCopy = State === "node removed" && holdersOf(facts, name).length > 0;
+    const use = `To go on with a node's copy: \`skep volume forget ${name} && skep volume use ${name} NODE\`.`;
+    return [fact, advice, hasCopy && use, forget].filter(Boolean).join(" ");
   }
   if (node?.engineVolumes === undefined || parseFolderName(name) !== undefined) return undefined;
   const volume = volumeOn(node, name);

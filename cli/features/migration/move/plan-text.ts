@@ -19,7 +19,7 @@ export function planLines(facts: Facts, to: ClusterName): readonly string[] {
     return `  ${member.name.padEnd(width)}  ${fateOf(facts, member, plan, to)}${backupsOf(member, to)}`;
   });
   const stays = (name: string) =>
-    `  ${name.padEnd(width)}  stays in Skep, because the Swarm lacks it`;
+    `  ${name.padEnd(width)}  stays in Skep, because the Swarm can't take it back`;
   return [...lines, ...left.map(stays)];
 }
 

@@ -2,6 +2,7 @@
  * Finds the services that were removed from Skep after their move, and deployed there again. They
  * have lost their migration, but their names still tie them to the Swarm's services.
  */
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import type { MigratingService } from "../../../../shared/features/migration/api.ts";
 import type { ApiService } from "../../../commands/api-types.ts";
 import { isJob } from "../../stacks/waiting/snapshot.ts";
@@ -30,4 +31,20 @@ export function withRedeployed(
     ];
   });
   return [...imported, ...redeployed];
+}
+
+/**
+ * Lists the services that no way back would stop. A namesake in the Swarm is another service.
+ * A held one starts no task.
+ */
+export function onlyInSkep(
+  imported: readonly MigratingService[],
+  skep: readonly ApiService[],
+  swarm: readonly SwarmService[],
+): readonly ServiceSpec[] {
+  const known = withRedeployed(imported, skep, swarm).filter(
+    ({ Migration: { stage, swarmId } }) =>
+      stage === "held" || swarm.some(({ ID }) => ID === swarmId),
+  );
+  return skep.filter(({ ID }) => !known.some((one) => one.ID === ID)).map(({ Spec }) => Spec);
 }

@@ -4,12 +4,13 @@
  * a time, while all nodes but that slot's are paused.
  */
 import type { NodeSpec, ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { CliError, EXIT } from "../../../exit.ts";
 import type { SwarmNode } from "../swarm/snapshot.ts";
 import { type Facts, type Member, nodeOf, wantedTasks, wayOf } from "./facts.ts";
 import { withKeptVolumes } from "./kept-volumes.ts";
 import { onlyNodeOf } from "./places.ts";
 import { type Step, updated, type Write, writing } from "./steps.ts";
-import { isNoted, isStopped, replicasOf, settled, started } from "./swarm-spec.ts";
+import { constraintsOf, isNoted, isStopped, replicasOf, settled, started } from "./swarm-spec.ts";
 
 /** It is set in the same update as the pause, so any later run can end the pause. */
 const PAUSED_LABEL = "skep.migrate.paused";
@@ -50,7 +51,11 @@ export function isSpread(member: Member): boolean {
 /** @param replicas undefined for all of them */
 export function startedSpec(facts: Facts, member: Member, replicas?: number): ServiceSpec {
   const { places } = member.migration;
-  const swarmIdOf = (id: string): string => nodeOf(facts, id)?.swarmId ?? id;
+  const swarmIdOf = (id: string): string => {
+    const swarmId = nodeOf(facts, id)?.swarmId;
+    if (swarmId !== undefined) return swarmId;
+    throw new CliError(EXIT.failed, `${member.name} needs node ${id}, which is not in the Swarm`);
+  };
   if (wayOf(member) !== "restart") return started(member.swarm.spec);
   const only = isPinned(member) ? onlyNodeOf(places) : undefined;
   const spec = withKeptVolumes(member.swarm.spec, places, swarmIdOf);
@@ -95,6 +100,10 @@ export function strayOf(facts: Facts, member: Member): string | undefined {
     return isStopped(swarm.spec) ? undefined : `the Swarm has started ${name} again`;
   }
   if (!isPinned(member) || !isNoted(swarm.spec)) return undefined;
+  const only = nodeOf(facts, onlyNodeOf(migration.places));
+  if (only?.swarmId && !constraintsOf(swarm.spec).includes(`node.id==${only.swarmId}`)) {
+    return `the Swarm does not keep ${name} on ${only.hostname}, where its data are`;
+  }
   for (const { Slot, NodeID } of wantedTasks(swarm)) {
     const home = nodeOf(facts, migration.places.find(({ slot }) => slot === Slot)?.nodeId);
     const node = nodeOf(facts, NodeID);

@@ -110,7 +110,7 @@ function canonical(value: unknown): unknown {
   return entries.length === 0 ? undefined : entries;
 }
 
-function constraintsOf({ TaskTemplate }: ServiceSpec): readonly string[] {
+export function constraintsOf({ TaskTemplate }: ServiceSpec): readonly string[] {
   return TaskTemplate?.Placement?.Constraints ?? [];
 }
 

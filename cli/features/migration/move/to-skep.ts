@@ -2,7 +2,7 @@
 import type { Migration } from "../../../../shared/domain/objects.ts";
 import type { FoundHome } from "../../../../shared/features/migration/api.ts";
 import { foundHomes, type Mover, specToMove, whyNotTakeData } from "./data-to-skep.ts";
-import { digestAtMove } from "./differences.ts";
+import { digestAtMove, pinOf, specDifferences, withImageOf } from "./differences.ts";
 import { type Facts, type Member, namesOf, wantedTasks, wayOf } from "./facts.ts";
 import { seenHomes, unsettledVolume } from "./homes.ts";
 import { isSamePlaces, keepVolumes, releaseVolumes, renumbered, survey } from "./places.ts";
@@ -29,6 +29,7 @@ import {
   type Write,
   writing,
 } from "./steps.ts";
+import { isStranded } from "./stranded.ts";
 import { pauseAllBut } from "./swarm-slots.ts";
 import { isNoted, isSameSpec, isStopped, replicasOf, stopped } from "./swarm-spec.ts";
 import {
@@ -79,8 +80,11 @@ export function nextToSkep(facts: Facts, waited: Waited, isForced = false): Step
 /** Says why the move would be refused now. Nothing has been written then. */
 export function refusalOfMove(facts: Facts, isForced = false): string | undefined {
   const movers = moversOf(facts);
+  const stranded = facts.members.find((member) => isStranded(member, facts.nodes));
   return (
     troubleOfNodes(facts) ??
+    (stranded &&
+      `a node of ${stranded.name} was removed on its way: run \`skep migrate back\` first`) ??
     firstOf(facts.members, changeInSwarm) ??
     firstOf(facts.members, whyOutOfStep) ??
     firstOf(facts.members, (member) => unsettledVolume(facts, member)) ??
@@ -105,8 +109,12 @@ function begin(facts: Facts, isForced: boolean): Step | undefined {
   const { members } = facts;
   if (members.every(({ migration }) => migration.heading === "skep")) return undefined;
   const holds = members.flatMap((member): Write[] => {
-    const { skep, migration } = member;
-    const Spec = specToMove({ member, plan: planOf(facts, member) });
+    const { skep, swarm, migration } = member;
+    const own = specToMove({ member, plan: planOf(facts, member) });
+    // An earlier deploy to Skep has pinned the tag, which may name a newer image in the Swarm by now.
+    const isSwarms = !isNoted(swarm.spec) && specDifferences(facts, member, "skep").length === 0;
+    const isPinned = isSwarms && pinOf(own) !== pinOf(swarm.spec);
+    const Spec = isPinned ? withImageOf(own, swarm.spec) : own;
     if (migration.stage !== "held" || isSameSpec(Spec, skep.spec)) return [];
     const service = { Spec, SwarmID: migration.swarmId, SwarmDigest: migration.swarmDigest };
     return [{ kind: "hold", service: { ...service, IsWhole: true } }];

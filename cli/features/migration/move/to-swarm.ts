@@ -18,6 +18,7 @@ import {
   type Waited,
   writing,
 } from "./steps.ts";
+import { isStranded, newPlacesOf } from "./stranded.ts";
 import {
   awaitsStart,
   growBySlot,
@@ -86,23 +87,34 @@ export function refusalOfBack(facts: Facts, isForced: boolean): string | undefin
   );
   // A node that does not answer keeps no group from turning round.
   const trouble = troubleOfNodes(facts);
-  const restarting = facts.members.filter(
-    (member) => member.migration.stage === "serving" && wayBack(facts, member) === "restart",
-  );
+  const stranded = facts.members.filter((member) => isStranded(member, facts.nodes));
+  const restarting = facts.members
+    .filter((member) => member.migration.stage === "serving" && !stranded.includes(member))
+    .filter((member) => wayBack(facts, member) === "restart");
+  const placed = [...moved, ...stranded];
+  const found = stranded.map((member) => newPlacesOf(facts, member));
   const obstacle =
-    (moved.length === 0 ? undefined : trouble) ??
-    firstOf(moved, (member) => unsettledVolume(facts, member)) ??
+    (placed.length === 0 ? undefined : trouble) ??
+    firstOf(placed, (member) => unsettledVolume(facts, member)) ??
+    firstOf(found, (one) => one.obstacle) ??
     firstOf(trouble ? [] : restarting, (member) => wayBackOf(facts, member).obstacle);
   if (obstacle !== undefined || isForced) return obstacle;
-  const left = moved.length === 0 ? "" : leftInSkep(facts).join(", ");
+  const left = moved.length === 0 ? [] : leftInSkep(facts);
   const losses = [
-    ...(left ? [`the Swarm lacks ${left}, which would stay in Skep without this group`] : []),
+    ...(left.length === 0 ? [] : [whyLeft(left)]),
+    ...found.flatMap(({ doubt }) => doubt ?? []),
     ...facts.members.flatMap((member) => otherSpecInSwarm(facts, member) ?? []),
     ...restarting.flatMap((member) => otherDataOf(facts, member) ?? []),
   ];
   if (losses.length === 0) return undefined;
   const starts = restarting.flatMap((member) => startOfResting(facts, member) ?? []);
   return [losses.join("; "), "To go back anyway, add --force", ...starts].join(". ");
+}
+
+/** A service that is created in the Swarm first would run beside Skep's, or on other data. */
+function whyLeft(names: readonly string[]): string {
+  const remedy = `run \`skep service rm ${names.join(" ")}\` first, and deploy to the Swarm afterwards, with a constraint for the node of any data`;
+  return `the Swarm can't take back ${names.join(", ")}, which would stay in Skep without this group: ${remedy}`;
 }
 
 /** The Swarm knows no homes, so a service that went back with 0 replicas could start anywhere later. */
@@ -115,7 +127,9 @@ function startOfResting(facts: Facts, member: Member): string | undefined {
 }
 
 function begin(facts: Facts, isForced: boolean): Step | undefined {
-  if (facts.members.every(({ migration }) => migration.heading === "swarm")) return undefined;
+  const isOnItsWay = (member: Member): boolean =>
+    member.migration.heading === "swarm" && !isStranded(member, facts.nodes);
+  if (facts.members.every(isOnItsWay)) return undefined;
   const homes = (member: Member) => ({ Seen: seenHomes(facts, member) });
   return (
     failing(refusalOfBack(facts, isForced)) ??
@@ -127,7 +141,9 @@ function begin(facts: Facts, isForced: boolean): Step | undefined {
 export function planBack(facts: Facts, member: Member): Migration {
   const { migration, swarm } = member;
   const next = { ...migration, heading: "swarm" } as const;
-  if (migration.heading !== undefined || isInSwarm(member)) return next;
+  if (migration.heading !== undefined)
+    return { ...next, places: newPlacesOf(facts, member).places };
+  if (isInSwarm(member)) return next;
   const way = wayBack(facts, member);
   if (way === "idle" || (way === "overlap" && !swarm.spec.Mode?.Global)) return next;
   return { ...next, way, places: wayBackOf(facts, member).places };
@@ -145,7 +161,7 @@ function wayBack(facts: Facts, member: Member): Way {
 function start(facts: Facts, wave: readonly Member[]): Step | undefined {
   const restarting = withWay(wave, "restart");
   const starting = wave.filter((member) => isStopped(member.swarm.spec) && !isSpread(member));
-  const writes = starting.map((member) => updated(member, startedSpec(facts, member)));
+  const write = (member: Member) => updated(member, startedSpec(facts, member));
   const unstarted = restarting.filter(({ swarm }) => isStopped(swarm.spec));
   const faultOf = (member: Member) => faultOfPlaces(facts, member, member.migration.places);
   return (
@@ -153,8 +169,8 @@ function start(facts: Facts, wave: readonly Member[]): Step | undefined {
     awaitEnd(facts, unstarted, ["swarm"]) ??
     failing(firstOf(wave.filter(awaitsStart), faultOf)) ??
     firstOf(wave.filter(isGrowing), (member) => growBySlot(facts, member)) ??
-    (writes.length > 0 ? pauseAllBut(facts, undefined) : undefined) ??
-    writing(writes, `starting ${namesOf(starting)} in the Swarm`)
+    (starting.length > 0 ? pauseAllBut(facts, undefined) : undefined) ??
+    writing(starting.map(write), `starting ${namesOf(starting)} in the Swarm`)
   );
 }
 
