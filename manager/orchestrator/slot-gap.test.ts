@@ -398,3 +398,32 @@ test.each<[ServiceSpec, string]>([
   const task = model.tasks("s").find(({ nodeId }) => nodeId === "n1") as Task;
   expect(model.store.view((tx) => absenceExplainer(tx)(task)).status.err).toBe(err);
 });
+
+test.each([
+  ["start-first", "pending"],
+  ["start-first", "starting"],
+  ["stop-first", "pending"],
+  ["stop-first", "starting"],
+] as const)("a %s update in a gap keeps a task whose stand-in is %s", async (Order, state) => {
+  const spec = { ...replicas(2), UpdateConfig: { Order, Parallelism: 0 } };
+  const { model, silence, seconds, isKept, back } = await running(spec);
+  model.schedules = state !== "pending";
+  // Neither a stand-in nor a new task gets to run.
+  model.fate = ({ specVersion, status }) => {
+    const last = specVersion === 1 ? "starting" : "preparing";
+    return status.state === last ? last : undefined;
+  };
+  await silence(4);
+  await model.changeService("s", (one) => ({
+    ...one,
+    TaskTemplate: { ContainerSpec: { Image: "web:2" } },
+  }));
+  await seconds(2);
+  expect(isKept()).toBe(true);
+  await back();
+  expect(isKept()).toBe(true);
+  model.schedules = true;
+  model.fate = () => undefined;
+  await seconds(10);
+  expect(model.wanted("s")).toEqual(["1:running@2", "2:running@2"]);
+});

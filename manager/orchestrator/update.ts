@@ -284,9 +284,12 @@ function stopOutdated(
   return outdated.filter(mayStop).map((task) => desire(task, "shutdown"));
 }
 
-function stopOthers(slot: Slot, kept: Task | undefined): readonly Change[] {
+/** A task on a node that is down may be healthy, so it stays until another one runs for it. */
+function stopOthers(plan: Plan, slot: Slot, kept: Task | undefined): readonly Change[] {
+  const isServed = kept?.status.state === "running" && !isAway(plan, kept);
+  const mayStop = (task: Task): boolean => isServed || !isAtWork(task) || !plan.isOutOfTouch(task);
   const others = slot.tasks.filter((task) => task.id !== kept?.id && isWanted(task));
-  return others.map((task) => desire(task, "shutdown"));
+  return others.filter(mayStop).map((task) => desire(task, "shutdown"));
 }
 
 function startSlots(input: Input, staleKeys: () => readonly string[]): void {
@@ -353,7 +356,7 @@ function startSlot({ plan, service, rules, run }: Input, slot: Slot): void {
   const waits = isSuccessor || (!rules.startFirst && live.some((task) => mustStop(task, nodes)));
   const task = plan.newTask(service, slot.key, "running", waits ? now : undefined);
   const after = isSuccessor ? { ...task, replaces: old.id } : task;
-  plan.act(...stopOthers(slot, old), { table: "task", kind: "create", after });
+  plan.act(...stopOthers(plan, slot, old), { table: "task", kind: "create", after });
   run.inFlight.set(slot.key, after.id);
   run.made.set(after.id, null);
   if (live.some((task) => task.status.state === "running")) run.relieving.add(after.id);
