@@ -27,7 +27,7 @@ import { isJob, isPerNode, modeOf, replicasOf } from "./policy.ts";
 export interface FailoverContext {
   readonly nodes: ReadonlyMap<string, Node>;
   readonly now: Instant;
-  /** When this manager began to lead. */
+  /** When this manager began to lead, or its clock last jumped. */
   readonly leadingSince: Instant;
 }
 

@@ -23,6 +23,8 @@ const SERVICES_A_ROUND = 512;
 const TASKS_A_ROUND = 5_000;
 /** A round of large services leaves room for small ones. */
 const GROUPS_A_WRITE = 2 * CHANGES_A_WRITE;
+/** If a timer is later than this, the clock was set forward or the process was suspended. */
+const MAX_LATE_MS = 20_000;
 const AS_PLANNED: WithNode = (_tx, task) => task;
 
 export interface OrchestratorLoopOptions extends DutyOptions {
@@ -74,9 +76,12 @@ export class OrchestratorLoop {
   }
 
   #plan(tx: ReadTx, clockWentBack: boolean): Round {
-    this.#leadingSince = Math.min(this.#leadingSince, this.#options.clock.now());
+    const now = this.#options.clock.now();
+    // Time that the leader has skipped is no time that a task has waited.
+    const hasSkipped = now > (this.#wakeups.next ?? now) + MAX_LATE_MS;
+    this.#leadingSince = hasSkipped ? now : Math.min(this.#leadingSince, now);
     // If the clock was set back, timers would fire late, so all fire now.
-    const due = clockWentBack ? this.#wakeups.all() : this.#wakeups.due(this.#options.clock.now());
+    const due = clockWentBack ? this.#wakeups.all() : this.#wakeups.due(now);
     for (const wake of due) this.#view.touch(wake.id, wake.key);
     const planned: ServiceId[] = [];
     const groups = [...this.#planNodes(tx)];

@@ -79,6 +79,22 @@ test.each([SPEC, GLOBAL])("a task that can't be prepared ends no old one", async
   expect(model.service("s").updateStatus?.state).toBe("rollback_completed");
 });
 
+test("a jump of the clock does not shorten a new task's wait for a node", async () => {
+  const model = await updating(SPEC);
+  await finish(model);
+  await model.changeService("s", (one) => ({
+    ...one,
+    TaskTemplate: { ...one.TaskTemplate, Placement: { Constraints: ["node.labels.a==b"] } },
+  }));
+  await model.run(2, 1_000);
+  model.clock.set(3_600_000);
+  await model.setAvailability("n2", "pause");
+  await model.run(19, 1_000);
+  expect(model.service("s").updateStatus?.state).toBe("updating");
+  await model.run(10, 1_000);
+  expect(model.service("s").updateStatus?.state).toBe("rollback_completed");
+});
+
 test("a rollback takes the place back", async () => {
   const model = await updating(SPEC);
   // The second slot's task fails once it has started.
