@@ -1,9 +1,8 @@
 /** Updates roll, pause or roll back as configured. */
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ApiTask, ContainerCluster, containerOf } from "../lib/container-cluster.ts";
-import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
-import { unavailable } from "../lib/machine.ts";
-import { eventually } from "../lib/wait.ts";
+import { beforeAll, expect, test } from "vitest";
+import { type ApiTask, type ContainerCluster, containerOf } from "../../lib/container-cluster.ts";
+import { BUSYBOX_IMAGE, WEB_IMAGE } from "../../lib/engine.ts";
+import { eventually } from "../../lib/wait.ts";
 
 // A shell as first process ignores SIGTERM.
 const FAST = [
@@ -12,13 +11,12 @@ const FAST = [
 ];
 const SLEEP = ["sleep", "100000"];
 
-describe.skipIf(unavailable("docker", "dockerd", "busybox"))("updates", () => {
+export function updates(use: () => ContainerCluster): void {
   let world: ContainerCluster;
 
-  beforeAll(async () => {
-    world = await ContainerCluster.start({ managers: 1, workers: 1 });
+  beforeAll(() => {
+    world = use();
   });
-  afterAll(() => world?.stop());
 
   const update = (service: string, ...flags: readonly string[]): Promise<string> =>
     world.docker("service", "update", "--no-resolve-image", ...flags, service);
@@ -191,4 +189,4 @@ describe.skipIf(unavailable("docker", "dockerd", "busybox"))("updates", () => {
     expect(memory).toBe(String(32 * 2 ** 20));
     await world.remove("shift");
   });
-});
+}

@@ -3,27 +3,23 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ContainerCluster, containerOf } from "../lib/container-cluster.ts";
-import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
-import { unavailable } from "../lib/machine.ts";
-import { eventually } from "../lib/wait.ts";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type ContainerCluster, containerOf } from "../../lib/container-cluster.ts";
+import { BUSYBOX_IMAGE, WEB_IMAGE } from "../../lib/engine.ts";
+import { eventually } from "../../lib/wait.ts";
 
 const deployed = (path: string): string =>
-  fileURLToPath(new URL(`../../deploy/${path}`, import.meta.url));
+  fileURLToPath(new URL(`../../../deploy/${path}`, import.meta.url));
 
-describe.skipIf(unavailable("docker", "dockerd", "busybox"))("stacks", () => {
+export function stacks(use: () => ContainerCluster): void {
   let world: ContainerCluster;
   let folder: string;
 
-  beforeAll(async () => {
+  beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), "skep-stacks-"));
-    world = await ContainerCluster.start({ managers: 1, workers: 1 });
+    world = use();
   });
-  afterAll(async () => {
-    await world?.stop();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   const deploy = (name: string, file: string): Promise<string> =>
     world.docker("stack", "deploy", "--detach", "--resolve-image", "never", "-c", file, name);
@@ -127,4 +123,4 @@ describe.skipIf(unavailable("docker", "dockerd", "busybox"))("stacks", () => {
     await world.docker("stack", "rm", "watch");
     expect(await world.docker("config", "ls", "--quiet")).toBe("");
   });
-});
+}

@@ -2,11 +2,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { runCommand } from "../lib/cluster.ts";
-import { ContainerCluster, containerOf } from "../lib/container-cluster.ts";
-import { unavailable } from "../lib/machine.ts";
-import { eventually } from "../lib/wait.ts";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { runCommand } from "../../lib/cluster.ts";
+import { type ContainerCluster, containerOf } from "../../lib/container-cluster.ts";
+import { eventually } from "../../lib/wait.ts";
 
 const FAST = ["--stop-signal", "SIGKILL", "--restart-delay", "100ms"];
 const SLEEP = ["sleep", "100000"];
@@ -16,19 +15,16 @@ interface Inspected {
   readonly HostConfig: Readonly<Record<string, unknown>>;
 }
 
-describe.skipIf(unavailable("docker", "dockerd", "busybox"))("container spec", () => {
+export function containerSpec(use: () => ContainerCluster): void {
   let world: ContainerCluster;
   let folder: string;
 
-  beforeAll(async () => {
+  beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), "skep-spec-"));
     writeFileSync(join(folder, "greeting"), "hello\n");
-    world = await ContainerCluster.start({ managers: 1, workers: 1 });
+    world = use();
   });
-  afterAll(async () => {
-    await world?.stop();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   async function run(name: string, flags: readonly string[], command: readonly string[] = SLEEP) {
     await world.create(name, flags, command);
@@ -127,6 +123,9 @@ describe.skipIf(unavailable("docker", "dockerd", "busybox"))("container spec", (
       ["--mount", "type=tmpfs,dst=/memory,tmpfs-size=1m,tmpfs-mode=1770"],
       ["--mount", "type=volume,dst=/anonymous"],
     ].flat();
+    const all = (): string[] => world.engine.docker("volume", "ls", "-q").split("\n");
+    const before = all();
+    const volumes = (): string[] => all().filter((name) => !before.includes(name));
     const { inside } = await run("mounted", [...FAST, ...flags]);
     expect(inside("cat /bind/greeting; touch /bind/x 2>&1; echo kept > /volume/x")).toContain(
       "hello\ntouch: /bind/x: Read-only file system",
@@ -134,7 +133,6 @@ describe.skipIf(unavailable("docker", "dockerd", "busybox"))("container spec", (
     expect(inside("grep ' /memory ' /proc/mounts; stat -c %a /memory")).toMatch(
       /^tmpfs \/memory tmpfs .*size=1024k.*\n1770$/,
     );
-    const volumes = (): string[] => world.engine.docker("volume", "ls", "-q").split("\n");
     expect(volumes()).toHaveLength(2);
     await world.remove("mounted");
     // Named volumes outlive their container, anonymous ones do not.
@@ -269,4 +267,4 @@ describe.skipIf(unavailable("docker", "dockerd", "busybox"))("container spec", (
     await world.docker("secret", "rm", "password");
     await world.docker("config", "rm", "settings");
   });
-});
+}
