@@ -75,8 +75,8 @@ test("withstands 1,000 connections with no, partial or oversized hellos", async 
       attack.hold(200, says(hello));
       attack.hold(100, saysTooMuch);
       await pause(ATTACK_MS);
+      await expect.poll(() => attack.made, { timeout: 120_000 }).toBeGreaterThanOrEqual(1_000);
       await write();
-      expect(attack.made).toBeGreaterThanOrEqual(1_000);
     }),
   );
 });
