@@ -25,7 +25,7 @@ import type { SchedulerView } from "./scheduler-view.ts";
 
 /**
  * A volume's first task waits this long for other services that share the volume, because their
- * constraints count too. `skep stack deploy` creates a stack's services one by one.
+ * constraints count too. `docker stack deploy` creates a stack's services one by one.
  */
 const SETTLE_MS = 1_000;
 const STACK_SETTLE_MS = 3_000;
