@@ -20,15 +20,10 @@ import {
 } from "./certificates.ts";
 import { disputeFindings } from "./disputed-volumes.ts";
 import { type Finding, serviceSubject } from "./finding.ts";
+import { diskFindings, isNearlyFull } from "./full-disks.ts";
 import { type Ledger, record } from "./ledger.ts";
 import { lostNodeFindings } from "./lost-nodes.ts";
-import {
-  diskFindings,
-  edgeFindings,
-  engineFindings,
-  isNearlyFull,
-  versionFindings,
-} from "./node-checks.ts";
+import { edgeFindings, engineFindings, versionFindings } from "./node-checks.ts";
 import { Patience } from "./patience.ts";
 import { unreachableFindings } from "./quorum.ts";
 import { receiverFindings } from "./receivers.ts";
