@@ -27,7 +27,11 @@ export interface EngineContainer {
   readonly Config?: {
     readonly Labels?: Readonly<Record<string, string>> | null;
     Tty?: boolean;
-    readonly Healthcheck?: { readonly Retries?: number } | null;
+    readonly Healthcheck?: {
+      readonly Retries?: number;
+      readonly StartPeriod?: number;
+      readonly Interval?: number;
+    } | null;
   };
   readonly HostConfig?: {
     readonly Binds?: readonly string[] | null;

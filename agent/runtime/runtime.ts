@@ -74,6 +74,8 @@ export interface Observed {
   readonly state: "created" | "running" | "exited";
   readonly pid: number;
   readonly health: HealthStatus;
+  /** While the health is `starting`: the check's start period and one interval, if either is set. */
+  readonly startPeriodMs?: number;
   readonly exitCode: number;
   readonly oomKilled: boolean;
   /**

@@ -137,7 +137,8 @@ function stepOfRunning(view: TaskView, observed: Observed | undefined): TaskStep
     return become("failed", INTERRUPTED, "container is not running");
   if (observed.state === "exited") {
     const err = exitError(view, observed);
-    return err === undefined ? become("complete", "finished") : failed(view, observed, err);
+    if (err !== undefined) return failed(view, observed, err);
+    return become("complete", observed.wasKilled === true ? KILLED : "finished");
   }
   if (observed.health === "unhealthy" || view.unhealthy) {
     // Other nodes must stop using its name and address first.

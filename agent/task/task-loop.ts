@@ -2,7 +2,11 @@
 
 import { labelOf } from "../../shared/domain/label-values.ts";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
-import { NOT_HEALTHY_YET, START_TIMEOUT_LABEL } from "../../shared/domain/start-timeout.ts";
+import {
+  NOT_HEALTHY_YET,
+  START_TIMEOUT_LABEL,
+  startPeriodText,
+} from "../../shared/domain/start-timeout.ts";
 import {
   compareTaskStates,
   type DesiredState,
@@ -23,6 +27,7 @@ const MAX_ATTEMPTS = 3;
  * If it died while its containers run, new tasks must not wait for ever.
  */
 const MAX_FIRST_INSPECTIONS = 7;
+const LONG_START_MS = 60_000;
 const RETRY: Backoff = { firstMs: 250, mostMs: 10_000 };
 
 export class TaskLoop {
@@ -170,7 +175,10 @@ export class TaskLoop {
         networking: this.#steps.networking,
         withdrawn: this.#status.withdrawn === true || !this.#steps.hasNetworks,
       });
-      if (step.kind === "wait") return;
+      if (step.kind === "wait") {
+        this.#tellStartPeriod();
+        return;
+      }
       if (step.kind === "await-health") {
         this.#awaitHealth();
         return;
@@ -191,6 +199,18 @@ export class TaskLoop {
     if (startedMs === undefined || startedMs === null) return 0;
     const timeoutMs = labelOf(this.#host.attachable(this.id)?.spec ?? {}, START_TIMEOUT_LABEL);
     return timeoutMs === undefined ? 0 : startedMs + timeoutMs;
+  }
+
+  /** The managers would take a long start period for a start that hangs. */
+  #tellStartPeriod(): void {
+    const { startPeriodMs = 0, startedMs } = this.observed ?? {};
+    if (this.#status.state !== "starting" || startPeriodMs <= LONG_START_MS) return;
+    const err = startPeriodText(startPeriodMs);
+    if (this.#status.err === err) return;
+    const { clock } = this.#host;
+    const leftMs = (startedMs ?? 0) + LONG_START_MS - clock.now();
+    if (leftMs > 0) this.#slowStart = clock.after(leftMs, () => this.pump());
+    else this.#become({ state: "starting", message: "starting", err });
   }
 
   #awaitHealth(): void {

@@ -33,6 +33,8 @@ export interface Advice {
   readonly until?: Instant;
   /** The first command line of the text, if it loses no write that the managers know of. */
   readonly safeCommand?: string;
+  /** The way with the newest data, unless it starts a volume empty: where they are, and its command. */
+  readonly first?: { readonly text: string; readonly command: string };
   /** True while data are on their way or being measured. That is no time to offer an empty start. */
   readonly isPending?: true;
 }
@@ -183,6 +185,8 @@ export function recoveryAdvice(
     sources.every(
       (one) => one.kind === "home" || (one.kind === "copy" && isTheVolume(records, one.copy)),
     );
+  const bringsAll = ({ sources, line }: Way): boolean =>
+    line !== "" && sources.every(({ kind }) => kind !== "nothing");
   const isEmptyStart = ({ sources, line }: Way): boolean => {
     const lacking = sources.flatMap(({ kind, name }) => (kind === "nothing" ? name : []));
     return line === emptyStartOf(records, lacking);
@@ -211,6 +215,9 @@ export function recoveryAdvice(
   return {
     text,
     ...(Number.isFinite(until) && { until }),
+    ...(bringsAll(ways[0]) && {
+      first: { text: describeWay(ways[0]).text, command: ways[0].line },
+    }),
     ...(losesNothing(ways[0]) && { safeCommand: ways[0].line }),
   };
 }

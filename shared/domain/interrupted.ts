@@ -3,7 +3,7 @@ import type { TaskStatus } from "./objects.ts";
 
 /** The message of a failed task whose machine or engine went down, or whose container was deleted. */
 export const INTERRUPTED = "interrupted";
-/** The message of a failed task that somebody ended, as with `docker kill`. */
+/** The message of a task that somebody ended, as with `docker kill`. */
 export const KILLED = "killed";
 /** The message of a task that the managers rejected after its node had changed. */
 export const NO_LONGER_FITS = "assigned node no longer meets constraints";

@@ -88,3 +88,7 @@ export function faultText(
         ];
   return [`${titleOf(name)} ${what}.`, advice, `${last} with ${forget}`].filter(Boolean).join(" ");
 }
+
+export function isFaultText(text: string): boolean {
+  return /^(volume|folder) .+? (is gone from|on \S+ is not the one that had the data)/.test(text);
+}

@@ -25,12 +25,15 @@ export function taskOfLabels(
 export function observedFrom(taskId: TaskId, container: EngineContainer): Observed {
   const { State } = container;
   const state = stateFrom(State);
+  const { StartPeriod = 0, Interval = 0 } = container.Config?.Healthcheck ?? {};
+  const startPeriodMs = State.Health?.Status === "starting" ? (StartPeriod + Interval) / 1e6 : 0;
   return {
     taskId,
     containerId: container.Id,
     state,
     pid: State.Pid ?? 0,
     health: healthFrom(State.Health?.Status),
+    ...(startPeriodMs > 0 && { startPeriodMs }),
     exitCode: state === "exited" ? (State.ExitCode ?? 0) : 0,
     oomKilled: State.OOMKilled ?? false,
     error: State.Error ?? "",

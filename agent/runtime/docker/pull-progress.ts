@@ -1,6 +1,6 @@
 /** Sums up how much of an image has been transferred, from the lines of the engine's answer. */
 
-import { PULLING } from "../../../shared/domain/successor.ts";
+import { PULLING, UNPACKING } from "../../../shared/domain/successor.ts";
 import { megabytesOf } from "../../../shared/util/size.ts";
 import type { EnginePullLine } from "../../engine/engine-types.ts";
 
@@ -51,7 +51,7 @@ export class PullProgress {
   get text(): string | undefined {
     const { amount } = this.#download;
     if (amount.size === 0) return undefined;
-    return amount.bytes < amount.size ? pullText(amount) : `${PULLING}unpacking`;
+    return amount.bytes < amount.size ? pullText(amount) : UNPACKING;
   }
 }
 

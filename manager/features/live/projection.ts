@@ -6,7 +6,6 @@
 import { labelProblems } from "../../../shared/domain/label-values.ts";
 import { servicePortTexts } from "../../../shared/domain/network/port-bindings.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
 import { publishedSpec } from "../../../shared/domain/served-spec.ts";
 import { type Label, STACK_LABEL, withoutHooks } from "../../../shared/domain/service-labels.ts";
 import type { Labels } from "../../../shared/domain/spec.ts";
@@ -23,6 +22,7 @@ import { HELD_REASON, isHeldForMigration } from "../../../shared/features/migrat
 import { isSame } from "../../../shared/util/is-same.ts";
 import { bareAddress } from "../../api/json.ts";
 import type { Change, FrozenTx } from "../../store/types.ts";
+import { serviceFacts } from "../problems/stored-facts.ts";
 
 const NANOS = 1_000_000_000;
 const NO_LABELS: Labels = {};
@@ -61,17 +61,21 @@ function liveService(service: Service, known: readonly Label[]): LiveService {
   const { Limits: limits, Reservations: reserved } = spec.TaskTemplate?.Resources ?? {};
   const update = liveUpdate(service);
   const invalidLabels = [...labelProblems(spec, known).keys()];
+  const { mode, replicas, role, heldBy } = serviceFacts(service, false);
   return {
     id,
     labels,
     name: spec.Name ?? id,
     ...(labels[STACK_LABEL] !== undefined && { stack: labels[STACK_LABEL] }),
-    ...modeOf(service),
+    mode,
+    ...(replicas !== undefined && { replicas }),
+    ...(role !== undefined && role !== "server" && { role }),
     image: spec.TaskTemplate?.ContainerSpec?.Image ?? "",
     version: specVersion,
     ports: servicePortTexts(publishedSpec(service), service.endpoint?.ports ?? []),
     ...(update !== undefined && { update }),
     ...(waitsFor !== undefined && { waitsFor }),
+    ...(heldBy !== undefined && { heldBy }),
     ...(invalidLabels.length > 0 && { invalidLabels }),
     ...(schedule?.nextMs !== undefined && !schedule.paused && { nextRunMs: schedule.nextMs }),
     reservedCpus: (reserved?.NanoCPUs ?? 0) / NANOS,
@@ -80,17 +84,6 @@ function liveService(service: Service, known: readonly Label[]): LiveService {
     limitBytes: limits?.MemoryBytes ?? 0,
     createdMs: meta.createdMs,
   };
-}
-
-function modeOf(service: Service): Pick<LiveService, "mode" | "replicas"> {
-  const { Mode: mode = {} } = service.spec;
-  if (mode.Global !== undefined) return { mode: "global" };
-  if (mode.GlobalJob !== undefined) return { mode: "global-job" };
-  if (mode.ReplicatedJob !== undefined) {
-    const { MaxConcurrent: concurrent = 1, TotalCompletions: total } = mode.ReplicatedJob;
-    return { mode: "replicated-job", replicas: total ?? concurrent };
-  }
-  return { mode: "replicated", replicas: wantedReplicas(service) };
 }
 
 function liveUpdate({

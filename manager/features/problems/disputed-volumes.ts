@@ -36,6 +36,7 @@ export function disputeFindings(scene: Scene): readonly Finding[] {
       title: `A node has newer data of ${namesOf(volumes)} than the managers know`,
       cause: advice.text,
       startedMs: Math.min(...copies.map(({ meta }) => meta.updatedMs)),
+      ...(!advice.isPending && { needsAction: true }),
       evidence: {},
       consequences: services.map(({ id, name }) => ({
         text: `${name} starts no task until you decide`,

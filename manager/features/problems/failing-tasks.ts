@@ -1,12 +1,7 @@
-/** Finds services and jobs whose tasks fail: again and again, or for the last time. */
-import type { Task } from "../../../shared/domain/objects.ts";
-import { isTerminal } from "../../../shared/domain/task-state.ts";
-import { participation } from "../../orchestrator/global.ts";
-import { isJob, isPerNode, modeOf, restartRulesOf } from "../../orchestrator/policy.ts";
+import { isJob, modeOf } from "../../orchestrator/policy.ts";
 import { causeOf, readLogs } from "./failure-cause.ts";
-import { failureOf, type Streak } from "./streak.ts";
+import { type Streak } from "./streak.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
-import { counted } from "./wording.ts";
 
 /** After a single failure, the replacement has this long to run. */
 const REPLACEMENT_MS = 20_000;
@@ -43,37 +38,6 @@ export function slowRecoveryTrouble(scene: ServiceScene): Trouble | undefined {
     return { ...cause, sinceMs, ...(hasCrashed && { says: ["has crashed", "have crashed"] }) };
   }
   return undefined;
-}
-
-/** Returns the failed tasks whose restart policy allows no replacement. */
-export function givenUpTasks({ tx, service, tally }: ServiceScene): readonly Task[] {
-  const { condition, maxAttempts } = restartRulesOf(service.spec);
-  if (condition !== "none" && maxAttempts === 0) return [];
-  const isGlobal = isPerNode(modeOf(service.spec));
-  return tally.endedOf(tx, service.id).filter(({ status, jobIteration, nodeId }) => {
-    const hasFailed = isTerminal(status.state) && status.err !== undefined;
-    const isLeftOut = isGlobal && participation(tx.get("node", nodeId), service) === "none";
-    return hasFailed && !isLeftOut && jobIteration === service.jobIteration;
-  });
-}
-
-export function givenUpTrouble(scene: ServiceScene): Trouble | undefined {
-  const { service, word } = scene;
-  const { condition, maxAttempts } = restartRulesOf(service.spec);
-  const mode = modeOf(service.spec);
-  const [task] = givenUpTasks(scene);
-  if (task === undefined) return undefined;
-  const failure = failureOf(task, service.spec);
-  const { sharedKey: _, ...cause } = causeOf(scene, failure);
-  const allowed = condition === "none" ? "no restart" : `only ${counted(maxAttempts, "restart")}`;
-  return {
-    ...cause,
-    kind: isJob(mode) ? "failed-job" : "missing-replicas",
-    says: [isJob(mode) ? "has failed" : "has failed and is not restarted"],
-    cause: `${cause.cause} Its restart policy allows ${allowed}.`,
-    sinceMs: failure.atMs,
-    next: { text: "Fix the cause, then start it again.", command: `skep service restart ${word}` },
-  };
 }
 
 const ENDS = ["complete", "failed", "lost", "missed"];

@@ -1,12 +1,15 @@
 /** Offers the list of problems and the nodes' disks. README.md has the picture. */
 
+import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
 import { DISKS_TOPIC, type DiskList } from "../../../shared/features/problems/disks-topic.ts";
 import { SILENT_ENGINE_TOPIC } from "../../../shared/features/problems/engine-topic.ts";
 import {
   PROBLEM_KINDS,
   type Problem,
+  type ProblemList,
   SEVERITIES,
 } from "../../../shared/features/problems/problem.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
 import { conform, object, string } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { gauge, type MetricFamily } from "../../../shared/util/metrics.ts";
@@ -69,6 +72,31 @@ function problemsFamily(problems: readonly Problem[]): MetricFamily {
   return gauge("skep_problems", "Problems in the list that `skep status` shows.", samples);
 }
 
+function verdictFamilies(verdicts: readonly Verdict[]): readonly MetricFamily[] {
+  const labelsOf = ({ id, name }: Verdict): Record<string, string> => ({
+    service_id: id,
+    service: name,
+  });
+  const states = verdicts.map((one) => ({
+    labels: { ...labelsOf(one), state: one.state },
+    value: 1,
+  }));
+  const oks = verdicts.map((one) => ({ labels: labelsOf(one), value: Number(one.isOk) }));
+  return [
+    gauge("skep_service_state", "1 for the state that `skep status` shows.", states),
+    gauge(
+      "skep_service_ok",
+      "1 for a service that is well, asleep, or has ended as it should.",
+      oks,
+    ),
+  ];
+}
+
+function statusOf(keeper: ProblemKeeper): ProblemList {
+  const services = keeper.verdicts().toSorted((a, b) => compareNames(a.name, b.name));
+  return { ...keeper.list(), services };
+}
+
 export const PROBLEMS: ManagerFeature = {
   actingDuty: followNodes,
   clusterActions: { [COPY_PROBLEMS]: copyProblems, "list-disks": listDisks },
@@ -76,9 +104,10 @@ export const PROBLEMS: ManagerFeature = {
     {
       method: "GET",
       path: "/skep/v1/problems",
-      handler: async (_request, { views }) => json(keeperOf(views).list()),
+      handler: async (_request, { views }) => json(statusOf(keeperOf(views))),
       page: "read-only",
-      about: "Lists the cluster's problems, also without a quorum (`skep status`).",
+      about:
+        "Lists the cluster's problems and its services' verdicts, also without a quorum (`skep status`).",
     },
     {
       method: "GET",
@@ -89,8 +118,10 @@ export const PROBLEMS: ManagerFeature = {
     },
   ],
   metrics: () => ({
-    families: (_tx, _isLeader, _now, views) => [
-      problemsFamily(views.read(PROBLEMS_VIEW)?.list().problems ?? []),
-    ],
+    families(_tx, _isLeader, _now, views) {
+      const keeper = views.read(PROBLEMS_VIEW);
+      const problems = problemsFamily(keeper?.list().problems ?? []);
+      return [problems, ...verdictFamilies(keeper?.verdicts() ?? [])];
+    },
   }),
 };

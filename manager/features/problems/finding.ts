@@ -5,6 +5,7 @@ import type { Node, Service } from "../../../shared/domain/objects.ts";
 import type { Problem, ProblemKind, Subject } from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ReadTx } from "../../store/types.ts";
+import type { ViewReader } from "../../topics/duty-views.ts";
 import type { VolumeRecords } from "../../volumes/records.ts";
 
 /** Something that is wrong now. The ledger gives it an id, or finds the problem that it continues. */
@@ -24,12 +25,18 @@ export interface Scene {
   readonly tx: ReadTx;
   /** One for the pass, because it may have to index all services. */
   readonly volumes: VolumeRecords;
+  readonly views: ViewReader;
   readonly now: Instant;
   /**
    * True once a check has asked in every pass for `graceMs`, and at once while a problem of this
    * kind is open about the subject. So a new leader does not end what the last one found.
    */
   hasLasted(kind: ProblemKind, subject: string, graceMs: number, detail?: string): boolean;
+  /**
+   * True once a check has asked with one mark in every pass for `limitMs`. A new leader goes on with
+   * a service's open problem of missing replicas only until the mark changes.
+   */
+  hasStalled(serviceId: string, limitMs: number, mark: string): boolean;
 }
 
 export function nodeSubject(node: Node): Subject {

@@ -27,7 +27,7 @@ import { edgeFindings, engineFindings, versionFindings } from "./node-checks.ts"
 import { Patience } from "./patience.ts";
 import { unreachableFindings } from "./quorum.ts";
 import { receiverFindings } from "./receivers.ts";
-import { checkService, type ServiceVerdict } from "./service-check.ts";
+import { type CheckedService, checkService } from "./service-check.ts";
 import {
   type EvidenceScene,
   isTroubled,
@@ -36,6 +36,7 @@ import {
   type Troubled,
 } from "./service-findings.ts";
 import { TaskTally } from "./service-tasks.ts";
+import type { Verdicts } from "./verdicts.ts";
 
 /** What the store does not know. */
 export interface Observations {
@@ -57,6 +58,7 @@ const STREAKS_A_SERVICE = 5;
 
 export class Judge {
   readonly #tally: TaskTally;
+  readonly #verdicts: Verdicts;
   readonly #patience = new Patience();
   readonly #surveyPatience = new Patience();
   /** Holds the nodes with a disk that is nearly full. */
@@ -66,7 +68,8 @@ export class Judge {
   #isSettled = false;
   #witnesses: readonly TaskId[] = [];
 
-  constructor(tx: ReadTx, inherited: Ledger) {
+  constructor(tx: ReadTx, inherited: Ledger, verdicts: Verdicts) {
+    this.#verdicts = verdicts;
     this.#ledger = inherited;
     this.#tally = new TaskTally(tx, inherited.streaks);
     this.#disks = new Map(Object.entries(inherited.disks) as [NodeId, readonly NodeDisk[]][]);
@@ -120,8 +123,9 @@ export class Judge {
     return this.#ledger;
   }
 
-  #sceneOf(tx: ReadTx, { now, outputs }: Observations, patience: Patience): EvidenceScene {
+  #sceneOf(tx: ReadTx, { now, outputs, views }: Observations, patience: Patience): EvidenceScene {
     patience.beginPass(now);
+    const judgedMs = patience.heldMs("judging");
     const open = new Set<string>();
     const keys = new Map<string, string>();
     for (const { key, aliases, problem } of this.#ledger.open) {
@@ -132,6 +136,7 @@ export class Judge {
     return {
       tx,
       volumes: recordsOf(tx),
+      views,
       now,
       outputs,
       keyOf: (serviceId) => keys.get(serviceId),
@@ -142,13 +147,19 @@ export class Judge {
         const goesOn = kind === "lost-node" && (isOpen("quorum") || isOpen("engine"));
         return heldMs >= graceMs || isOpen(kind) || goesOn;
       },
+      hasStalled(serviceId, limitMs, mark) {
+        const heldMs = patience.heldMs(`stalled ${serviceId} ${mark}`);
+        const isInherited =
+          open.has(`missing-replicas ${serviceId}`) && judgedMs - heldMs < SETTLE_MS;
+        return heldMs >= limitMs || isInherited;
+      },
     };
   }
 
-  #checkServices(scene: EvidenceScene): readonly ServiceVerdict[] {
+  #checkServices(scene: EvidenceScene): readonly CheckedService[] {
     const { tx, now } = scene;
     const tally = this.#tally;
-    const verdicts: ServiceVerdict[] = [];
+    const verdicts: CheckedService[] = [];
     for (const id of tally.suspects) {
       const service = tx.get("service", id);
       if (service === undefined) {
@@ -161,7 +172,8 @@ export class Judge {
       );
       const { name } = serviceSubject(service);
       const about = { service, name, word: shellWord(name), tasks: tally.of(id), tally };
-      const verdict = checkService({ ...scene, ...about });
+      const standing = this.#verdicts.standingOf(tx, service);
+      const verdict = checkService({ ...scene, ...about, ...standing, verdicts: this.#verdicts });
       if (verdict === undefined) tally.suspects.delete(id);
       else verdicts.push(verdict);
     }

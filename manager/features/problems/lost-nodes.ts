@@ -13,7 +13,7 @@ import { type Advice, recoveryAdvice } from "../../volumes/advice.ts";
 import { copiesOf } from "../../volumes/copies.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { marginOf } from "./quorum.ts";
-import type { ServiceVerdict } from "./service-check.ts";
+import type { CheckedService } from "./service-check.ts";
 import { namesOf, sentence } from "./wording.ts";
 
 /** A short break of the network heals by itself. */
@@ -24,7 +24,7 @@ const MAX_TEXT = 300;
 export function lostNodeFindings(
   scene: Scene,
   down: Iterable<NodeId>,
-  verdicts: readonly ServiceVerdict[],
+  verdicts: readonly CheckedService[],
   members: readonly RaftMember[],
 ): readonly Finding[] {
   const harming = verdicts.filter(({ lostTo }) => lostTo.size > 0);
@@ -45,7 +45,7 @@ export function lostNodeFindings(
     else groups.push([node]);
   }
   const groupOf = new Map(groups.flatMap((nodes) => nodes.map(({ id }) => [id, nodes] as const)));
-  const harmed = new Map(groups.map((nodes) => [nodes, new Set<ServiceVerdict>()]));
+  const harmed = new Map(groups.map((nodes) => [nodes, new Set<CheckedService>()]));
   for (const verdict of harming) {
     for (const id of verdict.lostTo) {
       harmed.get(groupOf.get(id) ?? [])?.add(verdict);
@@ -68,7 +68,7 @@ function downMs({ downSinceMs, meta }: Node): number {
 function findingOf(
   { volumes: records }: Scene,
   nodes: readonly Node[],
-  harmed: readonly ServiceVerdict[],
+  harmed: readonly CheckedService[],
   members: readonly RaftMember[],
 ): Finding {
   const first = nodes[0] as Node;
@@ -107,12 +107,12 @@ function causeOf(node: Node, them: string): string {
   return `The managers hear nothing from ${them}. The machine, its network or its skepd has failed.`;
 }
 
-function volumesOf({ homes }: ServiceVerdict, ids: ReadonlySet<NodeId>): readonly string[] {
+function volumesOf({ homes }: CheckedService, ids: ReadonlySet<NodeId>): readonly string[] {
   const lost = homes.filter(({ nodeId }) => ids.has(nodeId));
   return [...new Set(lost.map(({ id }) => titleOf(id)))];
 }
 
-function consequenceOf(verdict: ServiceVerdict, ids: ReadonlySet<NodeId>): readonly Consequence[] {
+function consequenceOf(verdict: CheckedService, ids: ReadonlySet<NodeId>): readonly Consequence[] {
   const { service, shortage } = verdict;
   const volumes = volumesOf(verdict, ids);
   if (volumes.length === 0) return shortage ? [{ text: shortage, service: service.id }] : [];

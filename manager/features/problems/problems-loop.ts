@@ -4,6 +4,7 @@
  */
 
 import { clusterNameOf } from "../../../shared/domain/cluster-name.ts";
+import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
 import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import {
   type Problem,
@@ -25,6 +26,7 @@ import { Patience } from "./patience.ts";
 import { quorumLost } from "./quorum.ts";
 import type { KeptProblems, LedgerCopy, ProblemKeeper } from "./source.ts";
 import { Validities } from "./validity-driver.ts";
+import { Verdicts } from "./verdicts.ts";
 import { hashOf } from "./wording.ts";
 
 export interface ProblemsPorts extends OutputPorts {
@@ -62,6 +64,7 @@ export class ProblemsLoop implements ProblemKeeper {
   readonly #listeners = new Set<() => void>();
   readonly #patience = new Patience();
   readonly #validities = new Validities();
+  readonly #verdicts = new Verdicts();
   #ledger = EMPTY_LEDGER;
   #version = "";
   #judging: Judging | undefined;
@@ -77,7 +80,15 @@ export class ProblemsLoop implements ProblemKeeper {
     this.#ports = ports;
     this.#signal = signal;
     this.#timer = ports.clock.after(0, () => void this.#tick());
+    const { subscription } = ports.store.watch(
+      () => undefined,
+      ({ reset, changes }) => {
+        if (reset) this.#verdicts.reset();
+        for (const change of changes) this.#verdicts.apply(change);
+      },
+    );
     signal.addEventListener("abort", () => {
+      subscription.close();
       this.#timer?.cancel();
       this.#stopJudging();
     });
@@ -91,6 +102,13 @@ export class ProblemsLoop implements ProblemKeeper {
       problems: this.#quorumLost === undefined ? open : [this.#quorumLost, ...open],
       ...(!this.#isSettled && { settling: true }),
     };
+  }
+
+  verdicts(): readonly Verdict[] {
+    const { problems } = this.list();
+    return this.#ports.store.view((tx) =>
+      [...tx.all("service")].map((service) => this.#verdicts.of(tx, service, problems)),
+    );
   }
 
   isSettled(): boolean {
@@ -221,7 +239,7 @@ export class ProblemsLoop implements ProblemKeeper {
       outputs.hurry(tx, changes);
     };
     const { initial: judge, subscription } = store.watch(
-      (tx) => new Judge(tx, this.#ledger),
+      (tx) => new Judge(tx, this.#ledger, this.#verdicts),
       ({ reset, changes }) => {
         try {
           if (reset) this.#stopJudging();

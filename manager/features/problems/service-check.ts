@@ -1,29 +1,18 @@
 /** Checks one service. Of all that is wrong with it, the most telling becomes its one trouble. */
 
 import type { Service, VolumeHome } from "../../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
+import { isShort } from "../../../shared/domain/verdict/verdict.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { isJob, modeOf } from "../../orchestrator/policy.ts";
+import { isJob } from "../../orchestrator/policy.ts";
 import { homedVolumesOf } from "../../volumes/policy.ts";
-import {
-  givenUpTasks,
-  givenUpTrouble,
-  isLoop,
-  loopTrouble,
-  scheduleTrouble,
-  slowRecoveryTrouble,
-} from "./failing-tasks.ts";
+import { endedTrouble, givenUpTrouble } from "./ended-tasks.ts";
+import { isLoop, loopTrouble, scheduleTrouble, slowRecoveryTrouble } from "./failing-tasks.ts";
+import { stalledTrouble } from "./stalled.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 import { stuckHoldTrouble, updateTrouble } from "./updates.ts";
-import {
-  awaitedHomes,
-  lacksTasks,
-  lostNodeOf,
-  noTasksTrouble,
-  waitingTrouble,
-} from "./waiting-tasks.ts";
+import { awaitedHomes, lostNodeOf, waitingTrouble } from "./waiting-tasks.ts";
 
-export interface ServiceVerdict {
+export interface CheckedService {
   readonly service: Service;
   readonly trouble: Trouble | undefined;
   /** The lost nodes that keep its tasks from running, and the volumes that these tasks wait for. */
@@ -36,7 +25,7 @@ export interface ServiceVerdict {
 }
 
 /** Returns undefined if nothing can go wrong with the service before its next change. */
-export function checkService(scene: ServiceScene): ServiceVerdict | undefined {
+export function checkService(scene: ServiceScene): CheckedService | undefined {
   const { service, tasks, tally } = scene;
   const backlog = tally.backlogOf(service.id);
   const lostNodes = backlog.waiting.map((task) => lostNodeOf(scene, task));
@@ -46,12 +35,18 @@ export function checkService(scene: ServiceScene): ServiceVerdict | undefined {
   }
   const ofTasks =
     service.schedule === undefined
-      ? (loopTrouble(scene) ?? givenUpTrouble(scene) ?? waiting ?? slowRecoveryTrouble(scene))
+      ? (loopTrouble(scene) ??
+        givenUpTrouble(scene) ??
+        waiting ??
+        slowRecoveryTrouble(scene) ??
+        endedTrouble(scene))
       : (scheduleTrouble(scene) ?? loopTrouble(scene) ?? waiting);
+  // It is asked in every pass, so that its time runs also beside a trouble that comes and goes.
+  const stalled = stalledTrouble(scene);
   const trouble =
-    updateTrouble(scene, ofTasks) ?? ofTasks ?? stuckHoldTrouble(scene) ?? noTasksTrouble(scene);
+    updateTrouble(scene, ofTasks ?? stalled) ?? ofTasks ?? stuckHoldTrouble(scene) ?? stalled;
   const isWell = tasks.absent.size === 0 && tasks.streaks.size === 0 && trouble === undefined;
-  if (isWell && !isWaiting(service) && !lacksTasks(scene)) return undefined;
+  if (isWell && !isWaiting(service) && !isShort(scene.replicas)) return undefined;
   const awaited = lostNodes.filter((id) => id !== undefined);
   const lostTo =
     awaited.length === 0 ? backlog.lostNodes : new Set([...backlog.lostNodes, ...awaited]);
@@ -67,17 +62,13 @@ export function isWaiting({ hold, waitsFor }: Service): boolean {
 }
 
 /** A task in a crash loop does not count while it runs, or the severity would change with each. */
-function shortageOf(scene: ServiceScene): Pick<ServiceVerdict, "shortage" | "isOut"> {
-  const { service, name, tasks, tally } = scene;
-  const mode = modeOf(service.spec);
-  if (isJob(mode)) return { shortage: undefined, isOut: false };
+function shortageOf(scene: ServiceScene): Pick<CheckedService, "shortage" | "isOut"> {
+  const { name, tasks, tally, facts } = scene;
+  const { ready, wanted } = scene.replicas;
+  if (isJob(facts.mode)) return { shortage: undefined, isOut: false };
   const loops = [...tasks.streaks.values()].filter((streak) => isLoop(scene, streak));
   const doomed = loops.flatMap(({ slot }) => tasks.successors.get(slot) ?? []);
-  const sound = tasks.running - doomed.filter((task) => tally.runs(task)).length;
-  const wanted =
-    mode === "global"
-      ? tasks.running + tasks.absent.size + givenUpTasks(scene).length
-      : wantedReplicas(service);
+  const sound = Math.max(0, ready - doomed.filter((task) => tally.runs(task)).length);
   if (sound >= wanted) return { shortage: undefined, isOut: false };
   const shortage = loops.some(({ longestMs }) => longestMs !== undefined)
     ? `${name} has ${sound} of ${wanted} replicas that stay up`

@@ -11,7 +11,7 @@ import { groupBy } from "../../../shared/util/group-by.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { nameKey } from "../../store/schema.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
-import { isWaiting, type ServiceVerdict } from "./service-check.ts";
+import { type CheckedService, isWaiting } from "./service-check.ts";
 import { portsTaken } from "./start-errors.ts";
 import type { Trouble } from "./trouble.ts";
 import { deployBefore } from "./updates.ts";
@@ -20,7 +20,7 @@ import { gistOf, hashOf, namesOf } from "./wording.ts";
 /** What a task has printed. It is empty if the task's node did not tell. */
 export type TaskOutput = Pick<Evidence, "logLines" | "healthOutput">;
 
-export interface Troubled extends ServiceVerdict {
+export interface Troubled extends CheckedService {
   readonly trouble: Trouble;
 }
 
@@ -35,15 +35,15 @@ const OUTPUT_MS = 3_000;
 const COMPARED_LINES = 5;
 const WAITS: readonly ProblemKind[] = ["waiting-tasks", "waiting-volume"];
 
-export function isTroubled(verdict: ServiceVerdict): verdict is Troubled {
+export function isTroubled(verdict: CheckedService): verdict is Troubled {
   return verdict.trouble !== undefined;
 }
 
-function nameOf({ service }: ServiceVerdict): string {
+function nameOf({ service }: CheckedService): string {
   return serviceSubject(service).name;
 }
 
-export function serviceFindings(scene: EvidenceScene, all: readonly ServiceVerdict[]): Finding[] {
+export function serviceFindings(scene: EvidenceScene, all: readonly CheckedService[]): Finding[] {
   const relevant = all.filter((one) => isTroubled(one) || isWaiting(one.service));
   const byName = new Map(relevant.map((one) => [nameKey(nameOf(one)), one]));
   const followers = groupBy(relevant, (one) => awaitedBy(one, byName));
@@ -61,9 +61,9 @@ export function serviceFindings(scene: EvidenceScene, all: readonly ServiceVerdi
 
 /** Follows a chain of waiting services to the troubled one that they all wait for. */
 function awaitedBy(
-  one: ServiceVerdict,
-  byName: ReadonlyMap<string, ServiceVerdict>,
-): ServiceVerdict | undefined {
+  one: CheckedService,
+  byName: ReadonlyMap<string, CheckedService>,
+): CheckedService | undefined {
   const seen = new Set([one]);
   let last = one;
   while (isWaiting(last.service) && (last.trouble?.kind ?? "update") === "update") {
@@ -97,9 +97,9 @@ function findingOf(
   { tx, outputs }: EvidenceScene,
   key: string,
   alike: readonly Troubled[],
-  followers: readonly ServiceVerdict[],
+  followers: readonly CheckedService[],
 ): Finding {
-  const byName = (a: ServiceVerdict, b: ServiceVerdict): number =>
+  const byName = (a: CheckedService, b: CheckedService): number =>
     compareNames(nameOf(a), nameOf(b));
   const members = alike.toSorted((a, b) => a.trouble.sinceMs - b.trouble.sinceMs || byName(a, b));
   const { service, trouble } = members[0] as Troubled;
@@ -116,10 +116,11 @@ function findingOf(
     key,
     aliases: members.map((one) => one.service.id),
     kind: trouble.kind,
-    severity: all.some(({ isOut }) => isOut) ? "critical" : "warning",
+    severity: all.some((one) => one.isOut && !one.trouble?.isMild) ? "critical" : "warning",
     title: `${namesOf(members.map(nameOf))} ${(members.length > 1 && says[1]) || says[0]}`,
     cause,
     startedMs: sinceMs,
+    ...(members.every((one) => one.trouble.needsAction) && { needsAction: true }),
     evidence: { ...trouble.evidence, ...output, ...(deploy && { deploy }) },
     awaitsEvidence: witness !== undefined && output === undefined,
     consequences: [
@@ -142,7 +143,7 @@ function ownConsequences(one: Troubled): readonly Consequence[] {
   return texts.flatMap((text) => (text === undefined ? [] : { text, service: service.id }));
 }
 
-function waitOf(one: ServiceVerdict): Consequence {
+function waitOf(one: CheckedService): Consequence {
   const what = one.service.waitsFor === undefined ? "its update" : "its start";
   return { text: `${nameOf(one)} waits with ${what}`, service: one.service.id };
 }

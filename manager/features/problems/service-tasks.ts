@@ -1,9 +1,10 @@
 /**
  * Keeps what the checks need to know of each service's tasks. A change costs a few lookups, and a
- * service whose tasks all run costs a counter.
+ * service whose tasks all run costs nothing.
  */
 
 import type { Task } from "../../../shared/domain/objects.ts";
+import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { isOnNode, isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { cached } from "../../../shared/util/cached.ts";
@@ -26,6 +27,7 @@ import {
   upMsOf,
   withFailure,
 } from "./streak.ts";
+import { countsDifferently } from "./verdicts.ts";
 
 /** The tasks that should run and don't. */
 export interface Backlog {
@@ -40,20 +42,19 @@ export interface Backlog {
 const RECOUNTS_A_PASS = 10_000;
 
 export class ServiceTasks {
-  /** Counts the wanted tasks that run, on nodes that are not down. */
-  running = 0;
-  /** The other wanted tasks, except those that have completed. */
+  /** The wanted tasks that don't run, or whose node is down, except those that have completed. */
   readonly absent: Map<TaskId, Task> = new Map();
   readonly streaks: Map<string, Streak> = new Map();
   /** The newest wanted task of each slot that has a streak. */
   readonly successors: Map<string, Task> = new Map();
   lastFailure: Failure | undefined;
-  /** These two are computed on demand, and a change of a task drops them. */
+  /** It is computed on demand, and a change of a task drops it. */
   backlog: Backlog | undefined;
-  ended: readonly Task[] | undefined;
+  /** The most replicas that were ready since the service has lacked some. */
+  mostReady = 0;
 }
 
-function specOfTask(tx: ReadTx, { serviceId, specVersion }: Task): ServiceSpec {
+export function specOfTask(tx: ReadTx, { serviceId, specVersion }: Task): ServiceSpec {
   const revision = tx.get("specRevision", specRevisionId(serviceId, specVersion));
   return revision?.spec ?? tx.get("service", serviceId)?.spec ?? {};
 }
@@ -67,6 +68,8 @@ export class TaskTally {
   /** The nodes whose agents restart, or have not yet found a new leader. */
   readonly returning: Set<NodeId> = new Set();
   readonly #changedNodes = new Set<NodeId>();
+  /** A global service may lack a replica then, without a change of its own. */
+  #hasOtherNodes = false;
 
   /** @param inherited the streaks that the last leader knew, by service */
   constructor(tx: ReadTx, inherited: Readonly<Record<string, readonly Streak[]>>) {
@@ -98,11 +101,18 @@ export class TaskTally {
   apply(tx: ReadTx, change: Change): void {
     if (change.table === "task") this.#applyTask(tx, change.before, change.after);
     else if (change.table === "service") this.#touch((change.after ?? change.before).id);
-    else if (change.table === "node") this.#changedNodes.add((change.after ?? change.before).id);
+    else if (change.table === "node") {
+      this.#changedNodes.add((change.after ?? change.before).id);
+      this.#hasOtherNodes ||= countsDifferently(change.before, change.after);
+    }
   }
 
   /** Counts the tasks of the nodes again that went down or came back. Call it before the checks. */
   followNodes(tx: ReadTx): void {
+    if (this.#hasOtherNodes) {
+      this.#hasOtherNodes = false;
+      tx.each("service", ({ id, spec }) => isPerNode(spec) && this.suspects.add(id));
+    }
     let recounts = 0;
     for (const id of this.#changedNodes) {
       if (recounts >= RECOUNTS_A_PASS) return;
@@ -146,19 +156,6 @@ export class TaskTally {
     return tasks.backlog;
   }
 
-  /** Returns the last task of each slot that has ended for good. This reads all the service's tasks. */
-  endedOf(tx: ReadTx, id: ServiceId): readonly Task[] {
-    const tasks = this.of(id);
-    const isActive = (task: Task): boolean => isWanted(task) && task.status.state !== "complete";
-    tasks.ended ??= [...slotsIn(tx, id).values()].flatMap((slot) => {
-      const last = slot.at(-1);
-      return last === undefined || last.desiredState === "remove" || slot.some(isActive)
-        ? []
-        : last;
-    });
-    return tasks.ended;
-  }
-
   /** Ends the streaks whose slots have recovered, or have no task any more. */
   heal(tx: ReadTx, id: ServiceId, upMs: (running: Task) => number): void {
     const tasks = this.of(id);
@@ -179,7 +176,6 @@ export class TaskTally {
   #touch(id: ServiceId): ServiceTasks {
     const tasks = this.of(id);
     tasks.backlog = undefined;
-    tasks.ended = undefined;
     this.suspects.add(id);
     return tasks;
   }
@@ -187,9 +183,8 @@ export class TaskTally {
   #count(task: Task, by: 1 | -1): void {
     if (task.serviceId === "") return;
     const tasks = this.#touch(task.serviceId);
-    if (!isWanted(task) || task.status.state === "complete") return;
-    if (this.runs(task)) tasks.running += by;
-    else if (by > 0) tasks.absent.set(task.id, task);
+    if (!isWanted(task) || task.status.state === "complete" || this.runs(task)) return;
+    if (by > 0) tasks.absent.set(task.id, task);
     else tasks.absent.delete(task.id);
   }
 

@@ -5,6 +5,7 @@ import type { Task } from "../../../shared/domain/objects.ts";
 import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { TaskState } from "../../../shared/domain/task-state.ts";
+import { SHORT_DELAY_MS } from "../../../shared/domain/verdict/facts.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
@@ -43,9 +44,8 @@ const MIN_STABLE_MS = 20_000;
 /** A task proves this soon that a deploy has helped, or that the service can start. */
 const PROOF_MS = 8_000;
 const MAX_ERROR = 1_000;
-/** A command that runs or pauses for longer is restarted on purpose. */
+/** A command that runs for longer is restarted on purpose. */
 const SHORT_RUN_MS = 60_000;
-const SHORT_DELAY_MS = 10_000;
 const RUNNING_MILESTONE = 5;
 
 export function slotOf({ slot, nodeId }: Task, spec: ServiceSpec): string {

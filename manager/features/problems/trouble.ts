@@ -6,6 +6,7 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import type { Scene } from "./finding.ts";
 import type { ServiceTasks, TaskTally } from "./service-tasks.ts";
+import type { Standing, Verdicts } from "./verdicts.ts";
 
 export interface Trouble {
   readonly kind: ProblemKind;
@@ -17,6 +18,10 @@ export interface Trouble {
   readonly says: readonly [one: string, several?: string];
   readonly cause: string;
   readonly sinceMs: Instant;
+  /** See `Problem`. */
+  readonly needsAction?: true;
+  /** It is a warning, also if no replica runs. */
+  readonly isMild?: boolean;
   readonly next: NextStep;
   readonly evidence?: Evidence;
   /** The task whose log and health check are evidence. */
@@ -28,11 +33,12 @@ export interface Trouble {
   readonly specVersion?: number;
 }
 
-export interface ServiceScene extends Scene {
+export interface ServiceScene extends Scene, Standing {
   readonly service: Service;
   /** The service's name, and that as a word of a command. */
   readonly name: string;
   readonly word: string;
   readonly tasks: ServiceTasks;
   readonly tally: TaskTally;
+  readonly verdicts: Verdicts;
 }

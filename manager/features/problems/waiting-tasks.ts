@@ -1,42 +1,45 @@
-/** Finds services whose tasks wait for longer than an ordinary start takes. */
+/** Finds services whose tasks say that they wait for something that may not come. */
 
 import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
-import type { Task, VolumeHome } from "../../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
+import type { Task, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
 import { servedSpec } from "../../../shared/domain/served-spec.ts";
 import { NOT_HEALTHY_YET } from "../../../shared/domain/start-timeout.ts";
-import { isTerminal } from "../../../shared/domain/task-state.ts";
-import { isHeldForMigration } from "../../../shared/features/migration/stage.ts";
+import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
+import { isFaultText } from "../../../shared/domain/volume-identity.ts";
+import type { NextStep } from "../../../shared/features/problems/problem.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { modeOf } from "../../orchestrator/policy.ts";
-import { recoveryAdvice } from "../../volumes/advice.ts";
+import { type Advice, recoveryAdvice } from "../../volumes/advice.ts";
 import { binds } from "../../volumes/home.ts";
-import { isHeldByMove } from "../../volumes/moving.ts";
+import { holdsTasks, isHeldByMove } from "../../volumes/moving.ts";
 import { clusterWaits, waitsFor } from "../../volumes/policy.ts";
+import { MOVES, type Progress } from "../volume-moves/moves-loop.ts";
 import { readLogs } from "./failure-cause.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 import { gistOf, reasonText, sentence } from "./wording.ts";
 
 const NO_PLACE_MS = 10_000;
-/** For a task that waits for another one to stop, or for a node that restarts. */
-const HANDOVER_MS = 150_000;
 const UNHEALTHY_MS = 20_000;
-const START_MS = 600_000;
-/** This includes the pull of the image. */
-const PREPARE_MS = 1_800_000;
-const NO_TASKS_MS = 60_000;
+/** A volume that is gone does not come back by itself. */
+const GONE_MS = 2_000;
+/** A node has this long to do what a move or a copy asks of it, beside the task's time to stop. */
+const OBSTACLE_MS = 15_000;
 const MAX_CONSTRAINTS = 200;
 /** The task before it may hold what such a task lacks. */
 const ENDS_WITH_A_STOP = /insufficient resources|port already in use|max replicas|no available IPs/;
 /** The scheduler says this of nodes that are not ready, or not active. */
 const UNAVAILABLE = "not available for new tasks";
 
+export const AWAITS_DECISION = "waits for your decision";
+/** A node says this of a container that is not its own task's, and adds what a person can do. */
+const LEFT_BEHIND = /^waits for the end of .*, which may still write .*\. /;
+
 /** Returns the homes of the task's volumes, if the task waits for them. */
 export function awaitedHomes(scene: ServiceScene, task: Task): readonly VolumeHome[] {
   const { tx, service, tally } = scene;
   const isStranded = tally.down.has(task.nodeId);
-  const isTold = task.nodeId === "" && /^(waits for|its volumes)/.test(task.status.err ?? "");
+  const { err = "" } = task.status;
+  const isTold = task.nodeId === "" ? /^(waits for|its volumes)/.test(err) : isFaultText(err);
   if (!isStranded && !isTold) return [];
   const spec = servedSpec(service);
   return localVolumesOf(spec, service.id, task.slot)
@@ -61,14 +64,24 @@ export function lostNodeOf(scene: ServiceScene, task: Task): NodeId | undefined 
   return undefined;
 }
 
+/** Returns the move that holds the task's volumes. Only the leader knows its progress. */
+export function moveOf(
+  { service, volumes, views }: ServiceScene,
+  task: Task,
+): { readonly move: VolumeMove; readonly progress: Progress | undefined } | undefined {
+  const names = localVolumesOf(servedSpec(service), service.id, task.slot).map(({ name }) => name);
+  const move = names.flatMap((name) => volumes.movesOf(name)).find(holdsTasks);
+  return move && { move, progress: views.read(MOVES)?.progressOf(move) };
+}
+
 export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undefined {
   const { state, err } = task.status;
   // A service that awaits others has pending tasks on purpose.
-  if (isTerminal(state) || scene.service.waitsFor !== undefined) return undefined;
+  if (isTerminal(state) || err === undefined || scene.service.waitsFor !== undefined)
+    return undefined;
   if (err === NOT_HEALTHY_YET) return notHealthy(scene, task);
-  const isUnplaced = state === "new" || state === "pending";
-  if (!isUnplaced || err === undefined) return slowStart(scene, task);
-  if (isHeldByMove(scene.tx, task)) return undefined;
+  if (isOnNode(task)) return heldOnNode(scene, task, err);
+  if (isHeldByMove(scene.tx, task)) return heldByMove(scene, task, err);
   const homes = awaitedHomes(scene, task);
   const kind = homes.length > 0 ? "waiting-volume" : "waiting-tasks";
   const { returning } = scene.tally;
@@ -77,28 +90,101 @@ export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undef
     /^waits (a moment|for the end of)/.test(err) ||
     homes.some(({ nodeId }) => returning.has(nodeId)) ||
     (returning.size > 0 && err.includes(UNAVAILABLE));
-  const graceMs = isHandover ? HANDOVER_MS : NO_PLACE_MS;
-  if (!scene.hasLasted(kind, scene.service.id, graceMs, task.id)) return undefined;
-  const sinceMs = task.meta.createdMs;
-  if (homes.length === 0) return { ...noPlace(scene, err), kind, sinceMs };
-  // The rest of the reason offers to start without the data, which is no first step.
-  const [reason = err] = err.split(/(?<=\.) (?=To start without|The last backup)/);
-  const safe = recoveryAdvice(scene.volumes, homes)?.safeCommand;
+  // The check of stalled starts finds a handover that does not end.
+  if (isHandover) return undefined;
+  if (!scene.hasLasted(kind, scene.service.id, NO_PLACE_MS, task.id)) return undefined;
+  if (homes.length > 0) return volumeTrouble(scene, task, homes);
+  return { ...noPlace(scene, err), kind, sinceMs: task.meta.createdMs };
+}
+
+/** The task's node says why it does not go on. */
+function heldOnNode(scene: ServiceScene, task: Task, err: string): Trouble | undefined {
+  const { id } = scene.service;
+  if (isFaultText(err)) {
+    const isLasting = scene.hasLasted("waiting-volume", id, GONE_MS, task.id);
+    return isLasting ? volumeTrouble(scene, task, awaitedHomes(scene, task)) : undefined;
+  }
+  if (!LEFT_BEHIND.test(err) || !scene.hasLasted("waiting-volume", id, OBSTACLE_MS, task.id))
+    return undefined;
+  return { ...waitsForVolume(scene, task, `its task ${err}`), needsAction: true };
+}
+
+/** A move that copies data is no trouble, but one that waits for something is. */
+function heldByMove(scene: ServiceScene, task: Task, err: string): Trouble | undefined {
+  if (err.startsWith(AWAITS_DECISION)) return undefined;
+  const { move, progress } = moveOf(scene, task) ?? {};
+  const obstacle = move === undefined ? err : progress?.waitsFor;
+  if (obstacle === undefined || !/container|in use/.test(obstacle)) return undefined;
+  const { id } = scene.service;
+  if (!scene.hasLasted("waiting-volume", id, OBSTACLE_MS, obstacle)) return undefined;
+  const cause =
+    move === undefined ? `its task ${err}` : `its task ${err}. That can't go on: ${obstacle}`;
+  const text = "Stop and remove the container that uses the volume.";
+  const next = { text, command: "skep volume ls" };
+  return { ...waitsForVolume(scene, task, cause), next, needsAction: true };
+}
+
+function waitsForVolume({ word }: ServiceScene, task: Task, cause: string): Trouble {
   return {
-    kind,
-    sharedKey: `volume ${homes.map(({ id }) => id).join(" ")}`,
+    kind: "waiting-volume",
     says: ["waits for its volume", "wait for their volume"],
-    cause: sentence(reason.startsWith("waits") ? `its task ${reason}` : reason),
-    sinceMs,
-    ...(homes[0] && { nodeId: homes[0].nodeId }),
-    next:
-      safe === undefined
-        ? {
-            text: "Let the volume's node take the task again, or move or restore the volume.",
-            command: `skep why ${scene.word}`,
-          }
-        : { text: "Use the volume on the node that has it now.", command: safe },
+    cause: sentence(cause),
+    sinceMs: task.meta.createdMs,
+    next: { text: "See what it waits for, and the ways out.", command: `skep why ${word}` },
+    ...(task.nodeId !== "" && { nodeId: task.nodeId }),
   };
+}
+
+function volumeTrouble(scene: ServiceScene, task: Task, homes: readonly VolumeHome[]): Trouble {
+  const { err = "" } = task.status;
+  const isGone = isFaultText(err);
+  // The rest of the reason offers to start without the data, which is no first step.
+  const [reason = err] = err.split(
+    isGone ? /(?<=\.) / : /(?<=\.) (?=To start without|The last backup)/,
+  );
+  const base = waitsForVolume(
+    scene,
+    task,
+    reason.startsWith("waits") ? `its task ${reason}` : reason,
+  );
+  const advice = recoveryAdvice(scene.volumes, homes);
+  const isLostForGood =
+    isGone || homes.some((home) => scene.volumes.nodeOf(home.nodeId) === undefined);
+  return {
+    ...base,
+    ...(isGone && { cause: `The ${reasonText(reason)}` }),
+    ...(homes[0] && {
+      sharedKey: `volume ${homes.map(({ id }) => id).join(" ")}`,
+      nodeId: homes[0].nodeId,
+    }),
+    ...(isLostForGood && !advice?.isPending && { needsAction: true }),
+    next: nextForVolume(scene, advice, isGone),
+  };
+}
+
+function nextForVolume(
+  { word }: ServiceScene,
+  advice: Advice | undefined,
+  isGone: boolean,
+): NextStep {
+  const { safeCommand, first, isPending, text = "" } = advice ?? {};
+  if (safeCommand !== undefined)
+    return { text: "Use the volume on the node that has it now.", command: safeCommand };
+  const command = `skep why ${word}`;
+  if (isPending) return { text, command };
+  if (!isGone) {
+    return {
+      text: "Let the volume's node take the task again, or move or restore the volume.",
+      command,
+    };
+  }
+  if (first === undefined) {
+    const last = "Starting without it gives up its data.";
+    return { text: `Bring it back: Skep can offer no copy or backup of it now. ${last}`, command };
+  }
+  const loss =
+    "If you can't bring the volume back, go on with that. It lacks what was written later.";
+  return { text: `${first.text} ${loss}`, command: first.command };
 }
 
 function noPlace({ service, word }: ServiceScene, err: string): Omit<Trouble, "kind" | "sinceMs"> {
@@ -134,50 +220,5 @@ function notHealthy(scene: ServiceScene, task: Task): Trouble | undefined {
     witness: task.id,
     nodeId: task.nodeId,
     specVersion: task.specVersion,
-  };
-}
-
-function slowStart(scene: ServiceScene, task: Task): Trouble | undefined {
-  const { state, err } = task.status;
-  // The orchestrator holds such a task back on purpose.
-  if (task.desiredState === "ready" && state === "ready") return undefined;
-  const graceMs = state === "preparing" ? PREPARE_MS : START_MS;
-  if (!scene.hasLasted("missing-replicas", scene.service.id, graceMs, task.id)) return undefined;
-  return {
-    kind: "missing-replicas",
-    sharedKey: `slow ${task.nodeId} ${state}`,
-    says: ["takes too long to start", "take too long to start"],
-    cause: `Its task is still in the state ${state}${err ? `: ${reasonText(err)}` : "."}`,
-    sinceMs: task.meta.createdMs,
-    next: { text: "See where the time goes.", command: `skep trace ${scene.word}` },
-    evidence: { task: task.id },
-    nodeId: task.nodeId,
-  };
-}
-
-/** True if a replicated service has fewer tasks than replicas, whatever their state. */
-export function lacksTasks({ tx, service, tasks, tally }: ServiceScene): boolean {
-  const isHeld =
-    service.waitsFor !== undefined || service.hold !== undefined || isHeldForMigration(service);
-  if (isHeld || modeOf(service.spec) !== "replicated") return false;
-  const missing = wantedReplicas(service) - tasks.running - tasks.absent.size;
-  // While tasks are on their way, more may follow. That spares a read of all tasks.
-  if (missing <= 0 || tasks.absent.size > 0) return false;
-  const isSkipped = (service.spentVersion ?? 0) >= service.specVersion;
-  return !isSkipped && missing > tally.endedOf(tx, service.id).length;
-}
-
-export function noTasksTrouble(scene: ServiceScene): Trouble | undefined {
-  const { service, word } = scene;
-  if (!lacksTasks(scene) || !scene.hasLasted("missing-replicas", service.id, NO_TASKS_MS)) {
-    return undefined;
-  }
-  return {
-    kind: "missing-replicas",
-    sharedKey: "no tasks",
-    says: ["lacks replicas", "lack replicas"],
-    cause: "The managers create no more tasks. The cluster may be at its limit on tasks.",
-    sinceMs: service.meta.updatedMs,
-    next: { text: "Ask the managers for the reason.", command: `skep why ${word}` },
   };
 }

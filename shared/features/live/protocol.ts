@@ -5,6 +5,7 @@
 
 import type { NodeRole, NodeState, UpdateState } from "../../domain/objects.ts";
 import type { DesiredState, TaskState } from "../../domain/task-state.ts";
+import type { ServiceRole } from "../../domain/verdict/facts.ts";
 import type { Instant } from "../../util/clock.ts";
 import type { Problem, ProblemList } from "../problems/problem.ts";
 
@@ -42,6 +43,8 @@ export interface LiveService {
   readonly name: string;
   readonly stack?: string;
   readonly mode: "replicated" | "global" | "replicated-job" | "global-job";
+  /** Absent for a server. It does not consider whether another service awaits this one's end. */
+  readonly role?: ServiceRole;
   /** Absent for global services. */
   readonly replicas?: number;
   readonly image: string;
@@ -50,6 +53,8 @@ export interface LiveService {
   /** As in `docker service ls`: `*:8080->80/tcp`. */
   readonly ports: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
+  /** Why its update has not begun. */
+  readonly heldBy?: string;
   /** The `skep.*` labels that an earlier release stored and that Skep cannot use. */
   readonly invalidLabels?: readonly string[];
   readonly update?: LiveUpdate;

@@ -2,6 +2,7 @@
  * The cluster's problems, as the page, `skep status`, notifications and the metric all show them.
  * Every text may hold what a user or a task wrote, so a reader must show it as text.
  */
+import type { Verdict } from "../../domain/verdict/verdict.ts";
 import type { Instant } from "../../util/clock.ts";
 
 export const PROBLEM_KINDS = [
@@ -43,6 +44,8 @@ export interface Problem {
   readonly startedMs: Instant;
   /** Absent while the problem lasts. */
   readonly endedMs?: Instant;
+  /** The problem can't end without a person, so nobody should wait for its services. */
+  readonly needsAction?: true;
   readonly evidence: Evidence;
   /** What this problem causes. These are not listed as problems of their own. */
   readonly consequences: readonly Consequence[];
@@ -98,6 +101,8 @@ export interface ProblemList {
   readonly atMs: Instant;
   /** The problems that last: the critical ones first, and among equals the most telling. */
   readonly problems: readonly Problem[];
+  /** Of all services, by name. Absent in the live stream, and from a manager of 0.3.0. */
+  readonly services?: readonly Verdict[];
   /** For some seconds after a start and around an election, the list may be out of date. */
   readonly settling?: true;
 }

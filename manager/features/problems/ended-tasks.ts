@@ -1,0 +1,86 @@
+/** Finds replicas whose last task has ended, and that get no other. */
+
+import { KILLED } from "../../../shared/domain/interrupted.ts";
+import type { Task } from "../../../shared/domain/objects.ts";
+import { isTerminal } from "../../../shared/domain/task-state.ts";
+import { isConnectedTo } from "../../../shared/domain/verdict/facts.ts";
+import type { Gap } from "../../../shared/domain/verdict/replicas.ts";
+import { isShort } from "../../../shared/domain/verdict/verdict.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
+import { isJob, restartRulesOf } from "../../orchestrator/policy.ts";
+import { causeOf } from "./failure-cause.ts";
+import { failureOf, upMsOf } from "./streak.ts";
+import type { ServiceScene, Trouble } from "./trouble.ts";
+import { counted } from "./wording.ts";
+
+/** A script may create a service to run one command, and remove it soon after the end. */
+const ONE_SHOT_MS = 120_000;
+/** A process that has run this long is no one-off command, unless its service says so. */
+const SERVER_MS = 600_000;
+
+function tasksOf({ tx }: ServiceScene, gaps: readonly Gap[]): readonly Task[] {
+  return gaps.flatMap(({ task }) => tx.get("task", task.id as TaskId) ?? []);
+}
+
+/** A task has failed or was stopped, and the restart policy allows no other. */
+export function givenUpTrouble(scene: ServiceScene): Trouble | undefined {
+  const { service, word, facts, replicas } = scene;
+  const { condition, maxAttempts } = restartRulesOf(service.spec);
+  if (!isShort(replicas) || (condition !== "none" && maxAttempts === 0)) return undefined;
+  const abandoned = replicas.gaps.filter(({ kind }) => kind === "abandoned");
+  const task = tasksOf(scene, abandoned).find(({ status }) => isTerminal(status.state));
+  if (task === undefined) return undefined;
+  const failure = failureOf(task, service.spec);
+  const { sharedKey: _, ...cause } =
+    failure.err === ""
+      ? { sharedKey: "", cause: "Its task was stopped, as by a drain of its node." }
+      : causeOf(scene, failure);
+  const allowed = condition === "none" ? "no restart" : `only ${counted(maxAttempts, "restart")}`;
+  const what = failure.err === "" ? "was stopped" : "has failed";
+  return {
+    ...cause,
+    kind: isJob(facts.mode) ? "failed-job" : "missing-replicas",
+    says: [isJob(facts.mode) ? what : `${what} and is not restarted`],
+    cause: `${cause.cause} Its restart policy allows ${allowed}.`,
+    sinceMs: failure.atMs,
+    needsAction: true,
+    next: { text: "Fix the cause, then start it again.", command: `skep service restart ${word}` },
+  };
+}
+
+/** A server has exited with 0. A Compose file's service without ports may be one too. */
+export function endedTrouble(scene: ServiceScene): Trouble | undefined {
+  const { tx, service, word, facts, replicas, verdicts } = scene;
+  const { condition } = restartRulesOf(service.spec);
+  if (isJob(facts.mode) || facts.heldBy !== undefined || verdicts.isAwaited(tx, service))
+    return undefined;
+  const hasServed = (task: Task): boolean =>
+    task.status.message === KILLED || (condition !== "none" && (upMsOf(task) ?? 0) >= SERVER_MS);
+  const gaps = isShort(replicas) ? replicas.gaps.filter(({ kind }) => kind === "ended") : [];
+  const ended = tasksOf(scene, gaps);
+  const done = replicas.idle.filter(({ kind }) => kind === "done");
+  const served = [...ended, ...tasksOf(scene, done)].find(hasServed);
+  const task = served ?? ended[0];
+  if (task === undefined) return undefined;
+  const isServer = served !== undefined || isConnectedTo(service.spec);
+  if (!isServer && !scene.hasLasted("missing-replicas", service.id, ONE_SHOT_MS, task.id))
+    return undefined;
+  const how =
+    task.status.message === KILLED ? "Somebody stopped its container, and it" : "Its process";
+  const otherwise =
+    facts.role === "command"
+      ? 'If it should run only once, give it `restart: "no"` in its file.'
+      : "If it should run only once, remove the service, or make it a job.";
+  return {
+    kind: "missing-replicas",
+    says: ["has ended and is not restarted"],
+    cause: `${how} exited with code 0, and its restart policy is ${condition}.`,
+    sinceMs: task.meta.updatedMs,
+    needsAction: true,
+    isMild: !isServer,
+    next: { text: `Start it again. ${otherwise}`, command: `skep service restart ${word}` },
+    evidence: { task: task.id, exitCode: 0 },
+    witness: task.id,
+    nodeId: task.nodeId,
+  };
+}

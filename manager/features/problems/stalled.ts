@@ -1,0 +1,136 @@
+/** Finds every start that does not advance, whatever its cause. */
+
+import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
+import { labelOf } from "../../../shared/domain/label-values.ts";
+import type { Task } from "../../../shared/domain/objects.ts";
+import { DEFAULTS } from "../../../shared/domain/spec.ts";
+import { START_TIMEOUT_LABEL, startPeriodIn } from "../../../shared/domain/start-timeout.ts";
+import { PULLING, UNPACKING } from "../../../shared/domain/successor.ts";
+import { isOnNode } from "../../../shared/domain/task-state.ts";
+import { describeGap, type Gap } from "../../../shared/domain/verdict/replicas.ts";
+import { isShort } from "../../../shared/domain/verdict/verdict.ts";
+import { isNotListening } from "../../../shared/features/sites/listening.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
+import { nameKey } from "../../store/schema.ts";
+import { readLogs } from "./failure-cause.ts";
+import { specOfTask } from "./service-tasks.ts";
+import type { ServiceScene, Trouble } from "./trouble.ts";
+import { nodesIn } from "./verdicts.ts";
+import { AWAITS_DECISION, lostNodeOf, moveOf } from "./waiting-tasks.ts";
+import { gistOf, sentence } from "./wording.ts";
+
+const STALL_MS = 120_000;
+const NO_TASKS_MS = 60_000;
+/** Some engines don't say how far they are with this. */
+const UNPACKING_MS = 600_000;
+const MAX_WATCHED = 100;
+const NANOS_PER_MS = 1e6;
+
+export function stalledTrouble(scene: ServiceScene): Trouble | undefined {
+  const { tx, service, tasks, replicas } = scene;
+  const gaps = isShort(replicas) ? replicas.gaps : [];
+  // The update decides when a prepared task takes over from a ready one.
+  const incoming = replicas.incoming.filter(
+    ({ task }) => task.state !== "ready" || task.desired !== "ready",
+  );
+  const watched = [...gaps.slice(0, MAX_WATCHED), ...incoming.slice(0, MAX_WATCHED)];
+  tasks.mostReady = isShort(replicas) ? Math.max(tasks.mostReady, replicas.ready) : 0;
+  if (awaitsProgress(scene)) return undefined;
+  const [stalled] = watched.flatMap((gap) => {
+    const task = tx.get("task", gap.task.id as TaskId);
+    if (task === undefined || isExplained(scene, task)) return [];
+    // The slot is watched, and not its task: a task that is replaced again and again gets nowhere.
+    const mark = `${gap.slot} ${service.specVersion} ${progressOf(scene, task)}`;
+    const limitMs = STALL_MS + declaredMs(scene, task, gap);
+    return scene.hasStalled(service.id, limitMs, mark) ? { gap, task } : [];
+  });
+  return stalled === undefined
+    ? noTasksTrouble(scene)
+    : troubleOf(scene, stalled.gap, stalled.task);
+}
+
+/** A service that is not as it should be gets there, or becomes a problem of its own. */
+function awaitsProgress({ tx, service, verdicts }: ServiceScene): boolean {
+  if (service.waitsFor === undefined && service.hold === undefined) return false;
+  return dependenciesOf(service.spec).some(({ service: name, condition }) => {
+    const [other] = tx.by("service", "name", nameKey(name));
+    const verdict = other && verdicts.of(tx, other, []);
+    const isAtWork = condition === "completed" && verdict?.state === "well";
+    return verdict?.isOk === false || isAtWork;
+  });
+}
+
+/** Other checks name the service in their problems. */
+function isExplained(scene: ServiceScene, task: Task): boolean {
+  return (
+    scene.tally.down.has(task.nodeId) ||
+    lostNodeOf(scene, task) !== undefined ||
+    task.status.err?.startsWith(AWAITS_DECISION) === true
+  );
+}
+
+/** The text changes whenever something advances that the task waits for. */
+function progressOf(scene: ServiceScene, task: Task): string {
+  const { err } = task.status;
+  if (err?.startsWith(PULLING)) return err;
+  const progress = task.nodeId === "" ? moveOf(scene, task)?.progress : undefined;
+  if (progress !== undefined) return `${progress.versionIndex} ${progress.bytesDone}`;
+  // The tasks of a large service queue behind each other.
+  const isQueued = err === undefined && task.status.state !== "starting";
+  return `${scene.service.waitsFor === undefined} ${isQueued ? scene.tasks.mostReady : ""}`;
+}
+
+/** Returns how long the service, or its image, says that this step may take. */
+function declaredMs({ tx }: ServiceScene, task: Task, { kind, before }: Gap): number {
+  const { state, err = "" } = task.status;
+  if (err === UNPACKING) return UNPACKING_MS;
+  const spec = specOfTask(tx, task);
+  const { Healthcheck, StopGracePeriod = DEFAULTS.container.StopGracePeriod } =
+    spec.TaskTemplate?.ContainerSpec ?? {};
+  if (kind === "starting" && before !== undefined) return StopGracePeriod / NANOS_PER_MS;
+  if (state !== "starting") return 0;
+  const { StartPeriod = 0, Interval = 0 } = Healthcheck ?? {};
+  const timeoutMs = labelOf(spec, START_TIMEOUT_LABEL) ?? 0;
+  return Math.max((StartPeriod + Interval) / NANOS_PER_MS, startPeriodIn(err), timeoutMs);
+}
+
+function troubleOf(scene: ServiceScene, gap: Gap, task: Task): Trouble {
+  const { tx, service, word } = scene;
+  const { state, err } = task.status;
+  const reason =
+    service.waitsFor === undefined ? describeGap(gap, nodesIn(tx)) : `it ${service.waitsFor}`;
+  const hasProcess = state === "starting" && (err === undefined || isNotListening(err));
+  return {
+    kind: "missing-replicas",
+    ...(!hasProcess && { sharedKey: `stalled ${gistOf(reason)}` }),
+    says: ["makes no progress with its start", "make no progress with their start"],
+    cause: sentence(reason),
+    sinceMs: task.meta.createdMs,
+    next: hasProcess
+      ? readLogs(scene, "Read its log.")
+      : { text: "See what it waits for.", command: `skep why ${word}` },
+    evidence: { task: task.id },
+    ...(hasProcess && { witness: task.id }),
+    ...(isOnNode(task) && { nodeId: task.nodeId }),
+    specVersion: task.specVersion,
+  };
+}
+
+/** The service has fewer tasks than replicas, whatever their state. */
+function noTasksTrouble(scene: ServiceScene): Trouble | undefined {
+  const { service, word, facts, replicas } = scene;
+  const { ready, idle, gaps, wanted } = replicas;
+  const slots = ready + idle.length + gaps.length;
+  const isAtWork = facts.mode === "replicated-job" && ready + gaps.length > 0;
+  if (slots >= wanted || isAtWork) return undefined;
+  const mark = `no tasks ${service.specVersion} ${slots}`;
+  if (!scene.hasStalled(service.id, NO_TASKS_MS, mark)) return undefined;
+  return {
+    kind: "missing-replicas",
+    sharedKey: "no tasks",
+    says: ["lacks replicas", "lack replicas"],
+    cause: "The managers create no more tasks. The cluster may be at its limit on tasks.",
+    sinceMs: service.meta.updatedMs,
+    next: { text: "Ask the managers for the reason.", command: `skep why ${word}` },
+  };
+}

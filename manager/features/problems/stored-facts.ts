@@ -1,0 +1,56 @@
+/** Turns the store's objects into what a verdict needs to know. */
+
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
+import { isHeld, servedSpec } from "../../../shared/domain/served-spec.ts";
+import {
+  type NodeFacts,
+  roleOf,
+  type ServiceFacts,
+  type TaskFacts,
+} from "../../../shared/domain/verdict/facts.ts";
+import { isHeldForMigration } from "../../../shared/features/migration/stage.ts";
+import { isPerNode, modeOf, replicasOf } from "../../orchestrator/policy.ts";
+
+/** @param isAwaited another service waits for this one to complete */
+export function serviceFacts(service: Service, isAwaited: boolean): ServiceFacts {
+  const { id, spec, updateStatus, canary, waitsFor } = service;
+  const mode = modeOf(spec);
+  return {
+    id,
+    name: spec.Name ?? id,
+    mode,
+    role: storedRoleOf(service, isAwaited),
+    replicas: isPerNode(mode) ? undefined : replicasOf(service, 0),
+    update: updateStatus && { ...updateStatus, canary: canary?.phase },
+    waitsFor,
+    heldBy: isHeld(service) ? service.hold?.reason : undefined,
+  };
+}
+
+function storedRoleOf(service: Service, isAwaited: boolean): ServiceFacts["role"] {
+  if (isHeldForMigration(service)) return "elsewhere";
+  return service.schedule === undefined ? roleOf(servedSpec(service), isAwaited) : "scheduled";
+}
+
+export function taskFacts(task: Task): TaskFacts {
+  const { status } = task;
+  return {
+    id: task.id,
+    slot: task.slot,
+    node: task.nodeId,
+    version: task.specVersion,
+    state: status.state,
+    desired: task.desiredState,
+    sinceMs: status.timestampMs,
+    createdMs: task.meta.createdMs,
+    message: status.err || undefined,
+    unhealthy: status.withdrawn || undefined,
+  };
+}
+
+export function nodeFacts(node: Node): NodeFacts {
+  const { spec, status } = node;
+  const name = spec.Name || hostnameOf(node);
+  return { name, state: status.state, availability: spec.Availability ?? "active" };
+}

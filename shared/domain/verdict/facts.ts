@@ -1,0 +1,101 @@
+/** What a verdict needs to know. The store, the live state and Docker's API can each tell it. */
+
+import { HTTP_LABEL } from "../../features/sites/labels.ts";
+import type { Instant } from "../../util/clock.ts";
+import { dependenciesOf } from "../after-labels.ts";
+import { labelOf } from "../label-values.ts";
+import type { NodeState, UpdateState } from "../objects.ts";
+import { isInStack } from "../service-labels.ts";
+import { DEFAULTS, type ServiceSpec } from "../spec.ts";
+import type { DesiredState, TaskState } from "../task-state.ts";
+
+/**
+ * When a service may be without a running task.
+ *
+ * - `server`: never.
+ * - `command`: once its task has exited with 0. This is a job, or a one-off command of a stack.
+ * - `periodic`: during the long restart delay after an exit with 0.
+ * - `scheduled`: between its runs.
+ * - `elsewhere`: until its migration, because a Docker Swarm still runs it.
+ */
+export type ServiceRole = "server" | "command" | "periodic" | "scheduled" | "elsewhere";
+
+export interface ServiceFacts {
+  readonly id: string;
+  readonly name: string;
+  readonly mode: "replicated" | "global" | "replicated-job" | "global-job";
+  /** Absent for a server. */
+  readonly role?: ServiceRole | undefined;
+  /** A global service without this number should have as many replicas as it has tasks. */
+  readonly replicas?: number | undefined;
+  readonly update?: UpdateFacts | undefined;
+  /** Why no task has started yet. */
+  readonly waitsFor?: string | undefined;
+  /** Why its update has not begun. */
+  readonly heldBy?: string | undefined;
+}
+
+export interface UpdateFacts {
+  readonly state: UpdateState;
+  readonly message: string;
+  readonly canary?: "replacing" | "waiting" | "promoted" | undefined;
+}
+
+export interface TaskFacts {
+  readonly id: string;
+  /** 0 for global services. */
+  readonly slot: number;
+  /** "" while it waits for a place. */
+  readonly node: string;
+  /** Tasks of one version have the same spec. */
+  readonly version: number;
+  readonly state: TaskState;
+  readonly desired: DesiredState;
+  /** When it reached its state. */
+  readonly sinceMs: Instant;
+  readonly createdMs: Instant;
+  /** What it waits for, or why it failed. */
+  readonly message?: string | undefined;
+  /** Its node is about to stop it. */
+  readonly unhealthy?: true | undefined;
+}
+
+export interface NodeFacts {
+  readonly name: string;
+  readonly state: NodeState;
+  readonly availability: "active" | "pause" | "drain";
+}
+
+/** A command that pauses for longer between its runs is restarted on purpose. */
+export const SHORT_DELAY_MS = 10_000;
+
+/**
+ * Returns the role that a spec gives to a service without a schedule. A Compose file can't say that
+ * a service is a one-off command, so each one is that may exit and that nobody connects to.
+ *
+ * @param isAwaited another service waits for this one to complete
+ */
+export function roleOf(spec: ServiceSpec, isAwaited = false): ServiceRole {
+  const { Mode, TaskTemplate } = spec;
+  if (Mode?.ReplicatedJob !== undefined || Mode?.GlobalJob !== undefined) return "command";
+  const { Condition = DEFAULTS.restart.Condition, Delay = DEFAULTS.restart.Delay } =
+    TaskTemplate?.RestartPolicy ?? {};
+  if (isAwaited && Condition !== "any") return "command";
+  if (isConnectedTo(spec)) return "server";
+  if (Condition === "any") return Delay / 1e6 > SHORT_DELAY_MS ? "periodic" : "server";
+  return isInStack(spec) ? "command" : "server";
+}
+
+/** True if the spec publishes a port, names a site, or has a health check. */
+export function isConnectedTo(spec: ServiceSpec): boolean {
+  const [check = "NONE"] = spec.TaskTemplate?.ContainerSpec?.Healthcheck?.Test ?? [];
+  const hasPorts = (spec.EndpointSpec?.Ports ?? []).length > 0;
+  return hasPorts || check !== "NONE" || labelOf(spec, HTTP_LABEL) !== undefined;
+}
+
+/** Returns the names, in lower case, of the services whose completion this one waits for. */
+export function awaitedBy(spec: ServiceSpec): readonly string[] {
+  return dependenciesOf(spec).flatMap(({ service, condition }) =>
+    condition === "completed" ? service.toLowerCase() : [],
+  );
+}

@@ -1,0 +1,182 @@
+/** Counts a service's replicas by slot, and says of each one that is not ready what it does instead. */
+
+import type { Instant } from "../../util/clock.ts";
+import { groupBy } from "../../util/group-by.ts";
+import { NOT_RUN_AGAIN } from "../start-condition.ts";
+import { PULLING } from "../successor.ts";
+import { isTerminal } from "../task-state.ts";
+import type { NodeFacts, ServiceFacts, TaskFacts } from "./facts.ts";
+import { describeEnd, describeWait } from "./task-words.ts";
+
+/**
+ * From the worst to the most harmless:
+ *
+ * - `abandoned`: its last task has failed or was stopped, and no other follows.
+ * - `ended`: a server has exited with 0, and no other task follows.
+ * - `blocked`: its task can't go on, or its node is down.
+ * - `failed`: its last task has failed, and another one is on its way.
+ * - `starting`: its task is on its way.
+ * - `resting`: a periodic command waits for its next run.
+ * - `done`: a command has exited with 0.
+ */
+export const GAP_KINDS = [
+  "abandoned",
+  "ended",
+  "blocked",
+  "failed",
+  "starting",
+  "resting",
+  "done",
+] as const;
+export type GapKind = (typeof GAP_KINDS)[number];
+
+/** A slot without a ready task, or a task that is to take over from a ready one. */
+export interface Gap {
+  readonly kind: GapKind;
+  /** Its number, or its node for a global service. */
+  readonly slot: string;
+  /** The task that should run next, or else the last one. */
+  readonly task: TaskFacts;
+  /** The slot's task that still stops, or that has failed just before. */
+  readonly before?: TaskFacts | undefined;
+}
+
+export interface Replicas {
+  readonly wanted: number;
+  /** Counts slots, so a task beside its successor does not stand in for another replica. */
+  readonly ready: number;
+  /** The slots that are `done` or `resting`. */
+  readonly idle: readonly Gap[];
+  /** The other slots that have tasks, the worst first. */
+  readonly gaps: readonly Gap[];
+  /** The tasks that start beside ready ones. */
+  readonly incoming: readonly Gap[];
+  /** For each ready slot that has had a failure: when its last task failed. */
+  readonly failedMs: readonly Instant[];
+}
+
+export type NodeOf = (id: string) => NodeFacts | undefined;
+
+/** These waits of a task that has not started end without a person. */
+const PASSES = /^waits (a moment|while volume|until|for the end of)/;
+
+/** @param tasks the service's own, in any order */
+export function replicasOf(
+  service: ServiceFacts,
+  tasks: readonly TaskFacts[],
+  nodeOf: NodeOf,
+): Replicas {
+  const isPerNode = service.mode.startsWith("global");
+  const kept = tasks.filter(({ desired }) => desired !== "remove");
+  const slots = groupBy(kept, (task) => (isPerNode ? task.node : String(task.slot)));
+  const isAway = ({ node }: TaskFacts): boolean =>
+    node !== "" && (nodeOf(node)?.state ?? "down") === "down";
+  const isReady = (task: TaskFacts): boolean =>
+    isWanted(task) && task.state === "running" && !task.unhealthy && !isAway(task);
+  const [all, incoming, failedMs]: [Gap[], Gap[], Instant[]] = [[], [], []];
+  let ready = 0;
+  for (const [slot, unsorted] of slots) {
+    const own = unsorted.length > 1 ? unsorted.toSorted(byAge) : unsorted;
+    if (!own.some(isReady)) {
+      const gap = gapOf(service, slot, own, isAway);
+      if (isOwed(service, gap, nodeOf(slot))) all.push(gap);
+      continue;
+    }
+    ready += 1;
+    const failed = own.findLast(hasFailed);
+    if (failed !== undefined) failedMs.push(failed.sinceMs);
+    const task = own.findLast((one) => isWanted(one) && one.state !== "running" && !isAway(one));
+    if (task !== undefined) incoming.push({ kind: waitOf(service, task), slot, task });
+  }
+  const isIdle = ({ kind }: Gap): boolean => kind === "done" || kind === "resting";
+  const gaps = all.filter((gap) => !isIdle(gap));
+  gaps.sort(
+    (a, b) => GAP_KINDS.indexOf(a.kind) - GAP_KINDS.indexOf(b.kind) || byAge(a.task, b.task),
+  );
+  const wanted = wantedOf(service, ready + all.length);
+  const idle = all.filter(isIdle);
+  return { wanted, ready: Math.min(ready, wanted), idle, gaps, incoming, failedMs };
+}
+
+function wantedOf({ mode, role, replicas = 0, update }: ServiceFacts, slots: number): number {
+  if (role === "elsewhere" || update?.message === NOT_RUN_AGAIN) return 0;
+  if (role === "scheduled") return slots;
+  return mode.startsWith("global") ? Math.max(replicas, slots) : replicas;
+}
+
+/** False for a slot whose tasks are only history. */
+function isOwed({ mode, role }: ServiceFacts, { task }: Gap, node: NodeFacts | undefined): boolean {
+  if (role === "scheduled") return isWanted(task) && !isTerminal(task.state);
+  if (!mode.startsWith("global") || isWanted(task)) return true;
+  // The managers stop a global service's task where its node does not take part any more.
+  const hasEndedByItself = task.state === "complete" || hasFailed(task);
+  return hasEndedByItself && node?.availability === "active" && node.state !== "down";
+}
+
+function gapOf(
+  service: ServiceFacts,
+  slot: string,
+  tasks: readonly TaskFacts[],
+  isAway: (task: TaskFacts) => boolean,
+): Gap {
+  const { role, update, heldBy } = service;
+  const wanted = tasks.filter(isWanted);
+  const task =
+    wanted.findLast((one) => !isAway(one)) ?? wanted.at(-1) ?? (tasks.at(-1) as TaskFacts);
+  const gap = (kind: GapKind, before?: TaskFacts): Gap => ({ kind, slot, task, before });
+  if (task.state === "complete" && role === "command") return gap("done");
+  if (!isWanted(task)) {
+    // The managers write the end of a task and its replacement together, unless an update follows.
+    const isUpdating = update?.state === "updating" || update?.state === "rollback_started";
+    if (isUpdating || heldBy !== undefined) return gap("starting");
+    return gap(task.state === "complete" ? "ended" : "abandoned");
+  }
+  if (task.state === "complete" && role === "periodic") return gap("resting");
+  if (isTerminal(task.state) || task.unhealthy) return gap("failed");
+  if (isAway(task)) return gap("blocked");
+  const before = tasks.findLast((one) => !isWanted(one) && !isAway(one));
+  // The task that stops may hold what its successor lacks.
+  if (before !== undefined && !isTerminal(before.state)) return gap("starting", before);
+  const kind = waitOf(service, task);
+  if (kind === "blocked" || before?.version !== task.version) return gap(kind);
+  if (before.state === "complete" && role === "periodic")
+    return gap(task.desired === "ready" ? "resting" : "starting");
+  return before.state === "shutdown" ? gap(kind) : gap("failed", before);
+}
+
+function waitOf({ waitsFor, heldBy }: ServiceFacts, { state, message = "" }: TaskFacts): GapKind {
+  if (isTerminal(state)) return "failed";
+  const isAwaiting = (waitsFor ?? heldBy) !== undefined && state === "pending";
+  const passes = message === "" || message.startsWith(PULLING) || PASSES.test(message);
+  return passes || isAwaiting || state === "starting" ? "starting" : "blocked";
+}
+
+/** Like "its task waits for a node". */
+export function describeGap({ kind, task, before }: Gap, nodeOf: NodeOf): string {
+  const node = nodeOf(task.node);
+  const hostname = node?.name ?? task.node;
+  if (kind === "abandoned" || kind === "ended")
+    return `its task ${describeEnd(task)}, and is not restarted`;
+  if (task.unhealthy) return `its task fails its health check on ${hostname}`;
+  if (isTerminal(task.state)) return `its task ${describeEnd(task)}`;
+  if (task.node !== "" && (node?.state ?? "down") === "down") return `its node ${hostname} is down`;
+  if (kind === "failed" && before !== undefined)
+    return `its task ${describeEnd(before)}, and starts again`;
+  if (before !== undefined && task.desired === "ready" && !task.message?.startsWith(PULLING))
+    return `its last task still stops on ${nodeOf(before.node)?.name ?? before.node}`;
+  const text = describeWait(task, hostname);
+  // Most errors of the scheduler and of the engine are no predicates.
+  return task.message === undefined || /^(waits|does|is) /.test(text) ? `its task ${text}` : text;
+}
+
+function isWanted({ desired }: TaskFacts): boolean {
+  return desired !== "shutdown" && desired !== "remove";
+}
+
+function hasFailed({ state }: TaskFacts): boolean {
+  return state === "failed" || state === "rejected" || state === "orphaned";
+}
+
+function byAge(a: TaskFacts, b: TaskFacts): number {
+  return a.createdMs - b.createdMs || (a.id < b.id ? -1 : 1);
+}
