@@ -27,7 +27,6 @@ import type { Consensus } from "../raft/consensus.ts";
 import { checkMayManage } from "../store/managers-level.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, Store, WriteTx } from "../store/types.ts";
-import { WritePace } from "../store/write-pace.ts";
 import { settleAddresses } from "./address-claim.ts";
 import type { AuthorizationFacts } from "./authorization.ts";
 import {
@@ -52,7 +51,6 @@ export interface NodeCaOptions {
 
 interface Issuer extends NodeCaOptions {
   readonly renewals: Allowances<NodeId>;
-  readonly pace: WritePace;
 }
 
 /** The node's first session names its network host, and settles its address again. */
@@ -74,9 +72,8 @@ export function registerNodeCa(server: GrpcServer, options: NodeCaOptions): void
   });
   server.unary(nodeCaService.getDataPath, ({ token }) => dataPathOf(options.store, token ?? ""));
   const renewals = new Allowances<NodeId>(RENEWALS_AT_ONCE, RENEWALS_PER_SECOND);
-  const pace = new WritePace(options.clock);
   server.unary(nodeCaService.issueNodeCertificate, (request, context) =>
-    issue({ ...options, renewals, pace }, request, context),
+    issue({ ...options, renewals }, request, context),
   );
 }
 
@@ -149,13 +146,12 @@ interface Signing extends Omit<IssueRequest, "root" | "now"> {
  * a certificate of the previous root.
  */
 async function signAndWrite(
-  { store, clock, pace }: Issuer,
+  { store, clock }: Issuer,
   { signal, write: writeIt, ...who }: Signing,
 ): Promise<{ readonly certPem: string; readonly rootPem: string }> {
   for (;;) {
     const ca = knownCluster(store).rootCa;
     const certPem = await issueCertificate({ ...who, root: signingRoot(ca), now: clock.now() });
-    await pace.turn();
     let current = false;
     await store.update((tx) => {
       const { rootCa } = theCluster(tx) ?? { rootCa: ca };

@@ -7,12 +7,11 @@ import type { Task } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
-import type { NewTaskPlacer, WithNode } from "../scheduler/new-tasks.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { CHANGES_A_WRITE, type ReadTx, SMALL_WRITE } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";
 import { planEnforcement, specToKeep, withoutPlacement } from "./enforcer.ts";
-import { type ActionGroup, executeGroup, onlyNewTasks } from "./orchestrator-actions.ts";
+import { type ActionGroup, executeGroup } from "./orchestrator-actions.ts";
 import { OrchestratorView } from "./orchestrator-view.ts";
 import { reconcileService } from "./reconcile.ts";
 import { NEW_TASKS_A_WRITE } from "./replicated.ts";
@@ -25,12 +24,9 @@ const TASKS_A_ROUND = 5_000;
 const GROUPS_A_WRITE = 2 * CHANGES_A_WRITE;
 /** If a timer is later than this, the clock was set forward or the process was suspended. */
 const MAX_LATE_MS = 20_000;
-const AS_PLANNED: WithNode = (_tx, task) => task;
 
 export interface OrchestratorLoopOptions extends DutyOptions {
   readonly rng: Rng;
-  /** Without it, every task is created without a node. */
-  readonly scheduler?: NewTaskPlacer;
 }
 
 interface Round {
@@ -179,16 +175,8 @@ export class OrchestratorLoop {
   }
 
   async #write(groups: readonly ActionGroup[], signal: AbortSignal): Promise<void> {
-    const { store, scheduler } = this.#options;
-    const write = (withNode: WithNode): Promise<readonly boolean[]> =>
-      updateInParts(
-        store,
-        groups,
-        signal,
-        (tx, group) => executeGroup(tx, group, withNode),
-        GROUPS_A_WRITE,
-      );
-    const written = await (scheduler?.placeNew(onlyNewTasks(groups), write) ?? write(AS_PLANNED));
+    const { store } = this.#options;
+    const written = await updateInParts(store, groups, signal, executeGroup, GROUPS_A_WRITE);
     for (const [at, group] of groups.entries()) if (!written[at]) this.#touchAgain(group);
   }
 

@@ -9,10 +9,7 @@ import type { Plan } from "./context.ts";
 import { removals } from "./orchestrator-actions.ts";
 import type { Slot } from "./service-view.ts";
 
-/**
- * Fewer than a write's usual changes, since it also places them. More would lengthen the leader's
- * pauses, and fewer would slow a large service.
- */
+/** More would lengthen the leader's pauses, and fewer would slow a large service. */
 export const NEW_TASKS_A_WRITE = 150;
 /** Per plan; the next one does the rest. Many, because each plan sorts all slots. */
 const MAX_REMOVALS = 4_000;

@@ -118,7 +118,7 @@ export class Placer {
   }
 
   place(group: PendingGroup, limit: number, now: Instant): GroupResult {
-    const result = this.placeInFreeRoom(group, limit, now);
+    const result = this.#placeInFreeRoom(group, limit, now);
     if (!result.exhausted || !this.#view.startsFirst(group.service.id)) return result;
     const placements = [...result.placements];
     for (const { task } of [...group.tasks.values()]) {
@@ -158,7 +158,7 @@ export class Placer {
     return claims.length === 0 ? placement : { ...placement, claims };
   }
 
-  placeInFreeRoom(group: PendingGroup, limit: number, now: Instant): GroupResult {
+  #placeInFreeRoom(group: PendingGroup, limit: number, now: Instant): GroupResult {
     if (group.service.waitsFor !== undefined) return { placements: [], exhausted: true };
     const requirements = this.#view.requirementsOfGroup(group);
     // Tried again when the spec arrives.

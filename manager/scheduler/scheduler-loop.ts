@@ -12,7 +12,6 @@ import { CHANGES_A_WRITE, type ReadTx, SMALL_WRITE, type WriteTx } from "../stor
 import { updateInParts } from "../store/update-in-parts.ts";
 import { commitClaims } from "../volumes/claim.ts";
 import { isHeldByMove } from "../volumes/moving.ts";
-import { decideNew, type NewTaskPlacer, type WithNode, withNodeOf } from "./new-tasks.ts";
 import { type Decision, explanation, Placer } from "./placer.ts";
 import type { PendingGroup } from "./records.ts";
 import { SchedulerView } from "./scheduler-view.ts";
@@ -62,7 +61,7 @@ function commitOne(tx: WriteTx, decision: Decision): boolean {
   return task !== undefined;
 }
 
-export class SchedulerLoop implements NewTaskPlacer {
+export class SchedulerLoop {
   readonly #options: DutyOptions;
   #view = new SchedulerView();
   #placer = new Placer(this.#view);
@@ -106,27 +105,6 @@ export class SchedulerLoop implements NewTaskPlacer {
       passes: this.#passes,
       pendingGroups: this.#view.pending.size,
     };
-  }
-
-  async placeNew<R>(tasks: readonly Task[], write: (withNode: WithNode) => Promise<R>): Promise<R> {
-    const { store, clock } = this.#options;
-    const placements = decideNew(this.#view, this.#placer, tasks, clock.now());
-    try {
-      return await write(withNodeOf(placements));
-    } finally {
-      store.view((tx) => {
-        for (const { before } of placements) this.#settleNew(before, tx.get("task", before.id));
-      });
-    }
-  }
-
-  #settleNew({ id }: Task, stored: Task | undefined): void {
-    if (stored?.nodeId) this.#placed++;
-    else this.#conflicts++;
-    // The view has heard of a stored task.
-    if (stored !== undefined) return;
-    this.#view.removeTask(id);
-    this.#wake();
   }
 
   #load(tx: ReadTx): void {
