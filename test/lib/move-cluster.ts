@@ -39,7 +39,7 @@ export class MoveCluster extends VolumeCluster {
   readonly #models = new Map<string, ModelAgent>();
   readonly #ids = seededRng(11);
   #topics = new HandTopics();
-  #views = new DutyViews();
+  protected leaderViews = new DutyViews();
 
   /** Runs the services on the node a. */
   static async withServices(
@@ -72,8 +72,8 @@ export class MoveCluster extends VolumeCluster {
 
   protected override startMore(ports: DutyPorts, signal: AbortSignal): void {
     this.#topics = new HandTopics();
-    this.#views = new DutyViews();
-    const acting = { ...ports, topics: this.#topics.leader, views: this.#views };
+    this.leaderViews = new DutyViews();
+    const acting = { ...ports, topics: this.#topics.leader, views: this.leaderViews };
     for (const { actingDuty } of [VOLUME_MOVES, VOLUME_COPIES]) actingDuty?.(acting, signal);
   }
 
@@ -167,7 +167,7 @@ export class MoveCluster extends VolumeCluster {
   ): Promise<Answer> {
     const tables = [VOLUME_MOVES, VOLUME_COPIES].map(({ clusterActions = {} }) => clusterActions);
     const act = parseAction(tables, { action, argumentsJson: jsonBytes(document) });
-    const context = { ...this.#context(), subject, views: this.#views, features: FEATURES };
+    const context = { ...this.#context(), subject, views: this.leaderViews, features: FEATURES };
     return (await this.store.update((tx) => act(tx, context.now, context))).answer;
   }
 

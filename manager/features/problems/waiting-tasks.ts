@@ -22,7 +22,7 @@ const NO_PLACE_MS = 10_000;
 const UNHEALTHY_MS = 20_000;
 /** A volume that is gone does not come back by itself. */
 const GONE_MS = 2_000;
-/** A node has this long to do what a move or a copy asks of it, beside the task's time to stop. */
+/** A node has this long to do what a move or a copy asks of it. */
 const OBSTACLE_MS = 15_000;
 const MAX_CONSTRAINTS = 200;
 /** The task before it may hold what such a task lacks. */
@@ -30,6 +30,8 @@ const ENDS_WITH_A_STOP = /insufficient resources|port already in use|max replica
 /** The scheduler says this of nodes that are not ready, or not active. */
 const UNAVAILABLE = "not available for new tasks";
 
+/** A move waits for these in its ordinary course, or the problem of a lost node tells them. */
+const USUAL_IN_A_MOVE = /^\S+ (pulls |is down)|^waits for the end of (?!a container)/;
 export const AWAITS_DECISION = "waits for your decision";
 /** A node says this of a container that is not its own task's, and adds what a person can do. */
 const LEFT_BEHIND = /^waits for the end of .*, which may still write .*\. /;
@@ -114,11 +116,12 @@ function heldByMove(scene: ServiceScene, task: Task, err: string): Trouble | und
   if (err.startsWith(AWAITS_DECISION)) return undefined;
   const { move, progress } = moveOf(scene, task) ?? {};
   const obstacle = move === undefined ? err : progress?.waitsFor;
-  if (obstacle === undefined || !/container|in use/.test(obstacle)) return undefined;
+  if (obstacle === undefined || USUAL_IN_A_MOVE.test(obstacle)) return undefined;
   const { id } = scene.service;
   if (!scene.hasLasted("waiting-volume", id, OBSTACLE_MS, obstacle)) return undefined;
   const cause =
     move === undefined ? `its task ${err}` : `its task ${err}. That can't go on: ${obstacle}`;
+  if (!obstacle.includes("container")) return waitsForVolume(scene, task, cause);
   const text = "Stop and remove the container that uses the volume.";
   const next = { text, command: "skep volume ls" };
   return { ...waitsForVolume(scene, task, cause), next, needsAction: true };

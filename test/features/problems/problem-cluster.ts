@@ -93,7 +93,7 @@ export class ProblemCluster extends MoveCluster {
       {
         store: this.store,
         clock: this.clock,
-        views: this.views,
+        views: { read: (key) => this.views.read(key) ?? this.leaderViews.read(key) },
         logger: { ...silentLogger, error: (fields) => this.#errors.push(fields) },
         consensus: {
           status: () => this.#statusOf(id),

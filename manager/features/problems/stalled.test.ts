@@ -1,0 +1,188 @@
+/** Shortfalls that no other check explains, with the real loops on virtual time. */
+import { describe, expect, test } from "vitest";
+import { headlineOf } from "../../../shared/domain/verdict/verdict.ts";
+import { on, ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
+import { mounting } from "../../../test/lib/volume-cluster.ts";
+
+const SECOND_NS = 1e9;
+const never = () => new Promise(() => {});
+const headline = (cluster) => headlineOf(cluster.manager().verdicts()).text;
+const STALLED = "+ web makes no progress with its start";
+
+async function withMachine() {
+  const cluster = await ProblemCluster.withManagers();
+  return { cluster, machine: cluster.machine("d") };
+}
+
+/** The node's containers run, and their health checks give no result. */
+function neverHealthy(machine, more = {}) {
+  for (const name of ["start", "inspect"]) {
+    const call = machine[name].bind(machine);
+    machine[name] = async (id) => {
+      const observed = await call(id);
+      return observed?.state === "running"
+        ? { ...observed, health: "starting", ...more }
+        : observed;
+    };
+  }
+}
+
+describe("a start that does not advance", () => {
+  test.each([
+    ["prepare", "Its task gets its image and container on host-d."],
+    ["start", "Its task starts on host-d."],
+  ])("is a problem after two minutes, if its %s hangs", async (step, cause) => {
+    const { cluster, machine } = await withMachine();
+    machine[step] = never;
+    await cluster.create("web", on("d"));
+    await cluster.run(115);
+    expect([headline(cluster), cluster.news]).toEqual(["web is starting", []]);
+    await cluster.run(15);
+    expect(cluster.problems()).toMatchObject([{ severity: "critical", cause }]);
+    expect(cluster.manager().verdicts()).toMatchObject([{ state: "down", ready: 0, wanted: 1 }]);
+  });
+
+  test("stays one problem through an election, and ends with a deploy", async () => {
+    const { cluster, machine } = await withMachine();
+    machine.prepare = never;
+    await cluster.create("web", on("d"));
+    await cluster.run(130);
+    cluster.leader = "b";
+    await cluster.run(60);
+    expect(cluster.news).toEqual([STALLED]);
+    await cluster.update("web", on("a"));
+    await cluster.run(80);
+    expect([cluster.problems(), headline(cluster)]).toEqual([[], "All is well"]);
+  });
+
+  test("is a warning beside the old task that still serves", async () => {
+    const { cluster, machine } = await withMachine();
+    await cluster.add("web", on("d", { UpdateConfig: { Order: "start-first" } }));
+    machine.start = never;
+    await cluster.restart("web");
+    await cluster.run(130);
+    expect(cluster.problems()).toMatchObject([{ kind: "missing-replicas", severity: "warning" }]);
+  });
+
+  test("is no problem while a pull advances", async () => {
+    const { cluster, machine } = await withMachine();
+    let tell: (text: string) => void;
+    machine.prepare = ({ onProgress }) => {
+      tell = onProgress;
+      return never();
+    };
+    await cluster.add("web", on("d"));
+    await cluster.createAfter("app", "web");
+    for (let done = 1; done < 5; done++) {
+      tell(`pulling image: ${done}/9 MB`);
+      await cluster.run(100);
+    }
+    expect(cluster.news).toEqual([]);
+    await cluster.run(30);
+    expect(cluster.problems()).toMatchObject([
+      { cause: "Pulling image: 4/9 MB (host-d).", services: [{ name: "web" }, { name: "app" }] },
+    ]);
+  });
+
+  test.each([
+    ["its spec", { StartPeriod: 300 * SECOND_NS }, {}],
+    ["its image", undefined, { startPeriodMs: 300_000 }],
+  ])("is no problem during the start period of %s", async (_name, Healthcheck, observed) => {
+    const { cluster, machine } = await withMachine();
+    neverHealthy(machine, { ...observed, startedMs: cluster.clock.now() });
+    const ContainerSpec = { Image: "app", ...(Healthcheck && { Healthcheck }) };
+    await cluster.create("web", on("d", { TaskTemplate: { ContainerSpec } }));
+    await cluster.run(400);
+    expect([headline(cluster), cluster.news]).toEqual(["web is starting", []]);
+    await cluster.run(40);
+    expect(cluster.news).toEqual([STALLED]);
+  });
+
+  test("is found where a service waits for one that has no replicas", async () => {
+    const { cluster } = await withMachine();
+    await cluster.create("db", on("d", { Mode: { Replicated: { Replicas: 0 } } }));
+    await cluster.createAfter("web", "db");
+    await cluster.run(130);
+    expect(cluster.problems()).toMatchObject([{ cause: "It waits for db: healthy." }]);
+  });
+});
+
+describe("a task that exits with 0 and is not restarted", () => {
+  const once = { TaskTemplate: { RestartPolicy: { Condition: "on-failure" } } };
+  const inStack = { ...once, Labels: { "com.docker.stack.namespace": "shop" } };
+  const ContainerSpec = { Image: "app", Healthcheck: { Test: ["CMD", "true"] } };
+  const checked = { ...inStack, TaskTemplate: { ...once.TaskTemplate, ContainerSpec } };
+
+  test.each([
+    ["a server", checked, 5, "critical", "critical"],
+    ["a service outside of stacks", once, 5, undefined, "warning"],
+    ["a stack's command", inStack, 5, undefined, undefined],
+    ["a stack's service that has run for long", inStack, 700, "critical", "critical"],
+  ])("of %s", async (_name, spec, upSeconds, soon, later) => {
+    const { cluster, machine } = await withMachine();
+    await cluster.create("web", on("d", spec));
+    await cluster.run(upSeconds);
+    machine.endAll(0);
+    await cluster.run(8);
+    expect(cluster.problems()[0]?.severity).toBe(soon);
+    await cluster.run(120);
+    expect(cluster.problems()[0]?.severity).toBe(later);
+    expect(headline(cluster)).toBe(later ? "web has ended" : "All is well");
+    await cluster.restart("web");
+    await cluster.run(15);
+    expect([cluster.problems(), machine.running]).toEqual([[], ["web"]]);
+  });
+
+  test("is a problem if somebody has stopped it", async () => {
+    const { cluster, machine } = await withMachine();
+    await cluster.add("db", on("d", inStack));
+    const inspect = machine.inspect.bind(machine);
+    machine.inspect = async (id) => ({ ...(await inspect(id)), wasKilled: true });
+    machine.endAll(0);
+    await cluster.run(8);
+    expect(cluster.problems()).toMatchObject([
+      { needsAction: true, cause: expect.stringContaining("Somebody stopped its container") },
+    ]);
+  });
+});
+
+test("a task that a drain has stopped, and that is not restarted, is a problem", async () => {
+  const { cluster } = await withMachine();
+  await cluster.add("web", on("d", { TaskTemplate: { RestartPolicy: { Condition: "none" } } }));
+  await cluster.setAvailability("d", "drain");
+  await cluster.run(8);
+  expect(cluster.news).toEqual(["+ web was stopped and is not restarted"]);
+});
+
+describe("a volume that is gone", () => {
+  async function lost() {
+    const cluster = await ProblemCluster.withManagers();
+    await cluster.add("db", on("d", mounting(["data"])));
+    await cluster.scale("db", 0);
+    await cluster.run(4);
+    cluster.machine("d").volumes.delete("data");
+    await cluster.scale("db", 1);
+    await cluster.run(6);
+    return cluster;
+  }
+
+  test("is a critical problem within seconds, which does not offer an empty start", async () => {
+    const cluster = await lost();
+    expect(cluster.problems()).toMatchObject([
+      {
+        kind: "waiting-volume",
+        severity: "critical",
+        needsAction: true,
+        cause: "The volume data is gone from host-d.",
+        next: { command: "skep why db" },
+      },
+    ]);
+  });
+
+  test("is no trouble once a restore has brought it back", async () => {
+    const cluster = await lost();
+    await cluster.restore("data");
+    await cluster.run(30);
+    expect([cluster.problems(), headline(cluster)]).toEqual([[], "All is well"]);
+  });
+});
