@@ -5,7 +5,7 @@ import { formatAge } from "../../../shared/util/duration.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { problemLines, type Style } from "./problem-text.ts";
 import type { ClusterStatus } from "./read-driver.ts";
-import { verdictLine } from "./status-text.ts";
+import { serviceLines, unexplained, verdictLine } from "./status-text.ts";
 
 /** After a longer time without an answer, nobody knows when a problem ended. */
 const MAX_GAP_MS = 10_000;
@@ -36,8 +36,8 @@ export function noticesBetween(before: Look, after: Look): readonly string[] {
 
 /**
  * Returns a paragraph for each problem that ended, began or changed its title or severity, then
- * the verdict.
- * A cause that only counts further is no news.
+ * the verdict with the services that have got into another state.
+ * A cause or a reason that only counts further is no news.
  */
 export function changesBetween(
   earlier: ClusterStatus,
@@ -59,6 +59,9 @@ export function changesBetween(
     ...after.problems.filter(isNews).map((problem) => problemLines(problem, after.atMs, style)),
   ];
   const verdict = verdictLine(later, style);
-  const isSame = paragraphs.length === 0 && verdict === verdictLine(earlier, style);
-  return isSame ? [] : [...paragraphs, [verdict]];
+  const states = new Map(unexplained(before).map(({ id, state }) => [id, state]));
+  const changed = unexplained(after).filter(({ id, state }) => states.get(id) !== state);
+  const isSame =
+    paragraphs.length === 0 && changed.length === 0 && verdict === verdictLine(earlier, style);
+  return isSame ? [] : [...paragraphs, [verdict, ...serviceLines(changed, style)]];
 }

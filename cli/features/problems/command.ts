@@ -27,7 +27,7 @@ export function registerStatus(program: Command, context: CliContext): void {
     .option("-w, --watch", "Go on until Ctrl-C; a pipe gets only the changes")
     .option("--json", "Print the API's list of problems; with --watch, one line for each change")
     .addOption(failOn.choices(SEVERITIES).default("warning"))
-    .addHelpText("after", "\nExit codes: 0 all is well, 5 problems, 4 no manager answers.")
+    .addHelpText("after", "\nExit codes: 0 no problem, 5 problems, 4 no manager answers.")
     .action((options: StatusOptions) =>
       options.watch === true
         ? watchStatus(context, options.json === true)

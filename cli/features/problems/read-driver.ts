@@ -1,6 +1,8 @@
 /** Asks a manager how its cluster is. */
 import type { ProblemList } from "../../../shared/features/problems/problem.ts";
-import type { ApiNode, ApiService } from "../../commands/api-types.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
+import { verdictsOf } from "../../api-verdict.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
 import type { RaftStatus } from "../../commands/raft-status.ts";
 import type { CliContext } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
@@ -9,7 +11,7 @@ export interface ClusterStatus {
   readonly list: ProblemList;
   /** The leader's hostname. Absent during an election and without a quorum. */
   readonly leader?: string;
-  /** Only if all is well. */
+  /** Only without a problem. */
   readonly summary?: Summary;
 }
 
@@ -26,23 +28,42 @@ export function isUndecided({ problems, settling }: ProblemList): boolean {
   return problems.length === 0 && settling === true;
 }
 
+/** The list comes first, because only this route answers without a quorum. */
 export async function readStatus(context: CliContext): Promise<ClusterStatus> {
   const list = await readProblems(context);
-  if (list.problems.length > 0 || isUndecided(list))
-    return { list, ...(await readLeader(context)) };
+  if (!isClear(list)) return { list, ...(await readLeader(context)) };
   try {
-    const [nodes, services] = await Promise.all([
-      ask<ApiNode[]>(context, "/nodes"),
-      ask<ApiService[]>(context, "/services?status=true"),
-    ]);
-    return { list, summary: { nodes, services }, ...(await readLeader(context)) };
+    return { ...(await readConfirmed(context)), ...(await readLeader(context)) };
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode !== EXIT.unavailable) throw error;
     // The list names a lost quorum only once an election would have been over.
     const later = await readProblems(context);
-    if (later.problems.length === 0 && !isUndecided(later)) throw error;
+    if (isClear(later)) throw error;
     return { list: later, ...(await readLeader(context)) };
   }
+}
+
+function isClear(list: ProblemList): boolean {
+  return list.problems.length === 0 && !isUndecided(list);
+}
+
+/**
+ * A manager answers the summary's requests only once it has all that the leader has committed. The
+ * list is read after them, so that its verdicts know of a write that the user has just made.
+ */
+async function readConfirmed(context: CliContext): Promise<ClusterStatus> {
+  const [nodes, services] = await Promise.all([
+    ask<ApiNode[]>(context, "/nodes"),
+    ask<ApiService[]>(context, "/services"),
+  ]);
+  const list = await readProblems(context);
+  if (!isClear(list)) return { list };
+  const summary = { nodes, services };
+  if (list.services !== undefined) return { list, summary };
+  // A manager of 0.3.0 sends no verdicts.
+  const verdicts = verdictsOf(services, await ask<ApiTask[]>(context, "/tasks"), nodes);
+  const byName = verdicts.toSorted((a, b) => compareNames(a.name, b.name));
+  return { list: { ...list, services: byName }, summary };
 }
 
 async function readProblems(context: CliContext): Promise<ProblemList> {

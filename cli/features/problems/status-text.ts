@@ -1,7 +1,14 @@
-/** Words a cluster's status: the verdict, then the problems or a summary. */
+/** Words a cluster's status: the headline, the services that are not well, and the problems or a summary. */
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
-import { SEVERITIES } from "../../../shared/features/problems/problem.ts";
+import {
+  describeVerdict,
+  headlineOf,
+  SERVICE_STATES,
+  type Verdict,
+} from "../../../shared/domain/verdict/verdict.ts";
+import { type ProblemList, SEVERITIES } from "../../../shared/features/problems/problem.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
+import { isJob } from "../../api-verdict.ts";
 import type { ApiNode, ApiService } from "../../commands/api-types.ts";
 import {
   labelled,
@@ -13,6 +20,8 @@ import {
 } from "./problem-text.ts";
 import { type ClusterStatus, isUndecided } from "./read-driver.ts";
 
+const MAX_SERVICES = 10;
+
 export function statusLines(status: ClusterStatus, style: Style): readonly string[] {
   const { list, summary, leader } = status;
   const facts =
@@ -21,35 +30,83 @@ export function statusLines(status: ClusterStatus, style: Style): readonly strin
       : [
           ...labelled("Nodes", wrapped(nodesText(summary.nodes), style)),
           ...labelled("Managers", wrapped(managersText(summary.nodes, leader), style)),
-          ...labelled("Services", wrapped(servicesText(summary.services), style)),
+          ...labelled("Services", wrapped(servicesText(summary.services, list), style)),
         ];
   const problems = list.problems.flatMap((one) => ["", ...problemLines(one, list.atMs, style)]);
   const isDoubtful = list.settling === true && !isUndecided(list);
   const doubt = isDoubtful
     ? ["After a start or an election, the list may be some seconds old."]
     : [];
-  return [verdictLine(status, style), ...doubt, ...facts, ...problems];
+  const open = serviceLines(unexplained(list), style);
+  const resting = style.isBrief === true ? [] : restingLines(list, style);
+  return [verdictLine(status, style), ...doubt, ...open, ...facts, ...resting, ...problems];
+}
+
+/** Returns the services that are not as they should be, and that no problem explains. */
+export function unexplained({ services = [] }: ProblemList): readonly Verdict[] {
+  return services.filter(({ isOk, problem }) => !isOk && problem === undefined);
+}
+
+/** The worst come first. */
+export function serviceLines(verdicts: readonly Verdict[], style: Style): readonly string[] {
+  const rank = ({ state }: Verdict): number => SERVICE_STATES.indexOf(state);
+  const sorted = verdicts.toSorted((a, b) => rank(a) - rank(b));
+  return fewOf(sorted.map(describeVerdict)).flatMap((text) =>
+    wrapped(text, style).map((line, at) => `${at === 0 ? "  " : "    "}${line}`),
+  );
+}
+
+function restingLines({ services = [] }: ProblemList, style: Style): readonly string[] {
+  const namesOf = (state: Verdict["state"]): readonly string[] => {
+    const names = services.filter((one) => one.isOk && one.state === state).map(({ name }) => name);
+    return wrapped(fewOf(names).join(", "), style);
+  };
+  return [...labelled("Ended", namesOf("ended")), ...labelled("Asleep", namesOf("asleep"))];
+}
+
+function fewOf(texts: readonly string[]): readonly string[] {
+  const more = texts.length - MAX_SERVICES;
+  return more > 0
+    ? [...texts.slice(0, MAX_SERVICES), `and ${more} more, which --json lists`]
+    : texts;
 }
 
 export function verdictLine({ list, summary }: ClusterStatus, style: Style): string {
   const { cluster, problems } = list;
   const name = `cluster ${plainLine(cluster)}`;
   if (isUndecided(list)) return `? No verdict yet in ${name}, after a start or an election.`;
-  if (summary?.nodes.some(isSilent) === true) {
-    return `? No problem so far in ${name}, but a node is not answering.`;
-  }
   const counts = SEVERITIES.map((severity) => ({
     severity,
     count: problems.filter((problem) => problem.severity === severity).length,
   })).filter(({ count }) => count > 0);
   const [worst] = counts;
-  if (worst === undefined) return painted(style, "green", `✔ All is well in ${name}.`);
+  if (worst === undefined) {
+    return calmLine(name, list.services ?? [], summary?.nodes.some(isSilent) === true, style);
+  }
   const parts = counts.map(({ severity, count }) =>
     counted(count, severity === "critical" ? "critical problem" : "warning"),
   );
   const mark = worst.severity === "critical" ? "✘" : "!";
   const verdict = `${mark} ${parts.join(" and ")} in ${name}.`;
   return painted(style, SEVERITY_COLOURS[worst.severity], verdict);
+}
+
+/** For a cluster without problems. */
+function calmLine(
+  name: string,
+  verdicts: readonly Verdict[],
+  hasSilentNode: boolean,
+  style: Style,
+): string {
+  const { kind, text } = headlineOf(verdicts);
+  if (hasSilentNode) {
+    const more = kind === "ok" ? "" : `, and ${text}`;
+    return `? No problem so far in ${name}, but a node is not answering${more}.`;
+  }
+  if (kind === "unsure") return `? No problem so far in ${name}, but ${text}.`;
+  return kind === "ok"
+    ? painted(style, "green", `✔ ${text} in ${name}.`)
+    : painted(style, "cyan", `… ${text} in ${name}.`);
 }
 
 /** The list waits some seconds before it calls such a node a problem. */
@@ -77,23 +134,18 @@ function managersText(nodes: readonly ApiNode[], leader: string | undefined): st
   return `${reachable.length} of ${managers.length} reachable${leads}`;
 }
 
-function servicesText(services: readonly ApiService[]): string {
-  if (services.length === 0) return "none. `skep up` runs a Compose file.";
+function servicesText(services: readonly ApiService[], list: ProblemList): string {
+  const { services: verdicts = [] } = list;
+  if (verdicts.length === 0) return "none. `skep up` runs a Compose file.";
   const stacks = new Set(services.flatMap(({ Spec }) => Spec.Labels?.[STACK_LABEL] ?? []));
-  const isJob = ({ Spec: { Mode } }: ApiService): boolean =>
-    (Mode?.ReplicatedJob ?? Mode?.GlobalJob) !== undefined;
-  const counts = services.filter((one) => !isJob(one)).flatMap((one) => one.ServiceStatus ?? []);
-  // An update that starts new tasks first runs more than it wants.
-  const running = counts.reduce(
-    (sum, one) => sum + Math.min(one.RunningTasks, one.DesiredTasks),
-    0,
-  );
-  const wanted = counts.reduce((sum, one) => sum + one.DesiredTasks, 0);
-  const updating = services.filter(({ UpdateStatus }) =>
-    ["updating", "rollback_started"].includes(UpdateStatus?.State ?? ""),
-  );
+  const jobs = new Set(services.filter(({ Spec }) => isJob(Spec)).map(({ ID }) => ID));
+  const counts = verdicts.filter(({ id }) => !jobs.has(id));
+  const running = counts.reduce((sum, { ready }) => sum + ready, 0);
+  // A command that has ended, or that waits for its next run, lacks no replica.
+  const wanted = counts.reduce((sum, one) => sum + (one.isOk ? one.ready : one.wanted), 0);
+  const updating = verdicts.filter(({ state }) => state === "updating");
   return [
-    `${services.length}${stacks.size === 0 ? "" : ` (${counted(stacks.size, "stack")})`}`,
+    `${verdicts.length}${stacks.size === 0 ? "" : ` (${counted(stacks.size, "stack")})`}`,
     ...(wanted > 0 ? [`${running} of ${counted(wanted, "replica")} running`] : []),
     ...(updating.length > 0 ? [`${counted(updating.length, "update")} under way`] : []),
   ].join(", ");

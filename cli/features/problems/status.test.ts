@@ -32,36 +32,68 @@ const statusOf = (problems, more = {}) => ({
   ...more,
 });
 
+const verdict = (name, state, ready, wanted, reason = "") => {
+  const isOk = ["well", "asleep", "ended"].includes(state);
+  return { id: name, name, state, isOk, reason, ready, wanted };
+};
+const judged = (services, problems = []) => ({ list: { ...statusOf(problems).list, services } });
+
 test("a calm cluster gets a verdict and a summary", () => {
   const node = (Availability, ManagerStatus) => ({
     Spec: { Availability },
     Status: { State: "ready" },
     ManagerStatus,
   });
-  const service = (Spec, RunningTasks, DesiredTasks) => ({
-    Spec,
-    ServiceStatus: { RunningTasks, DesiredTasks },
-  });
   const summary = {
     nodes: [node("active", { Reachability: "reachable" }), node("drain")],
     services: [
-      service({ Labels: { "com.docker.stack.namespace": "shop" } }, 4, 3),
-      service({ Mode: { ReplicatedJob: {} } }, 0, 1),
+      { ID: "web", Spec: { Labels: { "com.docker.stack.namespace": "shop" } } },
+      { ID: "job", Spec: { Mode: { ReplicatedJob: {} } } },
     ],
   };
-  expect(statusLines(statusOf([], { summary }), PIPE)).toEqual([
+  const { list } = judged([
+    verdict("job", "well", 1, 5),
+    verdict("mail", "asleep", 0, 0),
+    verdict("seed", "ended", 0, 1),
+    verdict("web", "well", 3, 3),
+  ]);
+  expect(statusLines(statusOf([], { list, summary }), PIPE)).toEqual([
     "✔ All is well in cluster prod.",
     "  Nodes:    2 of 2 ready, 1 drained",
     "  Managers: 1 of 1 reachable, a leads",
-    "  Services: 2 (1 stack), 3 of 3 replicas running",
+    "  Services: 4 (1 stack), 3 of 3 replicas running",
+    "  Ended:    seed",
+    "  Asleep:   mail",
   ]);
+});
+
+test.each([
+  ["starting", "… web is starting in cluster prod."],
+  ["updating", "… web is updating in cluster prod."],
+  ["degraded", "? No problem so far in cluster prod, but web is degraded."],
+])("all is not well while a service is %s", (state, headline) => {
+  const status = judged([verdict("db", "well", 1, 1), verdict("web", state, 1, 2, "it waits")]);
+  const lines = statusLines({ ...status, summary: { nodes: [], services: [] } }, PIPE);
+  expect(lines.slice(0, 2)).toEqual([headline, `  web is ${state} (1 of 2 replicas): it waits`]);
+  expect(lines.at(-1)).toContain("2 of 3 replicas running");
+});
+
+test("names the worst ten services beside problems, except those that a problem explains", () => {
+  const starting = Array.from({ length: 12 }, (_, at) => verdict(`s${at}`, "starting", 0, 1));
+  const explained = { ...verdict("web", "down", 0, 1), problem: "crash" };
+  const lines = statusLines(
+    judged([...starting, explained, verdict("z", "down", 0, 1)], [crash]),
+    PIPE,
+  );
+  expect(lines[1]).toBe("  z is down (0 of 1 replica)");
+  expect(lines.slice(11, 13)).toEqual(["  and 3 more, which --json lists", ""]);
 });
 
 test("all is not well while a manager is silent, even before the list names it", () => {
   const ManagerStatus = { Reachability: "unreachable" };
   const nodes = [{ Spec: {}, Status: { State: "ready" }, ManagerStatus }];
-  const [verdict] = statusLines(statusOf([], { summary: { nodes, services: [] } }), PIPE);
-  expect(verdict).toBe("? No problem so far in cluster prod, but a node is not answering.");
+  const [headline] = statusLines(statusOf([], { summary: { nodes, services: [] } }), PIPE);
+  expect(headline).toBe("? No problem so far in cluster prod, but a node is not answering.");
 });
 
 test("a problem has its start, cause, evidence, consequences and next step", () => {
@@ -105,7 +137,9 @@ test("no text forges or erases a line", () => {
   const next = { text: evil, command: evil };
   const consequences = [{ text: evil }];
   const problem = { ...crash, title: evil, cause: evil, evidence, consequences, next };
-  const lines = statusLines({ list: { cluster: evil, atMs: NOW, problems: [problem] } }, PIPE);
+  const services = [verdict(evil, "down", 0, 1, evil), verdict(evil, "asleep", 0, 0)];
+  const list = { cluster: evil, atMs: NOW, problems: [problem], services };
+  const lines = statusLines({ list }, PIPE);
   expect(lines.join("")).not.toMatch(/[\p{Cc}\u202e]/u);
   expect(lines.filter((line) => /^\s*CRITICAL/.test(line))).toHaveLength(1);
 });
@@ -125,6 +159,17 @@ describe("a watch", () => {
       changesBetween(statusOf([disk]), statusOf([{ ...disk, ...change }]), PIPE);
     expect(changed({ cause: "It is 91 % full." })).toEqual([]);
     expect(changed({ severity: "critical" })[0][0]).toBe("CRITICAL: a's disk fills");
+  });
+
+  test("says when a service gets into another state, but not each step of its pull", () => {
+    const pulling = (mb) => judged([verdict("web", "starting", 0, 1, `pulling image: ${mb} MB`)]);
+    expect(changesBetween(judged([]), pulling(1), PIPE)).toEqual([
+      [
+        "… web is starting in cluster prod.",
+        "  web is starting (0 of 1 replica): pulling image: 1 MB",
+      ],
+    ]);
+    expect(changesBetween(pulling(1), pulling(2), PIPE)).toEqual([]);
   });
 
   test("does not take an empty list for a verdict while it is settling", () => {

@@ -1,0 +1,114 @@
+/** Turns the objects of Docker's API into what a verdict needs to know. A Swarm's do as well. */
+
+import { LABELS } from "../shared/domain/gen/labels.ts";
+import { DEFAULTS, type ServiceSpec } from "../shared/domain/spec.ts";
+import {
+  awaitedBy,
+  type NodeFacts,
+  roleOf,
+  type ServiceFacts,
+  type TaskFacts,
+  type UpdateFacts,
+} from "../shared/domain/verdict/facts.ts";
+import { type NodeOf, replicasOf } from "../shared/domain/verdict/replicas.ts";
+import { type Verdict, verdictOf } from "../shared/domain/verdict/verdict.ts";
+import { cached } from "../shared/util/cached.ts";
+import { groupBy } from "../shared/util/group-by.ts";
+import type { ApiNode, ApiService, ApiTask } from "./commands/api-types.ts";
+
+/** A held update has this as its status, and a first start as its tasks' error. */
+const AWAITS_SERVICE = /^waits for \S+: /;
+
+export function isJob({ Mode }: ServiceSpec): boolean {
+  return Mode?.ReplicatedJob !== undefined || Mode?.GlobalJob !== undefined;
+}
+
+/** Returns a test for the services whose completion another one waits for. */
+export function awaitedAmong(services: Iterable<ApiService>): (spec: ServiceSpec) => boolean {
+  const names = new Set([...services].flatMap(({ Spec }) => awaitedBy(Spec)));
+  return ({ Name = "" }) => names.has(Name.toLowerCase());
+}
+
+/** @param isAwaited another service waits for this one to complete */
+export function serviceFacts(
+  { ID, Spec: spec, UpdateStatus: status }: Pick<ApiService, "ID" | "Spec" | "UpdateStatus">,
+  tasks: readonly ApiTask[],
+  isAwaited = false,
+): ServiceFacts {
+  const { State: state, Message: message = "" } = status ?? {};
+  const errors = tasks.flatMap(({ Status }) => (Status.State === "pending" && Status.Err) || []);
+  const isScheduled = isJob(spec) && spec.Labels?.[LABELS.cron.name] !== undefined;
+  return {
+    id: ID,
+    name: spec.Name ?? ID,
+    ...modeOf(spec),
+    role: isScheduled ? "scheduled" : roleOf(spec, isAwaited),
+    update: state === undefined ? undefined : { state: state as UpdateFacts["state"], message },
+    waitsFor: errors.find((error) => AWAITS_SERVICE.test(error)),
+    heldBy: AWAITS_SERVICE.test(message) ? message : undefined,
+  };
+}
+
+function modeOf({ Mode = {} }: ServiceSpec): Pick<ServiceFacts, "mode" | "replicas"> {
+  if (Mode.Global !== undefined) return { mode: "global" };
+  if (Mode.GlobalJob !== undefined) return { mode: "global-job" };
+  if (Mode.ReplicatedJob === undefined) {
+    const replicas = Mode.Replicated?.Replicas ?? DEFAULTS.replicated.Replicas;
+    return { mode: "replicated", replicas };
+  }
+  const { TotalCompletions, MaxConcurrent = DEFAULTS.job.MaxConcurrent } = Mode.ReplicatedJob;
+  return { mode: "replicated-job", replicas: TotalCompletions ?? MaxConcurrent };
+}
+
+export function taskFacts(task: ApiTask, version = 0): TaskFacts {
+  const { State, Err, Timestamp = "" } = task.Status;
+  return {
+    id: task.ID,
+    slot: task.Slot ?? 0,
+    node: task.NodeID ?? "",
+    version,
+    state: State as TaskFacts["state"],
+    desired: task.DesiredState as TaskFacts["desired"],
+    sinceMs: Date.parse(Timestamp) || 0,
+    createdMs: Date.parse(task.CreatedAt ?? "") || 0,
+    message: Err || undefined,
+  };
+}
+
+/** The API tells no task's version, so the tasks of one spec get one number. */
+export function versionedFacts(tasks: readonly ApiTask[]): readonly TaskFacts[] {
+  const versions = new Map<string, number>();
+  return tasks.map((task) => {
+    const version = cached(versions, JSON.stringify(task.Spec ?? {}), () => versions.size);
+    return taskFacts(task, version);
+  });
+}
+
+export function nodesAmong(nodes: Iterable<ApiNode>): NodeOf {
+  const byId = new Map([...nodes].map((node) => [node.ID, nodeFacts(node)]));
+  return (id) => byId.get(id);
+}
+
+function nodeFacts({ ID, Spec, Description, Status }: ApiNode): NodeFacts {
+  return {
+    name: Spec.Name || Description?.Hostname || ID,
+    state: Status.State as NodeFacts["state"],
+    availability: (Spec.Availability ?? "active") as NodeFacts["availability"],
+  };
+}
+
+/** For a cluster without problems, whose manager sends no verdicts. */
+export function verdictsOf(
+  services: readonly ApiService[],
+  tasks: readonly ApiTask[],
+  nodes: readonly ApiNode[],
+): readonly Verdict[] {
+  const byService = groupBy(tasks, ({ ServiceID }) => ServiceID);
+  const isAwaited = awaitedAmong(services);
+  const nodeOf = nodesAmong(nodes);
+  return services.map((service) => {
+    const own = byService.get(service.ID) ?? [];
+    const facts = serviceFacts(service, own, isAwaited(service.Spec));
+    return verdictOf(facts, replicasOf(facts, versionedFacts(own), nodeOf), nodeOf, []);
+  });
+}

@@ -1,0 +1,61 @@
+import { expect, test } from "vitest";
+import { CliError, EXIT } from "../../exit.ts";
+import { crashed, node, service, task } from "../stacks/waiting/testing.ts";
+import { readStatus } from "./read-driver.ts";
+
+const CLEAR = { cluster: "prod", atMs: 0, problems: [] };
+
+function read(answers) {
+  const all = {
+    "/nodes": () => [node(1)],
+    "/skep/v1/raft/status": () => ({ Members: [] }),
+    ...answers,
+  };
+  return readStatus({ api: () => ({ call: async (path) => all[path]() }) });
+}
+
+test("has the verdicts from after a follower has caught up", async () => {
+  let services = [];
+  const { list } = await read({
+    "/skep/v1/problems": () => ({ ...CLEAR, services }),
+    "/services": () => {
+      services = [{ name: "web", state: "starting" }];
+      return [];
+    },
+  });
+  expect(list.services).toMatchObject([{ name: "web" }]);
+});
+
+test("gives no verdict at a manager that is cut off, and does not know it yet", async () => {
+  const refuse = () => Promise.reject(new CliError(EXIT.unavailable, "no leader"));
+  const answers = { "/skep/v1/problems": () => ({ ...CLEAR, services: [] }), "/services": refuse };
+  await expect(read(answers)).rejects.toThrow("no leader");
+});
+
+test("derives the verdicts at a manager of 0.3.0", async () => {
+  const once = { TaskTemplate: { RestartPolicy: { Condition: "none" } } };
+  const services = [
+    service("web", [task("a", "running")], { Mode: { Replicated: { Replicas: 2 } } }),
+    service("app", [task("b", "pending", { NodeID: "", Err: "waits for shop_db: healthy" })]),
+    service("db", [task("c", "ready", { Err: "volume data is gone" })]),
+    service("cron", [], { Mode: { ReplicatedJob: {} }, Labels: { "skep.cron": "@daily" } }),
+    service("seed", [task("d", "complete")], once),
+    service("site", [task("e", "complete")], { ...once, EndpointSpec: { Ports: [{}] } }),
+    service("tool", [crashed("f")], once),
+  ];
+  const { list } = await read({
+    "/skep/v1/problems": () => CLEAR,
+    "/services": () => services,
+    "/tasks": () =>
+      services.flatMap(({ ID, tasks }) => tasks.map((one) => ({ ...one, ServiceID: ID }))),
+  });
+  expect(list.services.map(({ id, state, isOk, reason }) => [id, state, isOk, reason])).toEqual([
+    ["app", "starting", false, "it waits for shop_db: healthy"],
+    ["cron", "asleep", true, "it waits for its next run"],
+    ["db", "down", false, "volume data is gone (host-1)"],
+    ["seed", "ended", true, "its task exited with code 0"],
+    ["site", "ended", false, "its task exited with code 0, and is not restarted"],
+    ["tool", "down", false, "its task exited with code 3, and is not restarted"],
+    ["web", "starting", false, "it waits for its tasks"],
+  ]);
+});
