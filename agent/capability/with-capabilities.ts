@@ -15,6 +15,7 @@ export function withCapabilities(inner: NodeNetwork, capabilities: CapabilityRun
       containers.attached(task, networking);
       return networking;
     },
+    repair: async (signal) => await inner.repair?.(signal),
     beside: containers.beside,
     dial: inner.dial,
     async started(taskId, pid, signal) {

@@ -9,6 +9,8 @@ interface EngineProbe {
 export interface EngineContainer {
   readonly Id: string;
   readonly Name?: string;
+  /** The image's id. */
+  readonly Image?: string;
   readonly State: {
     readonly Status?: string;
     readonly Running?: boolean;

@@ -69,6 +69,8 @@ export interface NodeNetwork {
     task: Pick<RunnableTask, "task" | "spec">,
     signal: AbortSignal,
   ): Promise<ContainerNetworking>;
+  /** Resolves when the engine's networks and the devices that somebody removed are there again. */
+  repair?(signal: AbortSignal): Promise<void>;
   /** Tells the capabilities of the container's other networks. */
   beside?(taskId: TaskId, beside: Beside): void;
   /**

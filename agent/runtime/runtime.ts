@@ -17,6 +17,8 @@ export interface RunnableTask {
   readonly registryAuth?: Uint8Array;
   /** The cluster's `TaskDefaults.LogDriver`. */
   readonly defaultLogDriver?: Driver | undefined;
+  /** The image of the task's earlier container, which was removed before its start. */
+  readonly imageId?: string | undefined;
   readonly secrets: readonly RunnableFile[];
   readonly configs: readonly RunnableFile[];
   /** Networks that the runtime creates itself. */
@@ -85,6 +87,10 @@ export interface Observed {
   readonly engineEndedSince?: boolean;
   /** This agent saw that somebody told the container to end. */
   readonly wasKilled?: boolean;
+  /** The container has never run and never will: it is being removed, or its network is gone. */
+  readonly isUnusable?: boolean;
+  /** The engine's id of the image. It may be absent if the spec's name allows only one image. */
+  readonly imageId?: string;
   readonly error: string;
   readonly startedMs: Instant | null;
   readonly finishedMs: Instant | null;
@@ -146,6 +152,14 @@ export function isInLog(chunk: LogChunk, request: LogRequest): boolean {
 /** A retry is useless, so the task is rejected. */
 export class TaskRejected extends Error {
   override readonly name = "TaskRejected";
+}
+
+/**
+ * Somebody removed the task's container, image or network, as `docker system prune` does.
+ * INVARIANT: the call that throws this has not run the container.
+ */
+export class PartRemoved extends Error {
+  override readonly name = "PartRemoved";
 }
 
 export interface Runtime {

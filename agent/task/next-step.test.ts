@@ -38,6 +38,7 @@ function view(more: Partial<TaskView>): TaskView {
     gone: false,
     networking: "unmanaged",
     withdrawn: false,
+    remake: "never",
     ...more,
   };
 }
@@ -108,6 +109,20 @@ const rows: readonly (readonly [string, Partial<TaskView>, TaskStep])[] = [
     { state: "starting" },
     become("failed", "interrupted", "No such container"),
   ],
+  ...(["ready", "starting"] as const).flatMap((state) => [
+    [`${state}, removed unrun`, { state, remake: "now" }, { kind: "prepare", isRemake: true }],
+    [`${state}, removed before a manager has spoken`, { state, remake: "later" }, wait],
+    [
+      `${state}, its network is gone`,
+      { state, remake: "now", observed: container("created", { isUnusable: true, error: "x" }) },
+      { kind: "remove" },
+    ],
+    [
+      `${state}, removed and no longer wanted`,
+      { state, remake: "now", desired: "shutdown" },
+      become("shutdown", "shutdown"),
+    ],
+  ]),
   ["running", { state: "running", observed: running }, wait],
   [
     "running, exited 0",

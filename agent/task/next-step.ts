@@ -27,6 +27,11 @@ export interface TaskView {
   readonly networking: Networking;
   /** The managers know that the task is about to stop. */
   readonly withdrawn: boolean;
+  /**
+   * When a container that was removed before its start is made again. "later": when the managers
+   * have said how far the task got. "never": it may have run, or too many attempts have failed.
+   */
+  readonly remake: "now" | "later" | "never";
 }
 
 export interface Verdict {
@@ -37,7 +42,8 @@ export interface Verdict {
 
 export interface EngineSteps {
   readonly inspect: object;
-  readonly prepare: object;
+  /** `isRemake`: the task was prepared before, so no volume or folder may be made. */
+  readonly prepare: { readonly isRemake?: true };
   readonly start: object;
   /** Connects the running container to its networks. */
   readonly connect: object;
@@ -85,6 +91,8 @@ export function nextStep(view: TaskView): TaskStep {
   if (state === "preparing") {
     return observed === undefined ? { kind: "prepare" } : become("ready", "prepared");
   }
+  const remake = state === "ready" || state === "starting" ? stepToRemake(view, observed) : undefined;
+  if (remake !== undefined) return remake;
   if (state === "starting") return stepOfStarting(view, observed);
   if (state === "running") return stepOfRunning(view, observed);
   if (taskStateNumber(state) >= taskStateNumber(desired)) return WAIT;
@@ -109,6 +117,13 @@ function isHeld({ networking }: TaskView): boolean {
 function stepsToNothing(view: TaskView, observed: Observed | undefined): TaskStep {
   if (observed === undefined) return isHeld(view) ? { kind: "release" } : { kind: "forget" };
   return observed.state === "running" ? { kind: "stop", because: "gone" } : { kind: "remove" };
+}
+
+/** Docker's clean-up commands take a container that waits for its start for garbage. */
+function stepToRemake({ remake }: TaskView, observed: Observed | undefined): TaskStep | undefined {
+  if (remake === "never" || (observed !== undefined && !observed.isUnusable)) return undefined;
+  if (remake === "later") return WAIT;
+  return observed === undefined ? { kind: "prepare", isRemake: true } : { kind: "remove" };
 }
 
 function stepOfStarting(view: TaskView, observed: Observed | undefined): TaskStep {

@@ -29,6 +29,8 @@ export interface TaskHost extends VolumeHost, DeviceHost {
   /** Aborts when the agent stops. */
   readonly stopped: AbortSignal;
   readonly slots: { readonly [K in SlottedStep["kind"]]: LeasedSlots };
+  /** True once a manager has sent all assignments to this agent. */
+  hasHeardManagers(): boolean;
   runnable(id: TaskId): RunnableTask;
   /** Undefined when the task is not assigned. */
   attachable(id: TaskId): AttachableTask | undefined;
@@ -53,6 +55,10 @@ export interface StepsLoop {
   readonly status: () => TaskStatus;
   readonly observed: () => Observed | undefined;
   readonly ends: () => boolean;
+  /** The image of the task's first container, if this agent has seen it. */
+  readonly imageId: () => string | undefined;
+  /** True if an attempt has failed because somebody removed a part of the task. */
+  readonly hasLostPart: () => boolean;
   readonly become: (verdict: Verdict) => void;
   /** Changes only the status's error. */
   readonly show: (err: string) => void;
@@ -111,7 +117,10 @@ export class TaskSteps {
         this.#attached = undefined;
         return this.#loop.observed();
       case "prepare":
-        if (this.#host.checksOf(this.#id).length > 0) await this.#awaitVolumes(signal);
+        if (!step.isRemake && this.#host.checksOf(this.#id).length > 0) {
+          await this.#awaitVolumes(signal);
+        }
+        if (this.#loop.hasLostPart() && this.hasNetworks) await network?.repair?.(signal);
         await this.#attach(signal);
         break;
       case "start":
@@ -229,7 +238,12 @@ export class TaskSteps {
         const runnable = hooks === undefined ? written : await hooks.prepare(written, signal);
         const onProgress = (text: string): void => this.#showProgress(text, signal);
         const prepared = { ...runnable, ...(networking && { networking }), onProgress };
-        return await (this.#volumes ?? runtime).prepare(prepared, signal);
+        if (step.kind !== "prepare" || !step.isRemake) {
+          return await (this.#volumes ?? runtime).prepare(prepared, signal);
+        }
+        const again = { ...prepared, imageId: this.#loop.imageId() };
+        const { volumes = [] } = this.#loop.status();
+        return await new TaskVolumes(this.#host, this.#id).remake(again, volumes, signal);
       },
       start: () => hooks?.start(this.#id, start) ?? start(),
       stop: async () => {

@@ -16,8 +16,8 @@ import { type Backoff, backoffMs } from "../../shared/util/backoff.ts";
 import type { Instant, Timer } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
-import { type HealthStatus, type Observed, TaskRejected } from "../runtime/runtime.ts";
-import { type EngineStep, nextStep, type Verdict, verdictOfError } from "./next-step.ts";
+import { type HealthStatus, type Observed, PartRemoved, TaskRejected } from "../runtime/runtime.ts";
+import { type EngineStep, nextStep, type TaskView, type Verdict, verdictOfError } from "./next-step.ts";
 import { type TaskHost, TaskSteps } from "./steps-driver.ts";
 
 /** After this many failures, the engine's error fails the task. */
@@ -28,6 +28,9 @@ const MAX_ATTEMPTS = 3;
  */
 const MAX_FIRST_INSPECTIONS = 7;
 const LONG_START_MS = 60_000;
+/** The same for attempts that a clean-up command spoils. One prune can spoil several. */
+const MAX_REMOVALS = 10;
+const AFTER_REMOVAL: Backoff = { firstMs: 100, mostMs: 1_000 };
 const RETRY: Backoff = { firstMs: 250, mostMs: 10_000 };
 
 export class TaskLoop {
@@ -40,6 +43,11 @@ export class TaskLoop {
   #gone = false;
   #stale = false;
   #failures = 0;
+  /** The attempts in this state that failed because a part of the task was removed. */
+  #removals = 0;
+  /** False only if the container was last seen unstarted, and no start was sent since. */
+  #mayHaveRun: boolean;
+  #imageId: string | undefined;
   readonly #steps: TaskSteps;
   #operation: { readonly kind: EngineStep["kind"]; readonly abort: AbortController } | undefined;
   /** For all steps that only the agent's stop ends, since a new signal costs more than a step. */
@@ -52,12 +60,15 @@ export class TaskLoop {
     this.id = id;
     this.#status = status;
     this.#desired = desired;
+    this.#mayHaveRun = compareTaskStates(status.state, "ready") > 0;
     // An earlier agent may have begun to stop the task. Its exit with 0 is no success then.
     this.#unhealthy = status.withdrawn === true;
     this.#steps = new TaskSteps(host, id, {
       status: () => this.#status,
       observed: () => this.observed,
       ends: () => this.#ends,
+      imageId: () => this.#imageId,
+      hasLostPart: () => this.#removals > 0,
       become: (verdict) => this.#become(verdict),
       show: (err) => {
         this.#status = { ...this.#status, err };
@@ -103,7 +114,9 @@ export class TaskLoop {
   }
 
   adopt(status: TaskStatus): void {
-    if (compareTaskStates(status.state, this.#status.state) > 0) this.#status = status;
+    if (compareTaskStates(status.state, this.#status.state) <= 0) return;
+    this.#status = status;
+    this.#mayHaveRun ||= compareTaskStates(status.state, "ready") > 0;
   }
 
   /** Stops the task and removes its container. */
@@ -120,7 +133,20 @@ export class TaskLoop {
 
   /** Ignored during an operation, whose result is newer. */
   found(observed: Observed | undefined): void {
-    if (this.#operation === undefined) this.#observed = observed;
+    if (this.#operation === undefined) this.#see(observed);
+  }
+
+  #see(observed: Observed | undefined): void {
+    this.#observed = observed;
+    if (observed === undefined) return;
+    this.#mayHaveRun = observed.state !== "created";
+    this.#imageId ??= observed.imageId;
+  }
+
+  /** The disk has no secrets, and may lack the last status of an agent that was killed. */
+  get #remake(): TaskView["remake"] {
+    if (this.#mayHaveRun || this.#removals >= MAX_REMOVALS) return "never";
+    return this.#host.hasHeardManagers() ? "now" : "later";
   }
 
   healthIs(health: HealthStatus): void {
@@ -174,6 +200,7 @@ export class TaskLoop {
         gone: this.#gone,
         networking: this.#steps.networking,
         withdrawn: this.#status.withdrawn === true || !this.#steps.hasNetworks,
+        remake: this.#remake,
       });
       if (step.kind === "wait") {
         this.#tellStartPeriod();
@@ -229,6 +256,7 @@ export class TaskLoop {
     };
     const ports = this.#steps.portsOf(observed);
     const { volumes } = this.#steps;
+    if (verdict.state !== this.#status.state) this.#removals = 0;
     this.#status = {
       ...verdict,
       timestampMs: this.#host.clock.now(),
@@ -252,11 +280,12 @@ export class TaskLoop {
     const abort = isCancellable ? new AbortController() : this.#untilClosed;
     this.#operation = { kind: step.kind, abort };
     if (step.kind === "stop" && step.because === "unhealthy") this.#unhealthy = true;
+    if (step.kind === "start") this.#mayHaveRun = true;
     this.#steps
       .run(step, abort.signal)
       .then(
         (observed) => {
-          this.#observed = observed;
+          this.#see(observed);
           if (step.kind !== "inspect") this.#failures = 0;
         },
         (error: unknown) => this.#failed(step, error, abort.signal),
@@ -270,6 +299,13 @@ export class TaskLoop {
   #failed(step: EngineStep, error: unknown, signal: AbortSignal): void {
     this.#observed = "unasked";
     if (signal.aborted) return;
+    if (error instanceof PartRemoved && this.#removals < MAX_REMOVALS) {
+      if (step.kind === "start") this.#mayHaveRun = false;
+      const fields = { task: this.id, step: step.kind, err: error.message };
+      this.#host.logger.info(fields, "a part of the task was removed before its start");
+      this.#retryAfter(backoffMs(AFTER_REMOVAL, ++this.#removals, this.#host.rng));
+      return;
+    }
     this.#failures++;
     // A network error must not fail a task that was already running.
     const connects = step.kind === "connect" && this.#status.state === "starting";
@@ -283,8 +319,11 @@ export class TaskLoop {
       return;
     }
     this.#host.logger.warn({ task: this.id, step: step.kind, err }, "engine operation failed");
-    const delay = backoffMs(RETRY, this.#failures, this.#host.rng);
-    this.#retry = this.#host.clock.after(delay, () => {
+    this.#retryAfter(backoffMs(RETRY, this.#failures, this.#host.rng));
+  }
+
+  #retryAfter(delayMs: number): void {
+    this.#retry = this.#host.clock.after(delayMs, () => {
       this.#retry = undefined;
       this.pump();
     });

@@ -3,6 +3,7 @@
  * finds none, so the task waits, and says why, until each is the one that had the data.
  */
 
+import { isBind } from "../../shared/domain/api-access.ts";
 import { parseFolderName, titleOf } from "../../shared/domain/folders.ts";
 import type { FoundVolume, Task, VolumeCheck } from "../../shared/domain/objects.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
@@ -12,6 +13,7 @@ import {
   EXTERNAL,
   faultOf,
   faultText,
+  isSameVolume,
   MISSING,
 } from "../../shared/domain/volume-identity.ts";
 import { SWARM_RUNS_IT } from "../../shared/features/migration/swarm-volumes.ts";
@@ -99,6 +101,47 @@ export class TaskVolumes {
     await this.#look(signal);
     this.found = this.found.map((one) => ({ ...one, isNew: made.has(one.name) }));
     return observed;
+  }
+
+  /**
+   * Prepares a task again whose container was removed. A prune may have taken its volumes too, and
+   * the managers decide whether the next task waits for those.
+   *
+   * @param before what the first container got
+   * @throws TaskRejected if a volume or folder is gone or replaced, with a home or without
+   */
+  remake(
+    runnable: RunnableTask,
+    before: readonly FoundVolume[],
+    signal: AbortSignal,
+  ): Promise<Observed> {
+    const beforeCreate = async (): Promise<void> => {
+      const fault = (await this.#look(signal)) ?? (await this.#lossOf(runnable, before, signal));
+      if (fault !== undefined) throw new TaskRejected(fault);
+    };
+    return this.#host.runtime.prepare({ ...runnable, beforeCreate }, signal);
+  }
+
+  async #lossOf(
+    { spec }: RunnableTask,
+    before: readonly FoundVolume[],
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    const { runtime, node } = this.#host;
+    const removed = `the task's container was removed on ${node.hostname}`;
+    for (const mount of spec.TaskTemplate?.ContainerSpec?.Mounts ?? []) {
+      const { Type, Source } = mount;
+      if (!Source || !(isBind(mount) || Type === "volume")) continue;
+      const identity = await (isBind(mount)
+        ? runtime.folderIdentity?.(Source, signal)
+        : runtime.volumeIdentity?.(Source, signal));
+      const kind = isBind(mount) ? "folder" : "volume";
+      if (identity === MISSING) return `${removed}, and ${kind} ${Source} is gone too`;
+    }
+    const replaced = this.found.find(({ name, identity }) =>
+      before.some((one) => one.name === name && !isSameVolume(one.identity, identity)),
+    );
+    return replaced && `${removed}, and ${titleOf(replaced.name)} is not the one that it had`;
   }
 
   #missing(): readonly string[] {

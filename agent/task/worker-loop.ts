@@ -91,6 +91,7 @@ export class TaskWorker {
   #swept = false;
   #sweeping: Promise<void> = Promise.resolve();
   #leaving = false;
+  #hasHeardManagers = false;
   #defaultLogDriver: Driver | undefined;
 
   constructor(options: TaskWorkerOptions) {
@@ -109,6 +110,7 @@ export class TaskWorker {
       ...this.#options,
       stopped: this.#stop.signal,
       slots,
+      hasHeardManagers: () => this.#hasHeardManagers,
       attachable: (id) => {
         const task = this.#assignment.tasks.get(id)?.task;
         const spec = this.#assignment.specOf(id);
@@ -253,6 +255,7 @@ export class TaskWorker {
       const { registryAuth: _, ...kept } = spec;
       this.#save({ kind: "spec", spec: kept });
     }
+    this.#hasHeardManagers ||= change.complete;
     for (const id of changed) this.#assign(id);
     for (const id of gone) {
       const loop = this.#loops.get(id);

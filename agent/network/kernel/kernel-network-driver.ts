@@ -196,6 +196,12 @@ export class KernelNetwork implements NodeNetwork {
     }
   }
 
+  async repair(signal: AbortSignal): Promise<void> {
+    // A waiting caller postpones every lesser look.
+    this.#reconciler.look("rules");
+    await this.#reconciler.next(withTimeout(signal, ATTACH_BOUND_MS));
+  }
+
   /** Leaves out the addresses whose overlay no pass has applied yet. */
   #endpointsInForce(wanted: readonly TaskAddresses[]): readonly Endpoint[] {
     const segments = new SegmentIndex(this.#options.model.networks());

@@ -31,6 +31,7 @@ import {
   type LogChunk,
   type LogRequest,
   type Observed,
+  PartRemoved,
   type RunnableTask,
   type Runtime,
   type RuntimeEvent,
@@ -39,7 +40,7 @@ import {
 } from "../runtime.ts";
 import { readUsage } from "../usage/cgroup-usage-driver.ts";
 import { ContainerFiles, requireBoundFiles } from "./container-files-driver.ts";
-import { containerPlan, taskTemplate } from "./container-plan.ts";
+import { type ContainerPlan, containerPlan, taskTemplate } from "./container-plan.ts";
 import { EngineLife } from "./engine-life-driver.ts";
 import { type EventsOptions, watchEvents } from "./events-driver.ts";
 import { execIn } from "./exec-driver.ts";
@@ -57,6 +58,7 @@ import {
 import { PausedHealth } from "./paused-health-driver.ts";
 import { ContainerProcesses } from "./processes-driver.ts";
 import { type ClusterImageSource, ImagePuller } from "./pull-driver.ts";
+import { asPartRemoved } from "./rejection.ts";
 import { deleteContainer } from "./removal-driver.ts";
 import { TaskContainers } from "./task-containers-driver.ts";
 import { EngineVolumes } from "./volumes-driver.ts";
@@ -166,7 +168,8 @@ export class DockerRuntime implements Runtime {
     const cdiDevices = await this.#devices.namesFor(runnable.task, FromLabels, () =>
       this.#client.call("GET", "/info", {}, signal),
     );
-    const known = image === "" ? image : await this.#puller.ensure({ image, ...runnable }, signal);
+    const { name: known, ...ofImage } =
+      image === "" ? { name: "" } : await this.#puller.ensureFor({ image, ...runnable }, signal);
     await this.#networks.ensure(id, runnable.nodeLocalNetworks ?? [], signal);
     const logDriver = runnable.defaultLogDriver;
     const plan = containerPlan(await this.#withFolders(runnable, signal), {
@@ -187,13 +190,31 @@ export class DockerRuntime implements Runtime {
       );
       signal.throwIfAborted();
       await this.#files.handOver(runnable, containerId, signal);
+      await this.#connect(id, containerId, plan, signal);
+      await this.#volumes.tryMounts(runnable, containerId, signal);
+      // `start` inspects the container anyway.
+      return isNew ? { ...observedOfNew(id, containerId), ...ofImage } : this.#observe(id, signal);
+    });
+  }
+
+  async #connect(
+    id: TaskId,
+    containerId: string,
+    plan: ContainerPlan,
+    signal: AbortSignal,
+  ): Promise<void> {
+    try {
       for (const { network, endpoint } of plan.connect) {
         await this.#containers.connect(id, network, endpoint, signal);
       }
-      await this.#volumes.tryMounts(runnable, containerId, signal);
-      // `start` inspects the container anyway.
-      return isNew ? observedOfNew(id, containerId) : this.#observe(id, signal);
-    });
+    } catch (error) {
+      // A container that exists counts as prepared, and this one lacks a network.
+      if (error instanceof PartRemoved) {
+        const unfinished = { containerId, keepsVolumes: true };
+        await deleteContainer(this.#client, this.#options.clock, unfinished, signal);
+      }
+      throw error;
+    }
   }
 
   async #withFolders(runnable: RunnableTask, signal: AbortSignal): Promise<RunnableTask> {
@@ -205,10 +226,11 @@ export class DockerRuntime implements Runtime {
 
   async start(taskId: TaskId, signal: AbortSignal): Promise<Observed> {
     const container = await this.#containerOf(taskId, signal);
-    if (container === undefined) throw noContainer(taskId);
+    if (container === undefined) throw new PartRemoved(noContainer(taskId).message);
     const before = await this.#see(taskId, container, signal);
     // A task never runs twice.
     if (before.state !== "created") return before;
+    if (before.isUnusable) throw new PartRemoved(before.error || noContainer(taskId).message);
     requireBoundFiles(container);
     return this.#slots.run(signal, async () => {
       this.#starting.add(taskId);
@@ -217,7 +239,8 @@ export class DockerRuntime implements Runtime {
       } catch (error) {
         // The container keeps the reason as State.Error.
         if (!(error instanceof EngineError)) throw error;
-        throw new TaskRejected(`starting container failed: ${error.message}`, { cause: error });
+        const failure = `starting container failed: ${error.message}`;
+        throw asPartRemoved(error) ?? new TaskRejected(failure, { cause: error });
       } finally {
         this.#starting.delete(taskId);
       }

@@ -15,6 +15,7 @@ import type {
 } from "../../engine/engine-types.ts";
 import type { HealthStatus, Observed, Runtime, UsageSample } from "../runtime.ts";
 import { TASK_LABEL } from "./container-plan.ts";
+import { lacksNetwork } from "./rejection.ts";
 
 export function taskOfLabels(
   labels: Readonly<Record<string, string>> | null | undefined,
@@ -30,6 +31,8 @@ export function observedFrom(taskId: TaskId, container: EngineContainer): Observ
   return {
     taskId,
     containerId: container.Id,
+    ...(container.Image !== undefined && { imageId: container.Image }),
+    ...(isUnusable(container.State) && { isUnusable: true }),
     state,
     pid: State.Pid ?? 0,
     health: healthFrom(State.Health?.Status),
@@ -60,8 +63,18 @@ export function observedOfNew(taskId: TaskId, containerId: string): Observed {
   };
 }
 
+function isRemovedUnrun({ Status, StartedAt }: EngineContainer["State"]): boolean {
+  return (Status === "removing" || Status === "dead") && parseInstant(StartedAt) === null;
+}
+
+function isUnusable(state: EngineContainer["State"]): boolean {
+  return isRemovedUnrun(state) || (state.Status === "created" && lacksNetwork(state.Error ?? ""));
+}
+
 /** Nothing runs in `removing` and `dead` containers. */
 function stateFrom(state: EngineContainer["State"]): Observed["state"] {
+  // Its exit code is 0, which would pass for a success.
+  if (isRemovedUnrun(state)) return "created";
   switch (state.Status) {
     case "created":
     case "configured":

@@ -21,7 +21,7 @@ import {
   parseImageReference,
   pullQuery,
 } from "../../engine/image-reference.ts";
-import { TaskRejected } from "../runtime.ts";
+import { PartRemoved, TaskRejected } from "../runtime.ts";
 import { type Amount, PullProgress, pullText } from "./pull-progress.ts";
 
 /** Longest silence during a pull. */
@@ -73,6 +73,16 @@ export interface ImageRequest {
   readonly onProgress?: ((text: string) => void) | undefined;
 }
 
+interface ContainerImageRequest extends ImageRequest {
+  readonly imageId?: string | undefined;
+}
+
+interface ContainerImage {
+  /** The name under which the engine has the image. */
+  readonly name: string;
+  readonly imageId?: string;
+}
+
 interface Pull {
   readonly image: string;
   readonly credentials: string | undefined;
@@ -85,6 +95,10 @@ interface Underway {
   readonly abort: AbortController;
   readonly listeners: Set<(text: string) => void>;
   waiting: number;
+}
+
+function isPinned(image: string): boolean {
+  return isImageId(image) || parseImageReference(image).digest !== null;
 }
 
 async function awaitCopy(
@@ -121,8 +135,7 @@ export class ImagePuller {
     const { image, registryAuth, onProgress } = request;
     await this.#cluster?.pulls?.willUse(image, signal);
     const present = await untilAborted(this.#isPresentForAll(image), signal);
-    const pinned = isImageId(image) || parseImageReference(image).digest !== null;
-    if (present && (pinned || this.#failedLately(image))) return image;
+    if (present && (isPinned(image) || this.#failedLately(image))) return image;
     if (isImageId(image)) throw new TaskRejected(`No such image: ${image}`);
     const fromCluster = present ? undefined : await this.#fromCluster(request, signal);
     if (fromCluster !== undefined) return fromCluster;
@@ -141,6 +154,24 @@ export class ImagePuller {
       if (error instanceof ClusterError && !(error instanceof EngineError)) throw error;
       throw new TaskRejected(`No such image: ${image} (${messageOf(error)})`, { cause: error });
     }
+  }
+
+  /**
+   * Like `ensure`, for a container. A tag may move, so a task that had a container gets that one's
+   * image, or none.
+   */
+  async ensureFor(request: ContainerImageRequest, signal: AbortSignal): Promise<ContainerImage> {
+    const { image, imageId: earlier } = request;
+    if (isPinned(image)) return { name: await this.ensure(request, signal) };
+    if (earlier !== undefined) {
+      if ((await this.#idOf(image, signal)) === earlier) return { name: image, imageId: earlier };
+      if (await this.#isPresent(earlier, signal)) return { name: earlier, imageId: earlier };
+    }
+    const name = await this.ensure(request, signal);
+    const imageId = await this.#idOf(name, signal);
+    if (imageId === undefined) throw new PartRemoved(`No such image: ${image}`);
+    if (earlier === undefined || imageId === earlier) return { name, imageId };
+    throw new TaskRejected(`the task's image was removed, and ${image} now names another one`);
   }
 
   /** Comes before the registry, which does not know such names, or means other images by them. */
@@ -184,11 +215,15 @@ export class ImagePuller {
   }
 
   async #isPresent(image: string, signal: AbortSignal): Promise<boolean> {
+    return (await this.#idOf(image, signal)) !== undefined;
+  }
+
+  async #idOf(image: string, signal: AbortSignal): Promise<string | undefined> {
     // 400: an invalid name, which the pull explains better.
     const request = { expected: [404, 400] };
-    return (
-      (await this.#client.call("GET", `${imagePath(image)}/json`, request, signal)) !== undefined
-    );
+    const path = `${imagePath(image)}/json`;
+    const found = await this.#client.call<{ Id?: string } | undefined>("GET", path, request, signal);
+    return found && (found.Id ?? "");
   }
 
   async #join(wanted: Pull, signal: AbortSignal): Promise<void> {

@@ -8,7 +8,7 @@ import type { EngineContainer, EngineListItem } from "../../engine/engine-types.
 import { type ContainerPlan, NODE_LABEL, TASK_LABEL } from "./container-plan.ts";
 import type { EngineLife } from "./engine-life-driver.ts";
 import { taskOfLabels } from "./observed.ts";
-import { asRejection } from "./rejection.ts";
+import { asPartRemoved, asRejection } from "./rejection.ts";
 import { REMOVAL_POLL_MS } from "./removal-driver.ts";
 
 type Created = { readonly containerId: string; readonly isNew: boolean };
@@ -60,7 +60,7 @@ export class TaskContainers {
           return { containerId: existing.Id, isNew: false };
         }
         const isHidden = isTaken && existing === undefined;
-        if (!isHidden || this.#clock.now() > untilMs) throw asRejection(error);
+        if (!isHidden || this.#clock.now() > untilMs) throw asPartRemoved(error) ?? asRejection(error);
         await sleep(this.#clock, REMOVAL_POLL_MS);
       }
     }
@@ -74,7 +74,7 @@ export class TaskContainers {
     } catch (error) {
       // An earlier attempt connected it.
       if (/already (exists|attached)/i.test(messageOf(error))) return;
-      throw asRejection(error);
+      throw asPartRemoved(error) ?? asRejection(error);
     }
   }
 

@@ -16,6 +16,7 @@ import {
   type LogChunk,
   type LogRequest,
   type Observed,
+  PartRemoved,
   type RunnableTask,
   type Runtime,
   type RuntimeEvent,
@@ -128,9 +129,11 @@ export class FakeRuntime implements Runtime {
   }
 
   async start(taskId: TaskId, signal: AbortSignal): Promise<Observed> {
-    const container = this.#find(taskId);
+    const container = this.#containers.get(taskId);
+    if (container === undefined) throw new PartRemoved(`No such container: task ${taskId}`);
     if (container.observed.state !== "created") return container.observed;
     await this.#wait(container.profile.startMs, signal);
+    if (this.#containers.get(taskId) !== container) return this.start(taskId, signal);
     if (container.observed.state === "created") this.#run(container);
     return container.observed;
   }
