@@ -7,6 +7,7 @@ import { SKEP_VERSION } from "../shared/domain/version.ts";
 import { registerCluster } from "./commands/cluster.ts";
 import { registerBackup } from "./commands/cluster-backup.ts";
 import { registerClusterName } from "./commands/cluster-name.ts";
+import { registerLogLimit } from "./commands/log-limit.ts";
 import { registerExec } from "./commands/exec.ts";
 import { registerFiles } from "./commands/file.ts";
 import { registerForward } from "./commands/forward.ts";
@@ -62,6 +63,7 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
   "Cluster:": [
     registerCluster,
     registerClusterName,
+    registerLogLimit,
     registerNode,
     registerNetwork,
     registerVolume,

@@ -3,6 +3,7 @@
  * find containers by their task label, so an agent can restart at any time.
  */
 
+import type { LogLimit } from "../../shared/domain/log-limit.ts";
 import type { NodeDescription, Port, RuntimeName, Task } from "../../shared/domain/objects.ts";
 import type { ContainerHook, Driver, NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { Instant } from "../../shared/util/clock.ts";
@@ -10,13 +11,18 @@ import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { PausableTask, Resume } from "./pause/pauses.ts";
 import type { RuntimeVolumes } from "./runtime-volumes.ts";
 
+/** The cluster's `TaskDefaults`. */
+export interface LogDefaults {
+  readonly defaultLogDriver?: Driver | undefined;
+  /** Absent: no limit. */
+  readonly logLimit?: LogLimit | undefined;
+}
+
 /** Templates are already expanded. */
-export interface RunnableTask {
+export interface RunnableTask extends LogDefaults {
   readonly task: Task;
   readonly spec: ServiceSpec;
   readonly registryAuth?: Uint8Array;
-  /** The cluster's `TaskDefaults.LogDriver`. */
-  readonly defaultLogDriver?: Driver | undefined;
   /** The image of the task's earlier container, which was removed before its start. */
   readonly imageId?: string | undefined;
   readonly secrets: readonly RunnableFile[];

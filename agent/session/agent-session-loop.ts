@@ -13,7 +13,7 @@ import type { Rng } from "../../shared/util/rng.ts";
 import type { JoinedNode } from "../membership/lifecycle.ts";
 import type { NetworkLoop } from "../network/network-loop.ts";
 import type { TaskWorker } from "../task/worker-loop.ts";
-import { decodeClusterUpdate, decodeLogDriver, decodeManagers } from "./decode-assignments.ts";
+import { decodeClusterUpdate, decodeLogDefaults, decodeManagers } from "./decode-assignments.ts";
 import { DescriptionLoop, type DescriptionOptions } from "./description-loop.ts";
 import type { Connect, LogSubscriptions, ManagerMessage } from "./manager-connection.ts";
 import { ManagerChoice } from "./next-manager.ts";
@@ -28,7 +28,7 @@ export interface AgentSessionOptions extends DescriptionOptions {
   readonly connect: Connect;
   /** Keeps connections to exactly these managers ready for `connect`. */
   readonly standBy?: (addrs: readonly string[]) => void;
-  readonly worker: TaskExchangeOptions["worker"] & Pick<TaskWorker, "setDefaultLogDriver">;
+  readonly worker: TaskExchangeOptions["worker"] & Pick<TaskWorker, "setLogDefaults">;
   readonly logs?: LogSubscriptions;
   readonly taskStreams?: Pick<TaskStreamClient, "open">;
   /** Without this, the session ignores the networks that managers send. */
@@ -262,7 +262,7 @@ export class AgentSession {
   #learn(stream: SessionStream, view: skep.v1.ClusterView.$Properties): void {
     if (view.heartbeatPeriodMs) stream.setPeriod(view.heartbeatPeriodMs);
     this.#learnManagers(view.managers ?? []);
-    this.#options.worker.setDefaultLogDriver(decodeLogDriver(view));
+    this.#options.worker.setLogDefaults(decodeLogDefaults(view));
     this.#options.membership.learn(decodeClusterUpdate(view));
   }
 

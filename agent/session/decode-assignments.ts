@@ -1,4 +1,6 @@
 /** Decodes the assignments that a manager sends. */
+import { type LogLimitSetting, logLimitOf } from "../../shared/domain/log-limit.ts";
+import type { LogDefaults } from "../runtime/runtime.ts";
 import type { skep } from "../../proto/messages.ts";
 import { decodeConfig, decodeSecret, decodeTask } from "../../shared/domain/gen/objects.ts";
 import { parseJsonBytes } from "../../shared/domain/json-bytes.ts";
@@ -34,9 +36,14 @@ export function decodeManagers(
   );
 }
 
-export function decodeLogDriver(view: skep.v1.ClusterView.$Properties): Driver | undefined {
-  const json = view.logDriverJson;
-  return json?.length ? parseJsonBytes<Driver>(json, "default log driver") : undefined;
+export function decodeLogDefaults(view: skep.v1.ClusterView.$Properties): LogDefaults {
+  const { logDriverJson: driver, logLimitJson: limit } = view;
+  return {
+    defaultLogDriver: driver?.length
+      ? parseJsonBytes<Driver>(driver, "default log driver")
+      : undefined,
+    logLimit: logLimitOf(limit?.length ? parseJsonBytes<LogLimitSetting>(limit, "log limit") : {}),
+  };
 }
 
 function decodeSpec(wire: skep.v1.AssignedSpec.$Properties): AssignedSpec {

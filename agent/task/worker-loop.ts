@@ -3,10 +3,11 @@
  * Works without managers.
  */
 
+import { DEFAULT_LOG_LIMIT } from "../../shared/domain/log-limit.ts";
 import { isEngineName } from "../../shared/domain/image-volumes.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
-import { DEFAULTS, type Driver, type ServiceSpec } from "../../shared/domain/spec.ts";
+import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { deviceNeedsOf, ownDevicesOf } from "../../shared/features/devices/node-devices.ts";
 import { LeasedSlots } from "../../shared/node/leased-slots.ts";
@@ -17,7 +18,7 @@ import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import type { NodeNetwork } from "../network/network.ts";
-import type { Observed, Runtime, RuntimeEvent } from "../runtime/runtime.ts";
+import type { LogDefaults, Observed, Runtime, RuntimeEvent } from "../runtime/runtime.ts";
 import { Assignment, type AssignmentChange, type NodeName } from "./assignment.ts";
 import type { TaskHost } from "./steps-driver.ts";
 import type { SavedTasks, TaskDb } from "./task-db.ts";
@@ -92,7 +93,7 @@ export class TaskWorker {
   #sweeping: Promise<void> = Promise.resolve();
   #leaving = false;
   #hasHeardManagers = false;
-  #defaultLogDriver: Driver | undefined;
+  #logDefaults: LogDefaults = { logLimit: DEFAULT_LOG_LIMIT };
 
   constructor(options: TaskWorkerOptions) {
     this.#options = options;
@@ -118,7 +119,7 @@ export class TaskWorker {
       },
       runnable: (id) => ({
         ...this.#assignment.runnable(id, this.#options.nodeId, this.#options.node),
-        defaultLogDriver: this.#defaultLogDriver,
+        ...this.#logDefaults,
       }),
       checksOf: (id) => this.#assignment.tasks.get(id)?.task.volumes ?? [],
       writerOf: (id, volume) => this.#writerOf(id, volume),
@@ -242,9 +243,9 @@ export class TaskWorker {
     this.#take(this.unknownTasks.spare(change, isRunning));
   }
 
-  /** For containers that are created from now on, and whose spec names none. */
-  setDefaultLogDriver(driver: Driver | undefined): void {
-    this.#defaultLogDriver = driver;
+  /** For containers that are created from now on. */
+  setLogDefaults(defaults: LogDefaults): void {
+    this.#logDefaults = defaults;
   }
 
   #take(change: AssignmentChange): void {

@@ -25,6 +25,7 @@ interface CommonView {
   readonly heartbeatPeriodMs: number;
   readonly clusterId: string;
   readonly logDriverJson: Uint8Array;
+  readonly logLimitJson: Uint8Array;
 }
 
 export interface AgentView extends CommonView {
@@ -73,13 +74,14 @@ export class ClusterViews {
   #read(): CommonView {
     const { store, consensus } = this.#options;
     const cluster = store.view(theCluster);
-    const logDriver = cluster?.spec.TaskDefaults?.LogDriver;
+    const { LogDriver: logDriver, LogLimit: logLimit } = cluster?.spec.TaskDefaults ?? {};
     return {
       managers: managerPeers(consensus.status().members),
       rootCaPem: Buffer.from(cluster === undefined ? "" : trustedRoots(cluster.rootCa)),
       heartbeatPeriodMs: this.#periodMs(),
       clusterId: cluster?.id ?? "",
       logDriverJson: Buffer.from(logDriver?.Name ? JSON.stringify(logDriver) : ""),
+      logLimitJson: Buffer.from(logLimit ? JSON.stringify(logLimit) : ""),
     };
   }
 }
@@ -101,6 +103,7 @@ function sameCommonView(a: CommonView, b: CommonView): boolean {
     a.clusterId === b.clusterId &&
     Buffer.compare(a.rootCaPem, b.rootCaPem) === 0 &&
     Buffer.compare(a.logDriverJson, b.logDriverJson) === 0 &&
+    Buffer.compare(a.logLimitJson, b.logLimitJson) === 0 &&
     isSame(a.managers, b.managers)
   );
 }

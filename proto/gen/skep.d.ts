@@ -7634,6 +7634,8 @@ export namespace skep {
 
             logDriverJson: Uint8Array;
 
+            logLimitJson: Uint8Array;
+
             static create(properties: skep.v1.ClusterView.$Shape): skep.v1.ClusterView & skep.v1.ClusterView.$Shape;
             static create(properties?: skep.v1.ClusterView.$Properties): skep.v1.ClusterView;
 
@@ -7665,6 +7667,8 @@ export namespace skep {
                 renewCertificate?: (boolean|null);
 
                 logDriverJson?: (Uint8Array|null);
+
+                logLimitJson?: (Uint8Array|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -25647,6 +25647,8 @@ export const skep = $root.skep = (() => {
 
             ClusterView.prototype.logDriverJson = $util.newBuffer([]);
 
+            ClusterView.prototype.logLimitJson = $util.newBuffer([]);
+
             ClusterView.create = function(properties) {
                 return new ClusterView(properties);
             };
@@ -25675,6 +25677,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.renewCertificate);
                 if (message.logDriverJson != null && $Object.hasOwnProperty.call(message, "logDriverJson") && message.logDriverJson.length)
                     writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.logDriverJson);
+                if (message.logLimitJson != null && $Object.hasOwnProperty.call(message, "logLimitJson") && message.logLimitJson.length)
+                    writer.uint32(/* id 9, wireType 2 =*/74).bytes(message.logLimitJson);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -25779,6 +25783,15 @@ export const skep = $root.skep = (() => {
                                 delete message.logDriverJson;
                             continue;
                         }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.logLimitJson = value;
+                            else
+                                delete message.logLimitJson;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -25833,6 +25846,9 @@ export const skep = $root.skep = (() => {
                 if (message.logDriverJson != null && $Object.hasOwnProperty.call(message, "logDriverJson"))
                     if (!(message.logDriverJson && typeof message.logDriverJson.length === "number" || $util.isString(message.logDriverJson)))
                         return "logDriverJson: buffer expected";
+                if (message.logLimitJson != null && $Object.hasOwnProperty.call(message, "logLimitJson"))
+                    if (!(message.logLimitJson && typeof message.logLimitJson.length === "number" || $util.isString(message.logLimitJson)))
+                        return "logLimitJson: buffer expected";
                 return null;
             };
 

@@ -271,7 +271,10 @@ const SWARM = object({
     SigningCAKey: string,
     ForceRotate: uint64,
   }),
-  TaskDefaults: object({ LogDriver: DRIVER }),
+  TaskDefaults: object({
+    LogDriver: DRIVER,
+    LogLimit: atLevel(4, object({ MaxSize: string, MaxFiles: uint32, Off: boolean })),
+  }),
   EncryptionConfig: object({ AutoLockManagers: boolean }),
 });
 

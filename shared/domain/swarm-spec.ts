@@ -1,5 +1,6 @@
 /** Merges SwarmSpecs. As in Swarm, missing fields keep their value, except for plain switches. */
 import { checkLabels, conform, refuse, show } from "../util/document.ts";
+import { checkLogLimit } from "./log-limit.ts";
 import { SWARM_SPEC, type SwarmSpec } from "./spec.ts";
 
 const HOUR_NS = 3_600_000_000_000;
@@ -39,6 +40,7 @@ export function parseSwarmSpec(document: unknown): SwarmSpec {
     }
   }
   checkRaft(spec.Raft);
+  checkLogLimit(spec.TaskDefaults?.LogLimit);
   return spec;
 }
 
@@ -56,6 +58,7 @@ export function mergeSwarmSpec(current: SwarmSpec, wanted: SwarmSpec): SwarmSpec
     SigningCAKey: _key,
     ...ca
   } = { ...current.CAConfig, ...given(wanted.CAConfig) };
+  const { LogLimit = {}, ...defaults } = { ...current.TaskDefaults, ...wanted.TaskDefaults };
   return {
     ...current,
     ...wanted,
@@ -69,7 +72,8 @@ export function mergeSwarmSpec(current: SwarmSpec, wanted: SwarmSpec): SwarmSpec
       ExternalCAs: wanted.CAConfig?.ExternalCAs ?? [],
       ForceRotate: wanted.CAConfig?.ForceRotate ?? current.CAConfig?.ForceRotate ?? 0,
     },
-    TaskDefaults: { ...current.TaskDefaults, ...wanted.TaskDefaults },
+    // An empty limit means the default, and would raise the level in use for nothing.
+    TaskDefaults: { ...defaults, ...(Object.keys(LogLimit).length > 0 && { LogLimit }) },
     EncryptionConfig: {
       AutoLockManagers: wanted.EncryptionConfig?.AutoLockManagers ?? false,
     },

@@ -207,13 +207,13 @@ describe("containerPlan", () => {
     expect(hostConfig(planOf({}, { template }))).toMatchObject({ LogConfig });
   });
 
-  test("the task's log driver wins over the cluster's", () => {
+  test("the log driver is the context's, or else the spec's", () => {
     const logDriver = { Name: "syslog" };
     expect(hostConfig(planOf({}, { context: { logDriver } }))).toMatchObject({
       LogConfig: { Type: "syslog", Config: {} },
     });
     const template = { LogDriver: { Name: "json-file", Options: { "max-size": "1m" } } };
-    expect(hostConfig(planOf({}, { template, context: { logDriver } }))).toMatchObject({
+    expect(hostConfig(planOf({}, { template }))).toMatchObject({
       LogConfig: { Type: "json-file", Config: { "max-size": "1m" } },
     });
   });

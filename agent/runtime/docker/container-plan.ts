@@ -32,6 +32,7 @@ export interface ContainerContext extends LabelContext {
   readonly files: readonly PlacedFile[];
   /** True if the engine confines containers with SELinux. */
   readonly labelsFiles?: boolean;
+  /** Replaces the spec's. */
   readonly logDriver?: Driver;
   /** The engine's name of the image, if it differs from the spec's. */
   readonly image?: string;
@@ -254,7 +255,7 @@ function hostConfig(
   context: ContainerContext,
 ): Document {
   const template = taskTemplate(runnable);
-  const logDriver = template.LogDriver ?? context.logDriver;
+  const logDriver = context.logDriver ?? template.LogDriver;
   const nameServers = runnable.networking?.nameServers ?? [];
   return {
     PortBindings: portBindings(ports),

@@ -45,6 +45,7 @@ import { EngineLife } from "./engine-life-driver.ts";
 import { type EventsOptions, watchEvents } from "./events-driver.ts";
 import { execIn } from "./exec-driver.ts";
 import { HealthChecks } from "./health-checks-driver.ts";
+import { LogOptions } from "./log-options-driver.ts";
 import { readLogs } from "./logs-driver.ts";
 import { NodeLocalNetworks } from "./node-local-networks-driver.ts";
 import {
@@ -96,6 +97,7 @@ export class DockerRuntime implements Runtime {
   readonly #slots = new Slots(MAX_CALLS);
   readonly #networks: NodeLocalNetworks;
   readonly #files: ContainerFiles;
+  readonly #logOptions: LogOptions;
   readonly #devices: EngineDevices;
   readonly #containers: TaskContainers;
   readonly #processes = new ContainerProcesses();
@@ -123,6 +125,9 @@ export class DockerRuntime implements Runtime {
     this.#pausedHealth = new PausedHealth(this.#pauses, options.clock);
     this.#networks = new NodeLocalNetworks(this.#client);
     this.#files = new ContainerFiles(this.#client, options.files);
+    this.#logOptions = new LogOptions(this.#client, (reason) =>
+      options.logger.warn({ reason }, "cannot read the engine's log options, so a log is unlimited"),
+    );
     this.#volumes = new EngineVolumes(this.#client, this.#files);
     this.volumes = isLocal ? this.#volumes : undefined;
     this.#devices = new EngineDevices(hostFilesOf(options.engine, options.logger));
@@ -171,7 +176,7 @@ export class DockerRuntime implements Runtime {
     const { name: known, ...ofImage } =
       image === "" ? { name: "" } : await this.#puller.ensureFor({ image, ...runnable }, signal);
     await this.#networks.ensure(id, runnable.nodeLocalNetworks ?? [], signal);
-    const logDriver = runnable.defaultLogDriver;
+    const logDriver = await this.#logOptions.driverFor(runnable, known, signal);
     const plan = containerPlan(await this.#withFolders(runnable, signal), {
       apiVersion: await this.#client.version(signal),
       image: known,
@@ -362,6 +367,7 @@ export class DockerRuntime implements Runtime {
       onBreak: () => {
         this.#life.disconnected();
         this.#files.forgetEngine();
+        this.#logOptions.forgetEngine();
       },
       haveContainersEnded: () => this.#processes.haveAllEnded(),
     };
