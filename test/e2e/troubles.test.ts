@@ -1,5 +1,6 @@
 /** The page, the CLI and a message say what is wrong. See test/features/problems/README.md. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { describeEngineDisks } from "../features/problems/engine-disks.ts";
 import { PICTURES } from "../features/problems/pictures.ts";
 import { takeTour } from "../features/problems/tour.ts";
 import { runTrial } from "../features/problems/trial.ts";
@@ -28,3 +29,5 @@ describe.skipIf(unavailable(...HOSTS_NEED, "chromium", "redis", "haproxy"))("tro
     for (const host of world.hosts.nodes) expect(host.log()).not.toMatch(/^\(node:\d+\) .*/m);
   });
 });
+
+if (LONG) describeEngineDisks();

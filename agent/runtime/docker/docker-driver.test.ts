@@ -3,10 +3,11 @@ import { expect, onTestFinished, test } from "vitest";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
-import { engineAddress } from "../../engine/testing.ts";
-import type { RunnableTask } from "../runtime.ts";
+import { engine, engineAddress } from "../../engine/testing.ts";
+import { PartRemoved, type RunnableTask } from "../runtime.ts";
 import { TASK_LABEL } from "./container-plan.ts";
 import { DockerRuntime } from "./docker-driver.ts";
+import { ImagePuller } from "./pull-driver.ts";
 
 const { signal } = new AbortController();
 const STATUS_AFTER = { create: "created", start: "running", stop: "exited" };
@@ -69,4 +70,27 @@ test("a new container that somebody else has run meanwhile is not started again"
   engine.status = "exited";
   expect(await runtime.start(id, signal)).toMatchObject({ state: "exited" });
   expect(engine.requests).not.toContain("containers start");
+});
+
+test("a container that is being removed before its start is no success", async () => {
+  const { runtime, engine, id } = await setUp();
+  await runtime.prepare(taskOf(id), signal);
+  engine.status = "removing";
+  expect(await runtime.inspect(id, signal)).toMatchObject({ state: "created", isUnusable: true });
+  await expect(runtime.start(id, signal)).rejects.toThrow(PartRemoved);
+});
+
+test.each([
+  ["the tag, if that has stayed", { "app:1": "old" }, "app:1"],
+  ["its id, if the tag has moved", { "app:1": "other", "sha256:old": "old" }, "sha256:old"],
+  ["nothing, if only another image is left", { "app:1": "other" }, "now names another one"],
+])("a container that is made again gets its image by %s", async (_, images, outcome) => {
+  const client = await engine(({ url = "", method }, response) => {
+    const name = /images\/(.*)\/json/.exec(decodeURIComponent(url))?.[1] ?? "";
+    if (method === "GET" && !images[name]) response.statusCode = 404;
+    response.end(`${JSON.stringify({ Id: `sha256:${images[name]}` })}\n`);
+  });
+  const request = { image: "app:1", imageId: "sha256:old" };
+  const got = new ImagePuller(client, Date.now, undefined).ensureFor(request, signal);
+  expect(await got.then(({ name }) => name, String)).toContain(outcome);
 });

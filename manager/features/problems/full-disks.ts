@@ -2,27 +2,16 @@
 
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
-import { type NodeDisk, percentUsed } from "../../../shared/features/problems/disks-topic.ts";
+import { fullnessOf, isNearlyFull, type NodeDisk, percentUsed } from "../../../shared/features/problems/disks-topic.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
+import { spaceUse } from "./space-use.ts";
 
 const FILLING_PERCENT = 90;
-/** A disk that has filled must get this empty, so that its problem does not come and go. */
-const RELIEVED_PERCENT = 87;
 const FULL_PERCENT = 98;
-/** A large disk has time left at any percentage. */
-const PLENTY_BYTES = 100 * 2 ** 30;
 const DISK_MS = 4_000;
-
-function fullnessOf(disk: NodeDisk): number {
-  return Math.max(disk.freeBytes > PLENTY_BYTES ? 0 : percentUsed(disk), disk.inodesUsed);
-}
-
-export function isNearlyFull(disk: NodeDisk): boolean {
-  return fullnessOf(disk) >= RELIEVED_PERCENT;
-}
 
 /** Each node has one finding, about its fullest disk. */
 export function diskFindings(
@@ -41,7 +30,7 @@ export function diskFindings(
   });
 }
 
-function diskFinding({ now }: Scene, node: Node, disk: NodeDisk): Finding {
+function diskFinding({ now, tx }: Scene, node: Node, disk: NodeDisk): Finding {
   const name = hostnameOf(node);
   const isFull = fullnessOf(disk) >= FULL_PERCENT;
   const owner = disk.use === "engine" ? "the engine's data" : "skepd's data";
@@ -50,21 +39,20 @@ function diskFinding({ now }: Scene, node: Node, disk: NodeDisk): Finding {
   const how = lacksInodes
     ? `has used ${disk.inodesUsed}% of its inodes`
     : `is ${percentUsed(disk)}% full: ${formatBytes(disk.freeBytes)} of ${size} are free`;
+  const users = lacksInodes ? [] : (disk.users ?? []);
+  const use = spaceUse(tx, users, name, disk.path);
   return {
     key: `disk ${node.id}`,
     kind: "disk",
     severity: isFull ? "critical" : "warning",
     title: `The disk of ${name} is ${isFull ? "full" : "almost full"}`,
-    cause: `The file system with ${owner} (${disk.path}) ${how}.`,
+    cause: `The file system with ${owner} (${disk.path}) ${how}.${use ? ` ${use.text}` : ""}`,
     startedMs: now - DISK_MS,
     evidence: {},
     consequences: [],
-    next: {
+    next: use?.next ?? {
       text: `On ${name}, see what takes the room, and remove it or enlarge the disk.`,
-      command:
-        disk.use === "engine" && !lacksInodes
-          ? "docker system df"
-          : `du -x ${lacksInodes ? "--inodes" : "-h"} -d 2 -- ${shellWord(disk.path)}`,
+      command: `du -x ${lacksInodes ? "--inodes" : "-h"} -d 2 -- ${shellWord(disk.path)}`,
     },
     services: [],
     nodes: [nodeSubject(node)],

@@ -1,6 +1,6 @@
 /** Runs all checks on the cluster's state, and keeps the ledger. It reads no clock and does no I/O. */
 
-import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
+import { isNearlyFull, type NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import { isEdge } from "../../../shared/features/sites/edge-nodes.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
@@ -20,7 +20,7 @@ import {
 } from "./certificates.ts";
 import { disputeFindings } from "./disputed-volumes.ts";
 import { type Finding, serviceSubject } from "./finding.ts";
-import { diskFindings, isNearlyFull } from "./full-disks.ts";
+import { diskFindings } from "./full-disks.ts";
 import { type Ledger, record } from "./ledger.ts";
 import { lostNodeFindings } from "./lost-nodes.ts";
 import { edgeFindings, engineFindings, versionFindings } from "./node-checks.ts";

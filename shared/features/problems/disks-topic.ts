@@ -3,6 +3,7 @@
 import type { Topic } from "../../domain/topic.ts";
 import { conform, integer, object, refuse, show, string } from "../../util/document.ts";
 import { plainLine } from "../../util/plain-text.ts";
+import { largestUsers, SPACE_USERS, type SpaceUser } from "./space-users.ts";
 
 /** `engine` holds images, containers and volumes. `skepd` is its data root, with the Raft log. */
 export const DISK_USES = ["engine", "skepd"] as const;
@@ -15,6 +16,8 @@ export interface DiskReport {
   readonly freeBytes: number;
   /** Of the inodes, in percent. */
   readonly inodesUsed: number;
+  /** Largest first. Absent unless the engine's disk is nearly full, and has been measured. */
+  readonly users?: readonly SpaceUser[];
 }
 
 export interface NodeDisk extends DiskReport {
@@ -27,6 +30,10 @@ export interface DiskList {
   readonly nodes: Readonly<Record<string, readonly NodeDisk[]>>;
 }
 
+/** A disk that has filled must get this empty, so that its problem does not come and go. */
+const RELIEVED_PERCENT = 87;
+/** A large disk has time left at any percentage. */
+const PLENTY_BYTES = 100 * 2 ** 30;
 const MAX_PATH = 200;
 const BYTES = integer(0, Number.MAX_SAFE_INTEGER);
 const REPORT = object({
@@ -34,6 +41,7 @@ const REPORT = object({
   usedBytes: BYTES,
   freeBytes: BYTES,
   inodesUsed: integer(0, 100),
+  users: SPACE_USERS,
 });
 
 export const DISKS_TOPIC: Topic<object, NodeDisk> = {
@@ -48,8 +56,10 @@ export const DISKS_TOPIC: Topic<object, NodeDisk> = {
       usedBytes = 0,
       freeBytes = 0,
       inodesUsed = 0,
+      users,
     } = conform(document, REPORT, "");
-    return { use, path: plainLine(path, MAX_PATH), usedBytes, freeBytes, inodesUsed };
+    const disk = { use, path: plainLine(path, MAX_PATH), usedBytes, freeBytes, inodesUsed };
+    return users === undefined ? disk : { ...disk, users: largestUsers(users) };
   },
 };
 
@@ -57,3 +67,13 @@ export const DISKS_TOPIC: Topic<object, NodeDisk> = {
 export function percentUsed({ usedBytes, freeBytes }: DiskReport): number {
   return usedBytes === 0 ? 0 : Math.ceil((100 * usedBytes) / (usedBytes + freeBytes));
 }
+
+/** In percent, of the bytes or of the inodes. */
+export function fullnessOf(disk: DiskReport): number {
+  return Math.max(disk.freeBytes > PLENTY_BYTES ? 0 : percentUsed(disk), disk.inodesUsed);
+}
+
+export function isNearlyFull(disk: DiskReport): boolean {
+  return fullnessOf(disk) >= RELIEVED_PERCENT;
+}
+

@@ -10,6 +10,10 @@ import { sleep } from "../../../../shared/node/sleep.ts";
 import { withTimeout } from "../../../../shared/node/with-timeout.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { CapabilityNode } from "../../../capability/capability.ts";
+import { hostRoot } from "../../../../shared/node/host-root.ts";
+import { EngineClient } from "../../../engine/client-driver.ts";
+import { SpaceMeter } from "./space-driver.ts";
+import { SpaceWatch } from "./space-loop.ts";
 
 const PERIOD_MS = 5_000;
 /** A smaller change is reported only if it changes the percentage. */
@@ -26,17 +30,34 @@ export async function reportDisks(
     report(use, disk);
   };
   const volumes = runtime.name === "docker" ? runtime.volumes : undefined;
+  const failed = (error: unknown): undefined => {
+    logger.debug({ error: messageOf(error) }, "cannot measure a disk");
+  };
+  let engineDisk: DiskReport | undefined;
+  const tellEngine = (): void => engineDisk && tell("engine", space.withUsers(engineDisk));
+  let meter: SpaceMeter | undefined;
+  const space = new SpaceWatch({
+    clock,
+    measure(disk) {
+      if (meter === undefined) {
+        const engine = new EngineClient(config.engine);
+        signal.addEventListener("abort", () => engine.close(), { once: true });
+        meter = new SpaceMeter({ engine, root: hostRoot(), dataRoot: config.dataRoot, logger });
+      }
+      return meter.measure(disk, signal);
+    },
+    onMeasured: tellEngine,
+    onFailure: failed,
+  });
   let volumesPath: string | undefined;
   /** Returns the device, or undefined if the engine's folder is out of skepd's reach. */
   const measureEngine = async (): Promise<number | undefined> => {
     if (volumes === undefined) return undefined;
     volumesPath ??= await volumes.basePath(withTimeout(signal, PERIOD_MS));
     const path = dirname(volumesPath);
-    tell("engine", { ...(await measure(volumes.root + path)), path });
+    engineDisk = { ...(await measure(volumes.root + path)), path };
+    tellEngine();
     return (await stat(volumes.root + path)).dev;
-  };
-  const failed = (error: unknown): undefined => {
-    logger.debug({ error: messageOf(error) }, "cannot measure a disk");
   };
   const measureOwn = async (engineDevice: number | undefined): Promise<void> => {
     const { dev } = await stat(config.dataRoot);
@@ -65,6 +86,7 @@ async function measure(path: string): Promise<DiskReport> {
 function differs(before: DiskReport | undefined, after: DiskReport): boolean {
   return (
     before === undefined ||
+    before.users !== after.users ||
     before.inodesUsed !== after.inodesUsed ||
     percentUsed(before) !== percentUsed(after) ||
     Math.abs(before.freeBytes - after.freeBytes) >= NOTICEABLE_BYTES

@@ -1,0 +1,95 @@
+/** Says what takes a full disk's space, and what to do about the largest user. */
+
+import type { NextStep } from "../../../shared/features/problems/problem.ts";
+import type { SpaceKind, SpaceUser } from "../../../shared/features/problems/space-users.ts";
+import type { ServiceId } from "../../../shared/util/ids.ts";
+import { shellWord } from "../../../shared/util/plain-text.ts";
+import { formatBytes } from "../../../shared/util/size.ts";
+import type { ReadTx } from "../../store/types.ts";
+
+const MAX_SHOWN = 5;
+/** A user with less than this part of the largest one's size explains nothing. */
+const MIN_SHARE = 0.01;
+
+interface NamedUser extends SpaceUser {
+  /** The name comes from the store, never from the node. */
+  readonly service: string | undefined;
+}
+
+const ownerOf = ({ service, name }: NamedUser): string => service ?? `container ${name}`.trim();
+const ofService = ({ service }: NamedUser): string => (service ? ` of ${service}` : "");
+
+const TITLES: { readonly [Kind in SpaceKind]: (user: NamedUser) => string } = {
+  logs: (user) => `logs of ${ownerOf(user)}`,
+  layer: (user) => `files that ${ownerOf(user)} wrote outside its volumes`,
+  volume: (user) => `volume ${user.name}${ofService(user)}`,
+  "old-copy": ({ name }) => `volume copy ${name}`,
+  folder: (user) => `folder ${user.path}${ofService(user)}`,
+  images: () => "images",
+  "build-cache": () => "the build cache",
+  skepd: () => "skepd's data",
+  other: () => "other files",
+};
+
+/** @param users largest first */
+export function spaceUse(
+  tx: ReadTx,
+  users: readonly SpaceUser[],
+  host: string,
+  diskPath: string,
+): { readonly text: string; readonly next: NextStep } | undefined {
+  const named = users.slice(0, MAX_SHOWN).map((user) => ({
+    ...user,
+    service: tx.get("service", user.serviceId as ServiceId)?.spec.Name,
+  }));
+  const [largest] = named;
+  if (largest === undefined) return undefined;
+  const parts = named
+    .filter(({ bytes }) => bytes >= largest.bytes * MIN_SHARE)
+    .map((user) => `${TITLES[user.kind](user)} (${formatBytes(user.bytes)})`);
+  return { text: `The space goes to ${parts.join(", ")}.`, next: stepFor(largest, host, diskPath) };
+}
+
+/** INVARIANT: no `command` can lose data. A text that names such a command says what is lost. */
+function stepFor(user: NamedUser, host: string, diskPath: string): NextStep {
+  const { kind, service, name, path } = user;
+  const du = `du -x -h -d 2 -- ${shellWord(path || diskPath)}`;
+  switch (kind) {
+    case "logs": {
+      const empty = ` To make room at once, \`truncate -s 0 ${shellWord(path)}\` on ${host} empties the largest log, whose lines are then lost.`;
+      const text = `why ${ownerOf(user)} prints so much.${path && empty}`;
+      return service === undefined
+        ? { text: `On ${host}, see ${text}`, command: name ? `docker logs --tail 20 ${name}` : du }
+        : { text: `See ${text}`, command: `skep logs --tail 20 ${shellWord(service)}` };
+    }
+    case "layer":
+      return {
+        text: `On ${host}, see which files ${ownerOf(user)} has written. They are lost with their container, so copy what you need before you remove that.`,
+        command: name ? `docker diff ${name}` : du,
+      };
+    case "volume":
+    case "folder":
+      return {
+        text: `Enlarge the disk of ${host}, or see there what grows in ${TITLES[kind](user)}.`,
+        command: du,
+      };
+    case "old-copy":
+      return {
+        text: "See which copies you still need. `skep volume discard` deletes an old one, with any writes that only it has.",
+        command: "skep volume ls",
+      };
+    case "images":
+      return {
+        text: `On ${host}, see which images no container uses. \`docker image rm\` removes one, which is lost if no registry or other node has it.`,
+        command: "docker system df --verbose",
+      };
+    case "build-cache":
+      return {
+        text: `On ${host}, empty the build cache. The next builds then take longer.`,
+        command: "docker builder prune --all --force",
+      };
+    case "skepd":
+    case "other":
+      return { text: `Enlarge the disk of ${host}, or see there what takes the room.`, command: du };
+  }
+}
