@@ -1,12 +1,13 @@
 /** Decodes the assignments that a manager sends. */
-import { type LogLimitSetting, logLimitOf } from "../../shared/domain/log-limit.ts";
-import type { LogDefaults } from "../runtime/runtime.ts";
+
 import type { skep } from "../../proto/messages.ts";
 import { decodeConfig, decodeSecret, decodeTask } from "../../shared/domain/gen/objects.ts";
 import { parseJsonBytes } from "../../shared/domain/json-bytes.ts";
+import { type LogLimitSetting, logLimitOf } from "../../shared/domain/log-limit.ts";
 import type { Driver, NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ConfigId, NodeId, SecretId, TaskId } from "../../shared/util/ids.ts";
 import type { ClusterUpdate, ManagerAddr } from "../membership/lifecycle.ts";
+import type { LogDefaults } from "../runtime/runtime.ts";
 import type { AssignedSpec, AssignmentChange } from "../task/assignment.ts";
 
 export function decodeAssignments(wire: skep.v1.Assignments.$Properties): AssignmentChange {

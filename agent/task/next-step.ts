@@ -91,7 +91,8 @@ export function nextStep(view: TaskView): TaskStep {
   if (state === "preparing") {
     return observed === undefined ? { kind: "prepare" } : become("ready", "prepared");
   }
-  const remake = state === "ready" || state === "starting" ? stepToRemake(view, observed) : undefined;
+  const remake =
+    state === "ready" || state === "starting" ? stepToRemake(view, observed) : undefined;
   if (remake !== undefined) return remake;
   if (state === "starting") return stepOfStarting(view, observed);
   if (state === "running") return stepOfRunning(view, observed);

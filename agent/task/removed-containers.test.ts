@@ -1,9 +1,9 @@
 /** What a task does when somebody removes its container, as `docker system prune` does. */
 import { expect, onTestFinished, test } from "vitest";
 import { MISSING } from "../../shared/domain/volume-identity.ts";
-import { HandClock } from "../../test/lib/hand-clock.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { seededRng } from "../../shared/util/rng.ts";
+import { HandClock } from "../../test/lib/hand-clock.ts";
 import { FakeRuntime } from "../runtime/fake/fake-runtime.ts";
 import { PartRemoved } from "../runtime/runtime.ts";
 import { replay } from "./task-db.ts";
@@ -45,12 +45,7 @@ async function setUp({ Mounts = [], volumes = [] } = {}) {
   const world = {
     runtime,
     status: undefined,
-    async wait() {
-      for (let second = 0; second < 30; second++) {
-        await clock.advance(1_000);
-        await new Promise(setImmediate);
-      }
-    },
+    wait: () => clock.advance(30_000),
     async restart(meanwhile = async () => {}) {
       life?.abort();
       await meanwhile();
@@ -132,7 +127,10 @@ test("after a restart, a task that the managers know as started never runs again
 
 const VOLUME = { Mounts: [{ Type: "volume", Source: "data", Target: "/d" }] };
 const FOLDER = { Type: "bind", Source: "/srv", BindOptions: { CreateMountpoint: true } };
-const checked = (mustExist) => ({ ...VOLUME, volumes: [{ name: "data", identity: "", mustExist }] });
+const checked = (mustExist) => ({
+  ...VOLUME,
+  volumes: [{ name: "data", identity: "", mustExist }],
+});
 
 test.each([
   ["a volume without a home", VOLUME, { volume: MISSING }, "volume data is gone too"],

@@ -17,7 +17,13 @@ import type { Instant, Timer } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import { type HealthStatus, type Observed, PartRemoved, TaskRejected } from "../runtime/runtime.ts";
-import { type EngineStep, nextStep, type TaskView, type Verdict, verdictOfError } from "./next-step.ts";
+import {
+  type EngineStep,
+  nextStep,
+  type TaskView,
+  type Verdict,
+  verdictOfError,
+} from "./next-step.ts";
 import { type TaskHost, TaskSteps } from "./steps-driver.ts";
 
 /** After this many failures, the engine's error fails the task. */

@@ -3,9 +3,9 @@
  * Works without managers.
  */
 
-import { DEFAULT_LOG_LIMIT } from "../../shared/domain/log-limit.ts";
 import { isEngineName } from "../../shared/domain/image-volumes.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
+import { DEFAULT_LOG_LIMIT } from "../../shared/domain/log-limit.ts";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";

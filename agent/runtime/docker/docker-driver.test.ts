@@ -10,6 +10,7 @@ import { DockerRuntime } from "./docker-driver.ts";
 import { ImagePuller } from "./pull-driver.ts";
 
 const { signal } = new AbortController();
+const NEVER = "0001-01-01T00:00:00Z";
 const STATUS_AFTER = { create: "created", start: "running", stop: "exited" };
 
 function taskOf(id: string): RunnableTask {
@@ -27,7 +28,7 @@ async function setUp(status?: string) {
     engine.requests.push(`${kind} ${action}`);
     if (action === "create" && status !== undefined) response.statusCode = 409;
     else engine.status = STATUS_AFTER[action] ?? engine.status;
-    const State = { Status: engine.status, FinishedAt: "2026-01-01T00:00:00Z" };
+    const State = { Status: engine.status, StartedAt: NEVER, FinishedAt: "2026-01-01T00:00:00Z" };
     response.end(JSON.stringify({ Id: "c1", State, Config: { Labels: { [TASK_LABEL]: "t1" } } }));
   });
   const files = {} as never;

@@ -126,7 +126,10 @@ export class DockerRuntime implements Runtime {
     this.#networks = new NodeLocalNetworks(this.#client);
     this.#files = new ContainerFiles(this.#client, options.files);
     this.#logOptions = new LogOptions(this.#client, (reason) =>
-      options.logger.warn({ reason }, "cannot read the engine's log options, so a log is unlimited"),
+      options.logger.warn(
+        { reason },
+        "cannot read the engine's log options, so a log is unlimited",
+      ),
     );
     this.#volumes = new EngineVolumes(this.#client, this.#files);
     this.volumes = isLocal ? this.#volumes : undefined;

@@ -36,7 +36,12 @@ test.each([
   ],
   ["the driver local rotates by itself", { Type: "local" }, false, {}],
   ["syslog would refuse a size", { Type: "syslog" }, false, {}],
-  ["Podman's one file gets the sum", { Type: "k8s-file", Size: "-1B" }, true, { "max-size": "100m" }],
+  [
+    "Podman's one file gets the sum",
+    { Type: "k8s-file", Size: "-1B" },
+    true,
+    { "max-size": "100m" },
+  ],
   ["Podman's own size stays", { Type: "k8s-file", Size: "10.49MB" }, true, {}],
   ["Podman's journal gets nothing", { Type: "journald", Size: "0B" }, true, {}],
 ])("%s", async (_, config, isPodman, Options) => {

@@ -64,7 +64,8 @@ export function observedOfNew(taskId: TaskId, containerId: string): Observed {
 }
 
 function isRemovedUnrun({ Status, StartedAt }: EngineContainer["State"]): boolean {
-  return (Status === "removing" || Status === "dead") && parseInstant(StartedAt) === null;
+  const saysNever = StartedAt !== undefined && parseInstant(StartedAt) === null;
+  return saysNever && (Status === "removing" || Status === "dead");
 }
 
 function isUnusable(state: EngineContainer["State"]): boolean {

@@ -222,7 +222,12 @@ export class ImagePuller {
     // 400: an invalid name, which the pull explains better.
     const request = { expected: [404, 400] };
     const path = `${imagePath(image)}/json`;
-    const found = await this.#client.call<{ Id?: string } | undefined>("GET", path, request, signal);
+    const found = await this.#client.call<{ Id?: string } | undefined>(
+      "GET",
+      path,
+      request,
+      signal,
+    );
     return found && (found.Id ?? "");
   }
 

@@ -60,7 +60,8 @@ export class TaskContainers {
           return { containerId: existing.Id, isNew: false };
         }
         const isHidden = isTaken && existing === undefined;
-        if (!isHidden || this.#clock.now() > untilMs) throw asPartRemoved(error) ?? asRejection(error);
+        if (!isHidden || this.#clock.now() > untilMs)
+          throw asPartRemoved(error) ?? asRejection(error);
         await sleep(this.#clock, REMOVAL_POLL_MS);
       }
     }

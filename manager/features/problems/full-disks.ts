@@ -2,7 +2,12 @@
 
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
-import { fullnessOf, isNearlyFull, type NodeDisk, percentUsed } from "../../../shared/features/problems/disks-topic.ts";
+import {
+  fullnessOf,
+  isNearlyFull,
+  type NodeDisk,
+  percentUsed,
+} from "../../../shared/features/problems/disks-topic.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";

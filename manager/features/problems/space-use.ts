@@ -90,6 +90,9 @@ function stepFor(user: NamedUser, host: string, diskPath: string): NextStep {
       };
     case "skepd":
     case "other":
-      return { text: `Enlarge the disk of ${host}, or see there what takes the room.`, command: du };
+      return {
+        text: `Enlarge the disk of ${host}, or see there what takes the room.`,
+        command: du,
+      };
   }
 }

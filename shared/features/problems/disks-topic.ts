@@ -76,4 +76,3 @@ export function fullnessOf(disk: DiskReport): number {
 export function isNearlyFull(disk: DiskReport): boolean {
   return fullnessOf(disk) >= RELIEVED_PERCENT;
 }
-

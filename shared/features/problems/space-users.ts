@@ -32,7 +32,7 @@ const MAX_TEXT = 400;
 
 export const SPACE_USERS: Shape<readonly Partial<SpaceUser>[]> = list(
   object({
-    kind: choice(SPACE_KINDS),
+    kind: choice(...SPACE_KINDS),
     bytes: integer(0, Number.MAX_SAFE_INTEGER),
     serviceId: string,
     name: string,

@@ -6,11 +6,11 @@ import {
   type DiskUse,
   percentUsed,
 } from "../../../../shared/features/problems/disks-topic.ts";
+import { hostRoot } from "../../../../shared/node/host-root.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import { withTimeout } from "../../../../shared/node/with-timeout.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { CapabilityNode } from "../../../capability/capability.ts";
-import { hostRoot } from "../../../../shared/node/host-root.ts";
 import { EngineClient } from "../../../engine/client-driver.ts";
 import { SpaceMeter } from "./space-driver.ts";
 import { SpaceWatch } from "./space-loop.ts";
