@@ -63,15 +63,25 @@ async function logsAreLimited(): Promise<void> {
   expect((await hosts.first.skep("log-limit", "--max-file", "0")).stderr).toContain("1 to 100");
   await onAll(async (host) => {
     const name = `count-${host.name}`;
-    const script = `until [ -e /go ]; do sleep 0.2; echo; done; for i in $(seq 200); do echo $i ${LINE}; sleep 0.03; done; sleep 1d`;
+    const script = `until [ -e /go ]; do sleep 0.2; echo; done; for i in $(seq 200); do echo $i ${LINE}; sleep 0.05; done; sleep 1d`;
     await create(name, host, script);
     const id = await taskIn("Running", name);
     const logs = ["docker", "-H", hosts.first.host, "service", "logs", "--raw"];
-    const follow = `timeout 25 ${logs.join(" ")} -f ${name} | grep -c x`;
-    const followed = hosts.first.runLong(WAIT_MS, "sh", "-c", follow);
     const container = await host.engine("ps", "-q", "--filter", `label=skep.task.id=${id}`);
-    await host.engine("exec", container, "sh", "-c", "sleep 4; touch /go");
-    expect.soft(Number(await followed), `lines followed on ${host.name}`).toBe(200);
+    const follow = async (on: Host, command: string) => {
+      const script = `timeout 40 ${command} | cut -d' ' -f1 | grep .`;
+      return (await on.runLong(WAIT_MS, "sh", "-c", script)).trim().split("\n").map(Number);
+    };
+    const [followed, ofEngine] = await Promise.all([
+      follow(hosts.first, `${logs.join(" ")} -f ${name}`),
+      follow(host, `docker -H ${host.engineAddress} logs -f ${container}`),
+      host.engine("exec", container, "sh", "-c", "sleep 10; touch /go"),
+    ]);
+    const countOf = (lines: number[]) => `${lines.length} lines, ${new Set(lines).size} different`;
+    console.log(`${host.name}: ${countOf(followed)}; from the engine ${countOf(ofEngine)}`);
+    // At a rotation, the other engines themselves may repeat or drop lines.
+    if (host === hosts.first) expect(followed).toEqual([...Array(200).keys()].map((i) => i + 1));
+    expect([followed[0], followed.at(-1)]).toEqual([1, 200]);
     const kept = (await docker(...logs.slice(3), name)).split("\n");
     expect(kept.length).toBeLessThan(70);
     expect(kept.at(-1)).toMatch(/^200 /);
@@ -94,7 +104,7 @@ async function fullDisksAreExplained(): Promise<void> {
       expect(problem.cause).toContain(`volume data-${host.name} of ${db} (28.6 MiB)`);
       return problem;
     });
-    console.log(cause, next);
+    expect(cause).not.toMatch(/outside its volumes \(\d{3} MiB/);
     await skep(...next.command.split(" ").slice(1));
     await host.runOk("sh", "-c", /`(truncate .*)`/.exec(next.text)[1]);
     await host.runOk("sh", "-c", 'fallocate -l 60M "$0/room" && rm "$0/room"', dataOf(host));

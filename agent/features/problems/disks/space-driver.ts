@@ -35,8 +35,6 @@ export interface SpaceOptions {
 const ASK_MS = 5_000;
 const WALK_MS = 30_000;
 const MAX_FOLDERS = 20;
-/** Where Docker and Podman keep a folder for each container, with its logs. */
-const CONTAINER_FOLDERS = ["containers", "overlay-containers"];
 /** Engines before API 1.42 ignore the types, and measure the volumes too. */
 const USAGE = "/system/df?type=image&type=build-cache";
 
@@ -60,11 +58,12 @@ export class SpaceMeter {
       this.#run(["stat", "-L", "-c", "%m"], root + disk.path, ASK_MS, signal),
     ]);
     const device = await this.#deviceOf(root + disk.path, signal);
-    const logs = new Map<string, number>();
-    for (const name of CONTAINER_FOLDERS) {
-      const sizes = await this.#sizesIn(`${root}${disk.path}/${name}`, device, signal);
-      for (const [id, bytes] of sizes) logs.set(id, bytes);
-    }
+    // Each engine keeps a folder for each container, with its logs.
+    const ofPodman = await this.#sizesIn(`${root}${disk.path}/overlay-containers`, device, signal);
+    const isPodman = ofPodman.size > 0;
+    const logs = isPodman
+      ? ofPodman
+      : await this.#sizesIn(`${root}${disk.path}/containers`, device, signal);
     const volumes = await this.#sizesIn(root + volumesPath, device, signal);
     const bound = boundFolders(listed, [disk.path, dataRoot]).slice(0, MAX_FOLDERS);
     const folders = await this.#sizesOf([dataRoot, ...bound], device, signal);
@@ -74,6 +73,7 @@ export class SpaceMeter {
       volumesPath,
       containers: sized ?? listed,
       usage,
+      isPodman,
       logs,
       logPaths: await this.#logPaths(logs, signal),
       volumes,

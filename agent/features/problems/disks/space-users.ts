@@ -37,6 +37,8 @@ export interface Measures {
   readonly volumesPath: string;
   readonly containers: readonly ListedContainer[];
   readonly usage: EngineUsage;
+  /** Podman counts a container's log in its `SizeRw`. */
+  readonly isPodman: boolean;
   /** By the container's id. */
   readonly logs: Sizes;
   /** The log files of the containers with the largest logs, by id. */
@@ -73,13 +75,16 @@ export function spaceUsers(measures: Measures): readonly SpaceUser[] {
   const { containers, usage, logs, logPaths, volumes, folders, volumesPath } = measures;
   const mounterOf = (isIt: (mount: ListedMount) => boolean): string =>
     serviceOf(containers.find((one) => serviceOf(one) !== "" && one.Mounts?.some(isIt)));
+  const logOf = ({ Id }: ListedContainer): number => logs.get(Id) ?? 0;
+  const layerOf = (one: ListedContainer): number =>
+    (one.SizeRw ?? 0) - (measures.isPodman ? logOf(one) : 0);
   const users: readonly Partial<SpaceUser>[] = [
-    ...byService(containers, ({ Id }) => logs.get(Id) ?? 0).map(({ id, ...user }) => ({
+    ...byService(containers, logOf).map(({ id, ...user }) => ({
       ...user,
       kind: "logs" as const,
       path: logPaths.get(id) ?? "",
     })),
-    ...byService(containers, ({ SizeRw = 0 }) => SizeRw).map((user) => ({
+    ...byService(containers, layerOf).map((user) => ({
       ...user,
       kind: "layer" as const,
     })),

@@ -5,7 +5,7 @@ import { silentLogger } from "../../../../shared/util/logger.ts";
 import { tempFolder } from "../../../../test/lib/temp-folder.ts";
 import { SpaceMeter } from "./space-driver.ts";
 import { SpaceWatch } from "./space-loop.ts";
-import { boundFolders } from "./space-users.ts";
+import { boundFolders, spaceUsers } from "./space-users.ts";
 
 const { signal } = new AbortController();
 const MIB = 2 ** 20;
@@ -58,6 +58,18 @@ test("adds up a disk by kind and service", async () => {
 test("measures the volumes without an engine", async () => {
   const { lines } = await measured(false);
   expect(lines).toEqual(["other 27", "volume data 7", "old-copy data.old.t1 6"]);
+});
+
+test("does not count Podman's log as the container's files too", () => {
+  const containers = [{ Id: "c", SizeRw: 90 }];
+  const nothing = { usage: {}, logPaths: new Map(), volumes: [], folders: [] };
+  const logs = new Map([["c", 80]]);
+  expect(spaceUsers({ ...nothing, usedBytes: 90, containers, logs, isPodman: true })).toMatchObject(
+    [
+      { kind: "logs", bytes: 80 },
+      { kind: "layer", bytes: 10 },
+    ],
+  );
 });
 
 test("counts no bound folder twice, and none that a task only reads", () => {
