@@ -2,17 +2,24 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { NOT_RUN_AGAIN } from "../shared/domain/start-condition.ts";
+import { verdictOf } from "../shared/domain/verdict/verdict.ts";
+import type { Problem } from "../shared/features/problems/problem.ts";
 import { plainLine } from "../shared/util/plain-text.ts";
-import type { ApiNode, ApiService, ApiTask } from "./commands/api-types.ts";
+import { isJob, nodesAmong, serviceFacts } from "./api-verdict.ts";
+import type { ApiNode, ApiService } from "./commands/api-types.ts";
 import type { CliContext } from "./context.ts";
-import { filtersQuery } from "./context.ts";
 import { CliError, EXIT } from "./exit.ts";
+import { adviceLines, noticeOf } from "./features/problems/problem-text.ts";
+import { outlastProblems, WaitProblems } from "./features/problems/wait-driver.ts";
+import { countArrived, type MarkedTask, type Obstacle, obstacleOf, rolloutOf } from "./rollout.ts";
+import { readTasks } from "./rollout-driver.ts";
 
 export interface ConvergeProgress {
   readonly running: number;
   readonly desired: number;
   readonly reason: string;
   readonly done: boolean;
+  readonly obstacle: Obstacle | undefined;
   /** Why the update was paused. */
   readonly failed: string;
   /** Why the managers are rolling the update back. */
@@ -27,40 +34,31 @@ const STABLE_MS = 2000;
 
 export function progressOf(
   service: ApiService,
-  tasks: readonly ApiTask[],
+  tasks: readonly MarkedTask[],
   nodes: readonly ApiNode[],
 ): ConvergeProgress {
-  const update = service.UpdateStatus;
-  const down = new Set(nodes.filter(({ Status }) => Status.State === "down").map(({ ID }) => ID));
-  const isAway = (task: ApiTask): boolean =>
-    down.has(task.NodeID ?? "") && task.Status.State !== "complete";
-  const current = tasks.filter(
-    (task) => ["running", "complete"].includes(task.DesiredState) && !isAway(task),
-  );
-  const job = service.Spec.Mode?.ReplicatedJob;
-  const goal =
-    job === undefined && service.Spec.Mode?.GlobalJob === undefined ? "running" : "complete";
-  const running = current.filter((task) => task.Status.State === goal).length;
-  const usable = nodes.filter(
-    (node) => node.Status.State === "ready" && node.Spec.Availability === "active",
-  ).length;
-  const replicas = service.Spec.Mode?.Replicated?.Replicas ?? job?.TotalCompletions;
-  const desired = replicas ?? Math.max(current.length, usable > 0 ? 1 : 0);
-  const waiting = current.find((task) => task.Status.State !== goal);
-  const failure = tasks.find((task) => (task.Status.Err ?? "") !== "");
-  const state = update?.State ?? "";
+  const { State: state = "", Message: message = "" } = service.UpdateStatus ?? {};
+  const nodeOf = nodesAmong(nodes);
+  const rollout = rolloutOf(serviceFacts(service, tasks), tasks, nodeOf);
+  const { facts, replicas } = rollout;
+  const running = countArrived(rollout, isJob(service.Spec));
+  // As in Docker, a global service needs a task. The managers may not have made one yet.
+  const isUsable = ({ Status, Spec }: ApiNode): boolean =>
+    Status.State === "ready" && Spec.Availability === "active";
+  const least = facts.mode.startsWith("global") && nodes.some(isUsable) ? 1 : 0;
+  const desired = Math.max(replicas.wanted, least);
   const underWay = state === "updating" || state === "rollback_started";
   const isPaused = ["paused", "rollback_paused"].includes(state);
-  const message = update?.Message ?? "";
   return {
     running,
     desired,
-    reason: waiting?.Status.Err || waiting?.Status.Message || failure?.Status.Err || "",
-    done: (running >= desired && !underWay) || update?.Message === NOT_RUN_AGAIN,
+    reason: verdictOf(facts, replicas, nodeOf, []).reason,
+    done: (running >= desired && !underWay) || message === NOT_RUN_AGAIN,
+    obstacle: obstacleOf(rollout),
     failed: isPaused ? `service update paused: ${message}` : "",
     rolledBack:
       state === "rollback_started" && message.startsWith("update rolled back") ? message : "",
-    schedule: goal === "complete" && state === "completed" ? (update?.Message ?? "") : "",
+    schedule: isJob(service.Spec) && state === "completed" ? message : "",
   };
 }
 
@@ -80,14 +78,43 @@ function isUndone({ UpdateStatus: status }: ApiService, { earlier, goesBack }: W
 }
 
 /** For a rollback whose own message was not seen: it may end between two polls. */
-async function rollbackReason(context: CliContext, id: string): Promise<string> {
-  const query = { filters: filtersQuery([`service=${id}`]) };
-  const tasks = await context.api().call<ApiTask[]>("/tasks", { query });
-  const newest = tasks
-    .filter(({ Status }) => Status.Err)
-    .toSorted((a, b) => Date.parse(b.CreatedAt ?? "") - Date.parse(a.CreatedAt ?? ""))[0];
+function rollbackReason(tasks: readonly MarkedTask[]): string {
+  const newest = tasks.findLast(({ Status }) => Status.Err);
   const error = newest && `. The last task that failed was ${newest.ID}: ${newest.Status.Err}`;
   return `update rolled back${error ?? ""}`;
+}
+
+/** Shows the progress in one line, which a terminal redraws. */
+class ProgressLine {
+  readonly #context: CliContext;
+  readonly #isQuiet: boolean;
+  #last = "";
+
+  constructor(context: CliContext, isQuiet: boolean) {
+    this.#context = context;
+    this.#isQuiet = isQuiet;
+  }
+
+  show(line: string): void {
+    if (this.#isQuiet || line === this.#last) return;
+    this.#last = line;
+    const { interactive, rawNote, note } = this.#context;
+    if (interactive) rawNote(`\r\u001b[K${plainLine(line, process.stderr.columns || 80)}`);
+    else note(`${plainLine(line)}\n`);
+  }
+
+  /** This line stays. */
+  say(line: string): void {
+    if (this.#isQuiet) return;
+    this.end();
+    this.#context.note(`${line}\n`);
+  }
+
+  end(): void {
+    if (!this.#context.interactive || this.#last === "") return;
+    this.#last = "";
+    this.#context.note("\n");
+  }
 }
 
 export async function waitUntilConverged(
@@ -95,61 +122,76 @@ export async function waitUntilConverged(
   id: string,
   wait: Wait,
 ): Promise<void> {
-  const { quiet, timeoutMs } = wait;
-  const api = context.api();
-  const deadline = context.now() + timeoutMs;
-  let last = "";
-  let rolledBack = "";
-  let stableSince: number | undefined;
-  const show = (line: string): void => {
-    if (quiet || line === last) return;
-    last = line;
-    if (context.interactive)
-      context.rawNote(`\r\u001b[K${plainLine(line, process.stderr.columns || 80)}`);
-    else context.note(`${plainLine(line)}\n`);
-  };
+  const deadline = context.now() + wait.timeoutMs;
+  const line = new ProgressLine(context, wait.quiet);
   try {
-    while (true) {
-      const service = await api.call<ApiService>(`/services/${id}`);
-      const filters = filtersQuery([`service=${id}`, "_up-to-date=true"]);
-      const tasks = await api.call<ApiTask[]>("/tasks", { query: { filters } });
-      const nodes = await api.call<ApiNode[]>("/nodes");
-      const progress = progressOf(service, tasks, nodes);
-      const { Name } = service.Spec;
-      if (progress.failed !== "") {
-        const next = `\`skep why ${Name}\` says why, and \`skep update resume ${Name}\` goes on`;
-        throw new CliError(EXIT.notConverged, `${plainLine(progress.failed)}. ${next}`);
-      }
-      rolledBack ||= progress.rolledBack;
-      if (isUndone(service, wait)) rolledBack ||= await rollbackReason(context, id);
-      if (rolledBack !== "" && progress.done) {
-        throw new CliError(EXIT.notConverged, `${Name}: ${plainLine(rolledBack)}`);
-      }
-      if (progress.schedule !== "") {
-        show(progress.schedule);
-        return;
-      }
-      const why = progress.done ? "" : ` ${progress.reason}`;
-      show(`overall progress: ${progress.running} out of ${progress.desired} tasks${why}`);
-      stableSince = progress.done ? (stableSince ?? context.now()) : undefined;
-      if (stableSince !== undefined && context.now() - stableSince >= STABLE_MS) break;
-      if (context.now() >= deadline) {
-        const failure = `not converged within the time given:${plainLine(why)}`.replace(
-          /[:. ]+$/,
-          "",
-        );
-        const next = `The cluster keeps trying: see \`skep why ${Name}\``;
-        throw new CliError(EXIT.notConverged, `${failure}. ${next}`);
-      }
-      await sleep(POLL_MS, undefined, { signal: context.signal });
-    }
-    show("verify: Service converged");
+    const service = await follow(context, id, wait, deadline, line);
+    if (service === undefined) return;
+    await outlastProblems(context, [service], deadline, (text) => line.say(text));
+    line.show("verify: Service converged");
   } catch (error) {
     if (context.signal.aborted) {
       throw new CliError(EXIT.interrupted, "The operation continues in the background.");
     }
     throw error;
   } finally {
-    if (!quiet && context.interactive) context.note("\n");
+    line.end();
   }
+}
+
+/** Returns the service once it has converged. Undefined for a job that does not run now. */
+async function follow(
+  context: CliContext,
+  id: string,
+  wait: Wait,
+  deadline: number,
+  line: ProgressLine,
+): Promise<ApiService | undefined> {
+  const api = context.api();
+  const listed = new WaitProblems(context);
+  const told = new Set<string>();
+  let rolledBack = "";
+  let stableSince: number | undefined;
+  while (true) {
+    const service = await api.call<ApiService>(`/services/${id}`);
+    const tasks = await readTasks(context, [id]);
+    const progress = progressOf(service, tasks, await api.call<ApiNode[]>("/nodes"));
+    const { running, desired, reason, done, obstacle } = progress;
+    const { Name } = service.Spec;
+    if (progress.failed !== "") {
+      const next = `\`skep why ${Name}\` says why, and \`skep update resume ${Name}\` goes on`;
+      throw new CliError(EXIT.notConverged, `${plainLine(progress.failed)}. ${next}`);
+    }
+    rolledBack ||= progress.rolledBack;
+    if (isUndone(service, wait)) rolledBack ||= rollbackReason(tasks);
+    if (rolledBack !== "" && done) {
+      throw new CliError(EXIT.notConverged, `${Name}: ${plainLine(rolledBack)}`);
+    }
+    if (progress.schedule !== "") {
+      line.show(progress.schedule);
+      return undefined;
+    }
+    const why = done || reason === "" ? "" : `: ${reason}`;
+    line.show(`overall progress: ${running} out of ${desired} tasks${why}`);
+    const now = context.now();
+    stableSince = done ? (stableSince ?? now) : undefined;
+    if (stableSince !== undefined && now - stableSince >= STABLE_MS) return service;
+    const awaited = { id: service.ID, hasArrived: done, obstacle };
+    const { problems, blocker } = await listed.look([awaited], now);
+    if (blocker !== undefined) throw failure(`${Name} cannot converge.`, [blocker.problem]);
+    if (now >= deadline) {
+      const next = `The cluster keeps trying: see \`skep why ${Name}\``;
+      throw failure(`not converged within the time given${why}. ${next}`, problems);
+    }
+    for (const problem of problems.filter((one) => !told.has(one.id))) {
+      told.add(problem.id);
+      line.say(noticeOf(problem));
+    }
+    await sleep(POLL_MS, undefined, { signal: context.signal });
+  }
+}
+
+function failure(message: string, problems: readonly Problem[]): CliError {
+  const lines = problems.flatMap((one) => [plainLine(one.title), ...adviceLines(one)]);
+  return new CliError(EXIT.notConverged, [message, ...lines].join("\n"));
 }

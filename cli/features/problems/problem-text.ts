@@ -33,16 +33,30 @@ export function problemLines(problem: Problem, nowMs: Instant, style: Style): re
   const { severity, title, startedMs, cause, evidence, next } = problem;
   const word = painted(style, SEVERITY_COLOURS[severity], `${severity.toUpperCase()}:`);
   const details = [...evidenceLines(evidence, nowMs, style), ...consequenceLines(problem, style)];
-  // A command stays on one line, so that it can be pasted.
-  const command =
-    next.command === undefined ? [] : [painted(style, "cyan", plainLine(next.command))];
   return [
     `${word} ${painted(style, "bold", plainLine(title))}`,
     ...labelled("Since", [`${formatAge(nowMs - startedMs)} ago, ${timeText(startedMs)}`]),
     ...labelled("Cause", wrapped(cause, style)),
     ...(style.isBrief === true ? [] : details),
-    ...labelled("Next", [...wrapped(next.text, style), ...command]),
+    ...nextLines(next, style),
   ];
+}
+
+/** The cause and the next step, for a command whose wait has met the problem. */
+export function adviceLines({ cause, next }: Problem): readonly string[] {
+  const style = { hasColours: false, columns: Number.POSITIVE_INFINITY };
+  return [...labelled("Cause", wrapped(cause, style)), ...nextLines(next, style)];
+}
+
+/** A command stays on one line, so that it can be pasted. */
+function nextLines({ text, command }: Problem["next"], style: Style): readonly string[] {
+  const pasted = command === undefined ? [] : [painted(style, "cyan", plainLine(command))];
+  return labelled("Next", [...wrapped(text, style), ...pasted]);
+}
+
+/** For a wait that goes on beside the problem. */
+export function noticeOf({ title, cause }: Problem): string {
+  return plainLine(`problem: ${title}. ${cause}`);
 }
 
 /** Like 2026-01-02T15:04:05Z, which `--since` takes. */

@@ -4,16 +4,26 @@ import { awaitStack } from "./await-stack.ts";
 import { node, resultOf, service, snapshotOf, task } from "./waiting/testing.ts";
 
 const WEB = service("web", [task("t", "running", { ServiceID: "web" })]);
-const ANSWERS = { "/services": [WEB], "/tasks": WEB.tasks, "/nodes": [node(1)], "/info": {} };
+const ANSWERS = {
+  "/services": [WEB],
+  "/tasks": WEB.tasks,
+  "/nodes": [node(1)],
+  "/info": {},
+  "/skep/v1/problems": { problems: [] },
+};
 
 /** Each look at the clock moves it by two seconds. `before` may fail a request. */
-function wait(before: (now: number, interrupt: AbortController) => void, timeoutMs = 60_000) {
+function wait(
+  before: (now: number, interrupt: AbortController) => void,
+  timeoutMs = 60_000,
+  answers = {},
+) {
   const interrupt = new AbortController();
   const printed: string[] = [];
   let now = 0;
   const call = async (path: string) => {
     before(now, interrupt);
-    return ANSWERS[path];
+    return { ...ANSWERS, ...answers }[path];
   };
   const context = {
     api: () => ({ call, target: { name: "unix:///skep.sock" } }),
@@ -62,4 +72,43 @@ test("says at Ctrl-C that the deploy goes on", async () => {
     exitCode: EXIT.interrupted,
     message: expect.stringContaining("The cluster goes on with shop"),
   });
+});
+
+const GONE = {
+  id: "gone",
+  kind: "waiting-volume",
+  title: "shop_web waits for its volume",
+  cause: "The volume shop_data is gone.",
+  needsAction: true,
+  next: { text: "Restore its backup.", command: "skep volume restore shop_data" },
+  services: [{ id: "web" }],
+};
+
+test("ends with a problem that needs a person, and offers its next step", async () => {
+  const { ended } = wait(() => {}, 600_000, {
+    "/tasks": [task("t", "ready", { ServiceID: "web", Err: "volume shop_data is gone" })],
+    "/skep/v1/problems": { problems: [GONE] },
+    "/skep/v1/why/shop_web": { Waiting: [] },
+  });
+  await expect(ended).rejects.toMatchObject({
+    exitCode: EXIT.notConverged,
+    message: expect.stringContaining(`shop did not come up.
+
+shop_web: waits for its volume
+  Cause:    The volume shop_data is gone.
+  Next:     Restore its backup.
+            skep volume restore shop_data
+`),
+  });
+});
+
+test("says that the stack is up only after the end of the problem that it has cured", async () => {
+  const list = { problems: [GONE] };
+  const cure = (now: number) => now > 22_000 && Object.assign(list, { problems: [] });
+  const { ended, printed } = wait(cure, 600_000, { "/skep/v1/problems": list });
+  await ended;
+  expect(printed.slice(-2)).toEqual([
+    "Waiting for the end of an earlier problem: shop_web waits for its volume\n",
+    "shop is up.\n",
+  ]);
 });

@@ -1,9 +1,13 @@
 /** Waits until the services of a deploy run, and shows their progress. waiting/README.md has the rules. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StackResult } from "../../../shared/domain/stack.ts";
+import type { Problem } from "../../../shared/features/problems/problem.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { type CliContext, warn } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
+import { adviceLines, noticeOf } from "../problems/problem-text.ts";
+import { outlastProblems, WaitProblems } from "../problems/wait-driver.ts";
+import { names } from "../problems/wait-rules.ts";
 import { addressLines } from "./waiting/addresses.ts";
 import { ProgressDisplay } from "./waiting/display.ts";
 import {
@@ -14,10 +18,17 @@ import {
 } from "./waiting/read-driver.ts";
 import { culpritsOf, describeOutcome, type Ending } from "./waiting/report.ts";
 import type { Snapshot } from "./waiting/snapshot.ts";
-import { judgeStack, type StackProgress } from "./waiting/stack-progress.ts";
+import { awaitedOf, failedBy, judgeStack, type StackProgress } from "./waiting/stack-progress.ts";
 import { afterOutage, applySnapshot, newWatch } from "./waiting/watch.ts";
 
 const POLL_MS = 400;
+
+interface Followed {
+  readonly snapshot: Snapshot;
+  readonly progress: StackProgress;
+  /** Those that the wait has ended with. */
+  readonly problems: readonly Problem[];
+}
 
 /** Throws a CliError unless every service of `result` runs or has completed. */
 export async function awaitStack(
@@ -27,11 +38,16 @@ export async function awaitStack(
   timeoutMs: number,
 ): Promise<void> {
   const display = new ProgressDisplay(context.rawNote, context.interactive && process.stderr);
+  const deadline = context.now() + timeoutMs;
   try {
-    const { snapshot, progress } = await follow(context, display, name, result, timeoutMs);
+    const { snapshot, progress, problems } = await follow(context, display, name, result, deadline);
     display.finish();
     const ending = { stack: name, result, snapshot, progress, timeoutMs };
-    if (progress.outcome !== "done") throw await failure(context, ending);
+    if (progress.outcome !== "done") throw await failure(context, ending, problems);
+    const deployed = result.Changes.filter(({ Kind }) => Kind === "service").map(
+      ({ ID }) => snapshot.services.get(ID) ?? { ID },
+    );
+    await outlastProblems(context, deployed, deadline, (line) => context.note(`${line}\n`));
     const addresses = addressLines(snapshot, await readClusterHost(context, snapshot));
     context.write([`${name} is up.`, ...addresses, ""].join("\n"));
     for (const warning of await readSiteWarnings(context, snapshot)) {
@@ -53,9 +69,9 @@ async function follow(
   display: ProgressDisplay,
   name: string,
   result: StackResult,
-  timeoutMs: number,
-): Promise<{ readonly snapshot: Snapshot; readonly progress: StackProgress }> {
-  const deadline = context.now() + timeoutMs;
+  deadline: number,
+): Promise<Followed> {
+  const listed = new WaitProblems(context);
   let watch = newWatch(result);
   while (true) {
     const began = context.now();
@@ -67,13 +83,22 @@ async function follow(
     context.signal.throwIfAborted();
     const now = context.now();
     if ("snapshot" in read) {
-      watch = applySnapshot(watch, read.snapshot, now);
-      const progress = judgeStack(watch, read.snapshot, now);
-      display.show(progress.services);
+      const { snapshot } = read;
+      watch = applySnapshot(watch, snapshot, now);
+      const progress = judgeStack(watch, snapshot, now);
+      const { problems, blocker } = await listed.look(awaitedOf(progress), now);
+      if (blocker !== undefined && progress.outcome !== "failed") {
+        const failed = failedBy(blocker, progress);
+        display.show(failed.services);
+        return { snapshot, progress: failed, problems: [blocker.problem] };
+      }
       // Tasks that began to run in time are watched to the end.
       const goesOn =
         progress.outcome === "settling" || (progress.outcome === "waiting" && now < deadline);
-      if (!goesOn) return { snapshot: read.snapshot, progress };
+      display.show(progress.services, goesOn ? problems.map(noticeOf) : []);
+      // Any other failure has its own explanation.
+      const untold = progress.outcome === "waiting" ? problems : [];
+      if (!goesOn) return { snapshot, progress, problems: untold };
     } else if (now < deadline) {
       watch = afterOutage(watch);
       display.warn(`no answer from the cluster, trying again: ${read.problem}`);
@@ -87,11 +112,19 @@ async function follow(
   }
 }
 
-async function failure(context: CliContext, ending: Ending): Promise<CliError> {
+async function failure(
+  context: CliContext,
+  ending: Ending,
+  problems: readonly Problem[],
+): Promise<CliError> {
   const evidence = await Promise.all(
-    culpritsOf(ending.progress).map(
-      async ({ id, name, task }) => [id, await readEvidence(context, name, task)] as const,
-    ),
+    culpritsOf(ending.progress).map(async ({ id, name, task }) => {
+      const found = await readEvidence(context, name, task);
+      const advice = problems.filter((problem) => names(problem, id)).flatMap(adviceLines);
+      // The report indents its remarks.
+      const remarks = [...advice.map((line) => line.slice(2)), ...found.remarks];
+      return [id, { ...found, remarks }] as const;
+    }),
   );
   return new CliError(EXIT.notConverged, describeOutcome(ending, new Map(evidence)));
 }

@@ -118,7 +118,11 @@ describe("a group that does not become healthy", () => {
     const { kind, reason } = await moveGroup(world.ports, TIMEOUT_MS);
     expect(kind).toBe("returned");
     expect(world.said).toContain(`${failing} | its last words`);
-    expect(reason).toMatch(new RegExp(`${failing} runs 0 of \\d \\(on [abc]: exit 1\\)`));
+    expect(reason).toMatch(
+      new RegExp(
+        `${failing} runs 0 of \\d \\(on [abc]: its task ended: exit 1, and starts again\\)`,
+      ),
+    );
     expectAtRest(world, "swarm");
   });
 

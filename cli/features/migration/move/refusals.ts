@@ -1,6 +1,7 @@
 /** Says why a group must not begin to move, or to go back. */
 
-import { isJob as isJobSpec } from "../../stacks/waiting/snapshot.ts";
+import { isShort } from "../../../../shared/domain/verdict/verdict.ts";
+import { isJob as isJobSpec } from "../../../api-verdict.ts";
 import { hostnameOf, isLive } from "../swarm/snapshot.ts";
 import { imageOf, lossesOfBack, pinOf, specDifferences } from "./differences.ts";
 import {
@@ -18,7 +19,7 @@ import {
 import { isSamePlaces, perSlotSourceOf, renumbered, survey } from "./places.ts";
 import { firstOf } from "./steps.ts";
 import { isNoted, specDigest } from "./swarm-spec.ts";
-import { countUp, neededTasks, stateOf } from "./waits.ts";
+import { neededTasks, replicasIn, stateOf } from "./waits.ts";
 
 /** A node that does not answer may run a task that nobody can stop. */
 export function troubleOfNodes(facts: Facts): string | undefined {
@@ -99,7 +100,7 @@ export function isIdle(member: Member): boolean {
   const { swarm } = member;
   if (isNoted(swarm.spec) || swarm.tasks.some(isLive)) return false;
   if (isJob(member) || neededTasks(member, "swarm") === 0) return true;
-  return mayComplete(swarm.spec) && countUp(member, "swarm") >= neededTasks(member, "swarm");
+  return mayComplete(swarm.spec) && !isShort(replicasIn(member, "swarm"));
 }
 
 export function isJob({ swarm: { spec } }: Member): boolean {

@@ -2,7 +2,16 @@
 
 import { isBind, plainPath, USUAL_SOCKETS } from "../../../../shared/domain/api-access.ts";
 import { DEFAULTS } from "../../../../shared/domain/spec.ts";
+import { isTerminal } from "../../../../shared/domain/task-state.ts";
+import {
+  describeGap,
+  type NodeOf,
+  type Replicas,
+  replicasOf,
+} from "../../../../shared/domain/verdict/replicas.ts";
+import { isShort } from "../../../../shared/domain/verdict/verdict.ts";
 import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
+import { serviceFacts, versionedFacts } from "../../../api-verdict.ts";
 import type { ApiTask } from "../../../commands/api-types.ts";
 import { isLive } from "../swarm/snapshot.ts";
 import {
@@ -23,7 +32,7 @@ import {
   wayOf,
 } from "./facts.ts";
 import { firstOf, type Step, type Waited } from "./steps.ts";
-import { replicasOf, settled } from "./swarm-spec.ts";
+import { settled, replicasOf as writtenReplicas } from "./swarm-spec.ts";
 
 /** A task without a health check counts as running before its program listens. */
 export const WARM_UP_MS = 2_000;
@@ -169,28 +178,29 @@ export function hasMeshPorts({ skep }: Member): boolean {
 
 export function neededTasks(member: Member, cluster: ClusterName): number {
   const { spec } = member[cluster];
-  if (spec.Mode?.Global === undefined) return replicasOf(settled(spec));
+  if (spec.Mode?.Global === undefined) return writtenReplicas(settled(spec));
   const wanted = new Set(wantedTasks(member[cluster]).map(nodeIdOf));
   return Math.max(wanted.size, member.migration.places.length);
 }
 
-function upTasks(member: Member, cluster: ClusterName): readonly ApiTask[] {
-  const side = member[cluster];
-  // A server that has exited with 0 must not take a port.
-  const mayEnd = mayComplete(side.spec) && (wayOf(member) !== "overlap" || !hasMeshPorts(member));
-  const isDone = ({ Status, DesiredState }: ApiTask): boolean =>
-    Status.State === "complete" && DesiredState !== "remove" && mayEnd;
-  const running = wantedTasks(side).filter(({ Status }) => Status.State === "running");
-  return [...running, ...side.tasks.filter(isDone)];
-}
+/** A node that does not answer may still run its tasks, so `isReported` is asked as well. */
+const ANY_NODE: NodeOf = (name) => ({ name, state: "ready", availability: "active" });
 
-export function countUp(member: Member, cluster: ClusterName): number {
-  return new Set(upTasks(member, cluster).map(({ Slot, NodeID }) => Slot || NodeID)).size;
+/** The migration knows how many tasks it needs, also while the spec says 0 or fits no node. */
+export function replicasIn(member: Member, cluster: ClusterName): Replicas {
+  const { id, spec, tasks } = member[cluster];
+  // A server that has exited with 0 must not take a port.
+  const mayEnd = mayComplete(spec) && (wayOf(member) !== "overlap" || !hasMeshPorts(member));
+  const wanted = neededTasks(member, cluster);
+  const own = serviceFacts({ ID: id, Spec: spec }, tasks);
+  const service = { ...own, role: mayEnd ? "command" : "server", replicas: wanted } as const;
+  // A Swarm keeps the ended tasks of nodes that a global service has left.
+  return { ...replicasOf(service, versionedFacts(tasks), ANY_NODE), wanted };
 }
 
 function isHealthy(facts: Facts, member: Member, cluster: ClusterName): boolean {
   return (
-    countUp(member, cluster) >= neededTasks(member, cluster) &&
+    !isShort(replicasIn(member, cluster)) &&
     wantedTasks(member[cluster]).every((task) => isReported(facts, task))
   );
 }
@@ -220,12 +230,18 @@ function failuresOf(member: Member, cluster: ClusterName): readonly ApiTask[] {
     .sort((a, b) => Date.parse(b.Status.Timestamp ?? "") - Date.parse(a.Status.Timestamp ?? ""));
 }
 
-/** Like "shop_db runs 0 of 1 (on node-2: task: non-zero exit (1))". */
+/** Like "shop_db runs 0 of 1 (on node-2: its task exited with code 1, and starts again)". */
 export function stateOf(facts: Facts, member: Member, cluster: ClusterName): string {
-  const count = `${member.name} runs ${countUp(member, cluster)} of ${neededTasks(member, cluster)}`;
-  const tasks = [...wantedTasks(member[cluster]), ...failuresOf(member, cluster)];
-  const task = tasks.find(({ Status }) => Status.Err);
-  return task === undefined ? count : `${count} (${errorOf(facts, task)})`;
+  const { ready, idle, wanted, gaps } = replicasIn(member, cluster);
+  const count = `${member.name} runs ${ready + idle.length} of ${wanted}`;
+  // A slot that the service has given up may still have its ended tasks.
+  const gap = gaps.find(({ task }) => task.desired !== "shutdown") ?? gaps[0];
+  if (gap === undefined || ready + idle.length >= wanted) return count;
+  const hostnameOf = (id: string): string => nodeOf(facts, id)?.hostname ?? id;
+  const reason = describeGap(gap, (id) => ANY_NODE(hostnameOf(id)));
+  const told = gap.kind === "failed" ? (gap.before ?? gap.task) : gap.task;
+  const place = isTerminal(told.state) && told.node !== "" ? `on ${hostnameOf(told.node)}: ` : "";
+  return `${count} (${place}${reason})`;
 }
 
 export function errorOf(facts: Facts, { NodeID, Status }: ApiTask): string {

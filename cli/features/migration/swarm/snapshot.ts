@@ -10,8 +10,8 @@ import type {
   ServiceSpec,
   SwarmSpec,
 } from "../../../../shared/domain/spec.ts";
+import { isJob as isJobSpec } from "../../../api-verdict.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../../commands/api-types.ts";
-import { isJob as isJobSpec } from "../../stacks/waiting/snapshot.ts";
 import { withoutKeptVolumes } from "../move/kept-volumes.ts";
 
 interface Versioned {

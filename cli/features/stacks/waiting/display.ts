@@ -17,6 +17,7 @@ const MARKS: Readonly<Record<ServiceProgress["state"], string>> = {
   canary: "!",
   failed: "✘",
 };
+const MAX_WARNINGS = 3;
 const MAX_TEXT = 500;
 const CLEAR_BELOW = "\u001b[J";
 /** A line with wide characters must not wrap, or the next drawing would start in the wrong row. */
@@ -26,7 +27,7 @@ export class ProgressDisplay {
   readonly #write: (text: string) => void;
   readonly #terminal: Terminal | false;
   #services: readonly ServiceProgress[] = [];
-  #warning: string | undefined;
+  #warnings: readonly string[] = [];
   #shown: readonly string[] = [];
   #isFinished = false;
 
@@ -35,15 +36,16 @@ export class ProgressDisplay {
     this.#terminal = terminal;
   }
 
-  show(services: readonly ServiceProgress[]): void {
+  /** @param warnings stand below the services */
+  show(services: readonly ServiceProgress[], warnings: readonly string[] = []): void {
     this.#services = services;
-    this.#warning = undefined;
+    this.#warnings = warnings.slice(0, MAX_WARNINGS);
     this.#draw();
   }
 
   /** The warning stays below the services until the next `show`. */
   warn(text: string): void {
-    this.#warning = text;
+    this.#warnings = [text];
     this.#draw();
   }
 
@@ -70,7 +72,7 @@ export class ProgressDisplay {
 
   /** The cursor can't go back to rows that have scrolled away, so unfinished services come first. */
   #fitted({ columns, rows }: Terminal): readonly string[] {
-    const room = Math.max(1, (rows || 24) - 3);
+    const room = Math.max(1, (rows || 24) - 2 - Math.max(1, this.#warnings.length));
     const isDone = ({ state }: ServiceProgress): number => Number(state === "done");
     const hidden = this.#services.length - room;
     const first = this.#services.toSorted((a, b) => isDone(a) - isDone(b)).slice(0, room);
@@ -90,8 +92,7 @@ export class ProgressDisplay {
       ({ state, name, count, text }) =>
         `${MARKS[state]} ${name.padEnd(width)}  ${count.padEnd(3)}  ${text}`,
     );
-    const warnings = this.#warning === undefined ? [] : [this.#warning];
-    return [...lines, ...warnings].map((line) => plainLine(line, MAX_TEXT));
+    return [...lines, ...this.#warnings].map((line) => plainLine(line, MAX_TEXT));
   }
 }
 

@@ -3,6 +3,7 @@
 import type { WhyReport } from "../../../../shared/domain/plan-report.ts";
 import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
 import type { StackChange } from "../../../../shared/domain/stack.ts";
+import { isUnhealthy } from "../../../../shared/domain/verdict/task-words.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import { hasRoutes } from "../../../../shared/features/sites/labels.ts";
 import { systemClock } from "../../../../shared/node/clock.ts";
@@ -10,17 +11,16 @@ import { bounded } from "../../../../shared/node/with-timeout.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
+import { taskFacts } from "../../../api-verdict.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../../commands/api-types.ts";
 import { type CliContext, filtersQuery } from "../../../context.ts";
 import { CliError, EXIT } from "../../../exit.ts";
 import { framesOf, isMultiplexed } from "../../../frames.ts";
+import { readTasks } from "../../../rollout-driver.ts";
 import { type Evidence, LOG_LINES } from "./report.ts";
-import type { Snapshot, StackTask } from "./snapshot.ts";
-import { isUnhealthy } from "./task-words.ts";
+import type { Snapshot } from "./snapshot.ts";
 
 const ANSWER_MS = 10_000;
-/** The ids travel in the URL, whose length is limited. */
-const SERVICES_A_REQUEST = 100;
 const MAX_NODES_EXPLAINED = 10;
 
 function get<Answer>(context: CliContext, path: string, filters?: string[]): Promise<Answer> {
@@ -37,12 +37,14 @@ export async function readSnapshot(
   const ids = awaited.map(({ ID }) => ID);
   const readServices = (): Promise<ApiService[]> =>
     get(context, "/services", [`label=${STACK_LABEL}=${stack}`]);
-  const tasks = await readTasks(context, ids).catch(async (error: unknown) => {
+  const timeout = { timeoutMs: ANSWER_MS };
+  const tasks = await readTasks(context, ids, timeout).catch(async (error: unknown) => {
     if (!(error instanceof CliError) || error.exitCode !== EXIT.notFound) throw error;
     const left = new Set((await readServices()).map(({ ID }) => ID));
     return readTasks(
       context,
       ids.filter((id) => left.has(id)),
+      timeout,
     );
   });
   const [services, nodes] = await Promise.all([readServices(), get<ApiNode[]>(context, "/nodes")]);
@@ -55,18 +57,6 @@ export async function readSnapshot(
     ),
     nodes: new Map(nodes.map((node) => [node.ID, node])),
   };
-}
-
-async function readTasks(context: CliContext, ids: readonly string[]): Promise<StackTask[]> {
-  const tasks: StackTask[] = [];
-  for (let at = 0; at < ids.length; at += SERVICES_A_REQUEST) {
-    const filters = ids.slice(at, at + SERVICES_A_REQUEST).map((id) => `service=${id}`);
-    const all = await get<ApiTask[]>(context, "/tasks", filters);
-    const current = await get<ApiTask[]>(context, "/tasks", [...filters, "_up-to-date=true"]);
-    const upToDate = new Set(current.map(({ ID }) => ID));
-    for (const task of all) tasks.push({ ...task, isUpToDate: upToDate.has(task.ID) });
-  }
-  return tasks.sort((a, b) => Date.parse(a.CreatedAt ?? "") - Date.parse(b.CreatedAt ?? ""));
 }
 
 /** A part that can't be read becomes a remark, because the failure itself must be reported. */
@@ -89,7 +79,7 @@ export async function readEvidence(
     "The log",
     bounded(systemClock, ANSWER_MS, context.signal, (signal) => readLog(context, task, signal)),
   );
-  const health = isUnhealthy(task)
+  const health = isUnhealthy(taskFacts(task))
     ? await attempt("The health check's output", readHealth(context, container))
     : undefined;
   return { remarks, ...(log !== undefined && { log }), ...(health !== undefined && { health }) };

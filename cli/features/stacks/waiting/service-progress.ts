@@ -5,23 +5,35 @@ import { rangeOf } from "../../../../shared/domain/replica-range.ts";
 import { isPerNode } from "../../../../shared/domain/service-mode.ts";
 import type { StackChange } from "../../../../shared/domain/stack.ts";
 import { NOT_RUN_AGAIN } from "../../../../shared/domain/start-condition.ts";
+import { isConnectedTo, type ServiceFacts } from "../../../../shared/domain/verdict/facts.ts";
+import { describeGap, type NodeOf } from "../../../../shared/domain/verdict/replicas.ts";
+import { describeEnd, describeWait } from "../../../../shared/domain/verdict/task-words.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
-import { type SlotState, slotsOf, wantedOf } from "./slots.ts";
+import { serviceFacts, taskFacts } from "../../../api-verdict.ts";
+import {
+  countArrived,
+  type Obstacle,
+  obstacleOf,
+  type Rollout,
+  rolloutOf,
+} from "../../../rollout.ts";
 import {
   hasCrashed,
   hasEnded,
-  isJob,
+  hostnameOf,
+  mayGiveUp,
   mustComplete,
+  restartsAlways,
+  runs,
   type Snapshot,
   type StackService,
   type StackTask,
   slotOf,
 } from "./snapshot.ts";
-import { describeEnd, describeWait } from "./task-words.ts";
 import type { Crash, Watch } from "./watch.ts";
 
-interface Verdict {
+interface Judgement {
   /**
    * - `settling`: all tasks run, but some only for a moment yet.
    * - `held`: the service waits for others of its stack.
@@ -34,17 +46,21 @@ interface Verdict {
   readonly task?: StackTask | undefined;
 }
 
-export interface ServiceProgress extends Verdict {
+export interface ServiceProgress extends Judgement {
   readonly id: string;
   readonly name: string;
   /** Like `2/3`; empty for a service that needs no tasks. */
   readonly count: string;
+  readonly obstacle?: Obstacle | undefined;
 }
 
 interface Input {
   readonly change: StackChange;
   readonly service: StackService;
-  readonly slots: readonly SlotState[];
+  readonly rollout: Rollout;
+  /** True for a job, and for a service whose completion another one waits for. */
+  readonly isCommand: boolean;
+  readonly nodeOf: NodeOf;
   readonly crashes: readonly Crash[];
   readonly watch: Watch;
   readonly snapshot: Snapshot;
@@ -67,21 +83,24 @@ export function judgeService(
   change: StackChange,
   watch: Watch,
   snapshot: Snapshot,
+  nodeOf: NodeOf,
   now: Instant,
 ): ServiceProgress {
   const named = { id: change.ID, name: change.Name, count: "" };
   const service = snapshot.services.get(change.ID);
   if (service === undefined) return { ...named, state: "failed", text: "somebody removed it" };
-  if (isJob(service.Spec) && service.Spec.Labels?.[LABELS.cron.name] !== undefined) {
+  const isCommand = mustComplete(service, snapshot);
+  const facts = factsOf(service, isCommand);
+  if (facts.role === "scheduled") {
     return { ...named, state: "done", text: service.UpdateStatus?.Message ?? "scheduled" };
   }
   if (service.UpdateStatus?.Message === NOT_RUN_AGAIN) {
     return { ...named, state: "done", text: "has completed before" };
   }
-  const slots = slotsOf(service, snapshot);
+  const rollout = rolloutOf(facts, service.tasks, nodeOf);
   const crashes = watch.crashes.get(change.ID) ?? [];
-  const input = { change, service, slots, crashes, watch, snapshot, now };
-  const verdict =
+  const input = { change, service, rollout, isCommand, nodeOf, crashes, watch, snapshot, now };
+  const judgement =
     rolledBack(input) ??
     held(input) ??
     abandoned(input) ??
@@ -90,13 +109,23 @@ export function judgeService(
     underWay(input) ??
     asleep(input) ??
     arrived(input);
-  const wanted = wantedOf(service, slots);
-  const count = `${Math.min(slots.filter(hasArrived).length, wanted)}/${wanted}`;
-  return { ...named, ...verdict, count };
+  const count = `${countArrived(rollout, isCommand)}/${rollout.replicas.wanted}`;
+  return { ...named, ...judgement, count, obstacle: obstacleOf(rollout) };
 }
 
-function hasArrived({ kind }: SlotState): boolean {
-  return kind === "running" || kind === "completed";
+/** A command that is restarted only a few times has done its work with the last of them. */
+function factsOf(service: StackService, isAwaited: boolean): ServiceFacts {
+  const facts = serviceFacts(service, service.tasks, isAwaited);
+  const mayEnd = facts.role === "server" && mayGiveUp(service.Spec) && !isConnectedTo(service.Spec);
+  return mayEnd ? { ...facts, role: "command" } : facts;
+}
+
+function endOf(task: StackTask): string {
+  return describeEnd(taskFacts(task));
+}
+
+function taskOf({ service }: Input, id: string | undefined): StackTask | undefined {
+  return service.tasks.find(({ ID }) => ID === id);
 }
 
 function isTooEarly({ watch, now }: Input): boolean {
@@ -108,7 +137,7 @@ function lastCrash({ crashes, service }: Input): StackTask | undefined {
 }
 
 /** A rollback that came before the wait, or that the user asked for, is no failure. */
-function rolledBack(input: Input): Verdict | undefined {
+function rolledBack(input: Input): Judgement | undefined {
   const { change, service, watch } = input;
   const isBack = (one: StackService | undefined): boolean =>
     one?.UpdateStatus?.State?.startsWith("rollback_") === true;
@@ -117,62 +146,57 @@ function rolledBack(input: Input): Verdict | undefined {
   const isAutomatic = change.Action === "update" && service.PreviousSpec === undefined;
   if (isBack(watch.first?.services.get(change.ID)) && !isAutomatic) return undefined;
   const task = service.PreviousSpec === undefined ? lastCrash(input) : input.crashes.at(-1)?.task;
-  const cause = task ? `a new task ${describeEnd(task)}` : service.UpdateStatus?.Message;
+  const cause = task ? `a new task ${endOf(task)}` : service.UpdateStatus?.Message;
   return { state: "failed", text: `its update was rolled back: ${cause}`, task };
 }
 
-/** A held update shows its reason as its status, and a first start as its tasks' error. */
-function held(input: Input): Verdict | undefined {
-  const { State: state, Message: message } = input.service.UpdateStatus ?? {};
-  const errors = input.slots.map(({ task }) => task.Status.Err);
-  const text = [message, ...errors].find((reason) => /^waits for \S+: /.test(reason ?? ""));
+function held(input: Input): Judgement | undefined {
+  const { heldBy, waitsFor, update } = input.rollout.facts;
+  const text = heldBy ?? waitsFor;
   if (text === undefined) return undefined;
-  const isBlocked = state === "paused" && text === message && !isTooEarly(input);
+  const isBlocked = update?.state === "paused" && heldBy !== undefined && !isTooEarly(input);
   return { state: isBlocked ? "blocked" : "held", text };
 }
 
-function abandoned(input: Input): Verdict | undefined {
-  const task = input.slots.find(({ kind }) => kind === "abandoned")?.task;
+function abandoned(input: Input): Judgement | undefined {
+  const { Spec: spec } = input.service;
+  const gap = input.rollout.replicas.gaps.find(({ kind }) =>
+    kind === "ended" ? !restartsAlways(spec) : kind === "abandoned" && mayGiveUp(spec),
+  );
+  const task = taskOf(input, gap?.task.id);
   if (task === undefined || isTooEarly(input)) return undefined;
-  return { state: "failed", text: `${describeEnd(task)}, and is not restarted`, task };
+  return { state: "failed", text: `${endOf(task)}, and is not restarted`, task };
 }
 
-function crashing({
-  service,
-  slots,
-  crashes,
-  watch,
-  change,
-  snapshot,
-}: Input): Verdict | undefined {
+function crashing(input: Input): Judgement | undefined {
+  const { service, rollout, isCommand, crashes, watch, change } = input;
   const counted = crashes.filter(({ task, isExcused }) => task.isUpToDate && !isExcused);
   const bySlot = groupBy(counted, ({ task }) => slotOf(task, service.Spec));
   const hasCompany = watch.services.some((other) => other !== change && other.Action !== "none");
-  for (const slot of slots.filter((one) => !hasArrived(one))) {
-    const own = bySlot.get(slotOf(slot.task, service.Spec)) ?? [];
+  for (const { slot } of rollout.replicas.gaps) {
+    const own = bySlot.get(slot) ?? [];
     const [first, last] = [own[0], own.at(-1)];
     if (first === undefined || last === undefined || own.length < MAX_CRASHES) continue;
     const { task } = last;
-    const isPatient =
-      hasCompany && !mustComplete(service, snapshot) && task.Status.State !== "rejected";
+    const isPatient = hasCompany && !isCommand && task.Status.State !== "rejected";
     const limitMs = isPatient ? CRASHING_BESIDE_NEW_SERVICES_MS : CRASHING_MS;
     if (last.seenAt - first.seenAt < limitMs) continue;
     const hint = task.Status.State === "complete" ? "; its restart policy starts it again" : "";
-    return { state: "failed", text: `${describeEnd(task)}, again and again${hint}`, task };
+    return { state: "failed", text: `${endOf(task)}, again and again${hint}`, task };
   }
   return undefined;
 }
 
 /** An update that paused with no old task left has nothing more to do, so its tasks decide. */
-function paused(input: Input): Verdict | undefined {
-  const { service, slots } = input;
+function paused(input: Input): Judgement | undefined {
+  const { service, rollout } = input;
+  const hasGaps = rollout.replicas.gaps.length > 0;
   const { State: state = "", Message: message = "" } = service.UpdateStatus ?? {};
   if (!state.endsWith("paused")) return undefined;
   if (message.startsWith("the canary waits")) {
     const goesOn = service.Spec.Labels?.[LABELS.updateCanaryWait.name] !== undefined;
     if (goesOn) return { state: "waiting", text: message };
-    const isProven = slots.every((slot) => slot.kind === "outdated" || hasSettled(slot, input));
-    return isProven
+    return !hasGaps && haveSettled(input)
       ? { state: "canary", text: message }
       : { state: "waiting", text: "canary runs" };
   }
@@ -180,68 +204,74 @@ function paused(input: Input): Verdict | undefined {
   const hasOldTasks = service.tasks.some(
     (task) => !task.isUpToDate && task.DesiredState === "running",
   );
-  const isStuck = hasOldTasks || slots.some(({ kind }) => kind === "outdated");
-  if (!isStuck && (isByTask || slots.every(hasArrived))) return undefined;
+  const isStuck = hasOldTasks || rollout.outdated > 0;
+  if (!isStuck && (isByTask || !hasGaps)) return undefined;
   const named = service.tasks.find(({ ID }) => message.includes(`termination of task ${ID}`));
   const task = isByTask ? (named ?? lastCrash(input)) : undefined;
-  const text = task ? `its update is paused: a new task ${describeEnd(task)}` : message;
+  const text = task ? `its update is paused: a new task ${endOf(task)}` : message;
   return { state: "failed", text, task };
 }
 
-function underWay(input: Input): Verdict | undefined {
-  const { service, slots, crashes, snapshot } = input;
-  const starting = slots.filter(({ kind }) => kind === "starting" || kind === "abandoned");
-  const task = (starting.find((slot) => slot.task.Status.Err) ?? starting[0])?.task;
+function underWay(input: Input): Judgement | undefined {
+  const { service, rollout, isCommand, nodeOf, crashes, snapshot } = input;
+  const { gaps, ready, idle, wanted } = rollout.replicas;
+  const gap = gaps.find(({ task }) => task.message !== undefined) ?? gaps[0];
+  const [atWork] = isCommand ? rollout.running : [];
+  const task = taskOf(input, gap?.task.id) ?? atWork;
   if (task !== undefined) {
-    const text = describeWait(task, snapshot);
+    const text = gap ? describeGap(gap, nodeOf) : `runs on ${hostnameOf(task, snapshot)}`;
     const crashed = crashes.findLast((crash) => crash.task.isUpToDate)?.task;
     const hasOwnReason = Boolean(task.Status.Err) && !hasEnded(task);
     if (crashed === undefined || hasOwnReason) return { state: "waiting", text, task };
-    return { state: "waiting", text: `${describeEnd(crashed)}; tries again`, task: crashed };
+    return { state: "waiting", text: `${endOf(crashed)}; tries again`, task: crashed };
   }
-  if (slots.some(({ kind }) => kind === "outdated")) {
-    return { state: "waiting", text: "replaces its tasks" };
+  const silent = rollout.running.find((one) => !runs(one, snapshot));
+  if (silent !== undefined) {
+    return { state: "waiting", text: `waits for news from ${hostnameOf(silent, snapshot)}` };
   }
-  const isFull = slots.length >= wantedOf(service, slots);
+  if (rollout.outdated > 0) return { state: "waiting", text: "replaces its tasks" };
+  const isFull = ready + idle.length >= wanted;
   // A global service has as many slots as the orchestrator has made so far.
   if (isFull && !(isPerNode(service.Spec) && isTooEarly(input))) return undefined;
   return { state: "waiting", text: "waits for its tasks" };
 }
 
 /** An idle service goes to zero whether its tasks work or not, so zero alone proves nothing. */
-function asleep({ change, service, slots, crashes, watch, snapshot }: Input): Verdict | undefined {
-  if (rangeOf(service.Spec) === undefined || wantedOf(service, slots) > 0) return undefined;
+function asleep(input: Input): Judgement | undefined {
+  const { change, service, rollout, crashes, watch, snapshot } = input;
+  if (rangeOf(service.Spec) === undefined || rollout.replicas.wanted > 0) return undefined;
   const last = watch.notRunning.get(change.ID);
   if (last === undefined) return { state: "done", text: "has no replicas until there is load" };
   const crashed = crashes.findLast(({ task }) => task.isUpToDate)?.task;
-  const why = crashed ? `its task ${describeEnd(crashed)}` : describeWait(last, snapshot);
+  const why = crashed
+    ? `its task ${endOf(crashed)}`
+    : describeWait(taskFacts(last), hostnameOf(last, snapshot));
   return { state: "failed", text: `went to 0 replicas before it was up: ${why}` };
 }
 
-function hasSettled({ kind, task }: SlotState, input: Input): boolean {
-  const { service, crashes, watch, now } = input;
-  if (kind !== "running") return kind === "completed";
-  const slot = slotOf(task, service.Spec);
-  const followsCrash = crashes.some(
-    (crash) => crash.task.isUpToDate && slotOf(crash.task, service.Spec) === slot,
-  );
-  const ranMs = now - (watch.runningSince.get(task.ID) ?? now);
-  return ranMs >= (followsCrash ? SETTLE_AFTER_CRASH_MS : SETTLE_MS);
+function haveSettled({ service, rollout, crashes, watch, now }: Input): boolean {
+  const own = crashes.filter(({ task }) => task.isUpToDate);
+  const crashedSlots = new Set(own.map(({ task }) => slotOf(task, service.Spec)));
+  return rollout.running.every((task) => {
+    const followsCrash = crashedSlots.has(slotOf(task, service.Spec));
+    const ranMs = now - (watch.runningSince.get(task.ID) ?? now);
+    return ranMs >= (followsCrash ? SETTLE_AFTER_CRASH_MS : SETTLE_MS);
+  });
 }
 
-function arrived(input: Input): Verdict {
-  const { service, slots } = input;
-  if (wantedOf(service, slots) === 0) {
+function arrived(input: Input): Judgement {
+  const { service, rollout } = input;
+  if (rollout.replicas.wanted === 0) {
     return {
       state: "done",
       text: isPerNode(service.Spec) ? "no node takes it" : "has no replicas",
     };
   }
-  const runs = slots.some(({ kind }) => kind === "running");
-  const text = runs ? "started; watching that it stays up" : "completed";
-  if (!slots.every((slot) => hasSettled(slot, input))) return { state: "settling", text };
+  const isRunning = rollout.running.length > 0;
+  const text = isRunning ? "started; watching that it stays up" : "completed";
+  if (!haveSettled(input)) return { state: "settling", text };
   // The managers still watch the new tasks, and may yet roll them back.
   const isMonitored = ["updating", "rollback_started"].includes(service.UpdateStatus?.State ?? "");
   if (isMonitored) return { state: "waiting", text };
-  return { state: "done", text: runs ? "running" : text };
+  return { state: "done", text: isRunning ? "running" : text };
 }

@@ -1,18 +1,16 @@
 /** One reading of a stack through Docker's API, and what it says about single tasks and services. */
 
-import { LABELS } from "../../../../shared/domain/gen/labels.ts";
+import { awaitsCompletion, dependenciesOf } from "../../../../shared/domain/after-labels.ts";
 import { isOwnFailure } from "../../../../shared/domain/interrupted.ts";
-import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
 import { isPerNode } from "../../../../shared/domain/service-mode.ts";
 import { DEFAULTS, type ServiceSpec } from "../../../../shared/domain/spec.ts";
-import { type Dependency, parseAfter } from "../../../../shared/domain/start-condition.ts";
 import { isTerminal, type TaskState } from "../../../../shared/domain/task-state.ts";
+import { roleOf } from "../../../../shared/domain/verdict/facts.ts";
+import { isJob } from "../../../api-verdict.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../../commands/api-types.ts";
+import { isWanted, type MarkedTask } from "../../../rollout.ts";
 
-export interface StackTask extends ApiTask {
-  /** True if the task runs its service's present spec, or belongs to a job's present run. */
-  readonly isUpToDate: boolean;
-}
+export type StackTask = MarkedTask;
 
 export interface StackService extends ApiService {
   /** Oldest first. */
@@ -23,10 +21,6 @@ export interface StackService extends ApiService {
 export interface Snapshot {
   readonly services: ReadonlyMap<string, StackService>;
   readonly nodes: ReadonlyMap<string, ApiNode>;
-}
-
-export function isJob({ Mode }: ServiceSpec): boolean {
-  return Mode?.ReplicatedJob !== undefined || Mode?.GlobalJob !== undefined;
 }
 
 /** True if the restart policy replaces even a task that exits with 0, without a limit. */
@@ -41,23 +35,11 @@ export function mayGiveUp(spec: ServiceSpec): boolean {
   return Condition === "none" || MaxAttempts > 0;
 }
 
-/** Returns what the service waits for, by full names. */
-export function dependenciesOf({ Labels = {} }: ServiceSpec): readonly Dependency[] {
-  const dependencies = parseAfter(Labels[LABELS.after.name] ?? "") ?? [];
-  return dependencies.map((one) => ({ ...one, service: `${Labels[STACK_LABEL]}_${one.service}` }));
-}
-
 /** True for a job, and for a service whose completion another service waits for. */
 export function mustComplete({ Spec: spec }: ApiService, { services }: Snapshot): boolean {
-  const isAwaited = ({ service, condition }: Dependency): boolean =>
-    service === spec.Name && condition === "completed";
-  return (
-    isJob(spec) || [...services.values()].some(({ Spec }) => dependenciesOf(Spec).some(isAwaited))
-  );
-}
-
-export function isWanted({ DesiredState }: ApiTask): boolean {
-  return DesiredState !== "shutdown" && DesiredState !== "remove";
+  const awaits = ({ Spec }: ApiService): boolean =>
+    awaitsCompletion(dependenciesOf(Spec), spec.Name);
+  return isJob(spec) || [...services.values()].some(awaits);
 }
 
 export function hasEnded({ Status }: ApiTask): boolean {
@@ -66,7 +48,7 @@ export function hasEnded({ Status }: ApiTask): boolean {
 
 /** A drain, a reboot or `docker kill` is no crash. */
 export function hasCrashed({ Status }: ApiTask, spec: ServiceSpec): boolean {
-  if (Status.State === "complete") return restartsAlways(spec);
+  if (Status.State === "complete") return restartsAlways(spec) && roleOf(spec) !== "periodic";
   return isOwnFailure({ state: Status.State as TaskState, message: Status.Message ?? "" });
 }
 

@@ -50,6 +50,8 @@ test.each<Row>([
   ["a scheduled job", () => [service("job", [], { ...JOB, Labels: { "skep.cron": "@daily" } }, update("completed", "next run"))], 0, "next run"],
   ["a job, at its end", (s) => [service("job", [task("t", s < 30 ? "running" : "complete", { DesiredState: "complete" })], JOB)], 30, "completed"],
   ["a command that exits with 0", () => [service("seed", [task("t", "complete")], restart({ Condition: "on-failure" }))], 0, "completed"],
+  ["a command that has used up its restarts", () => [service("seed", [task("a", "complete"), task("b", "complete")], restart({ MaxAttempts: 1 }))], 0, "completed"],
+  ["a command that pauses between its runs", () => [service("sync", [task("a", "complete"), task("b", "ready", { DesiredState: "ready" })], restart({ Delay: 60e9 }))], 0, "completed"],
   ["a rollback that skips a migration", () => [service("job", [], JOB, update("completed", NOT_RUN_AGAIN))], 0, "completed before", "update"],
   ["a global service beside a lost node", () => snapshotOf([service("log", [task("a", "running"), task("b", "running", { NodeID: "n2", ...OLD })], GLOBAL)], [node(1), node(2, "down")]), 5, "running"],
   ["a global service that no node takes", () => [service("log", [], GLOBAL)], 2, "no node"],
@@ -80,6 +82,7 @@ test.each<Row>([
   ["a missing image", (s) => [service("app", loop(s, undefined, (id) => task(id, "rejected", { Err: "No such image: x" }))), service("db", [task("d", "starting")])], 13, "was rejected: No such image: x"],
   ["a command that is restarted after each exit with 0", (s) => [service("seed", loop(s, undefined, (id) => task(id, "complete")))], 13, "its restart policy starts it again"],
   ["a task that is not restarted", () => [service("app", [crashed("t")], restart({ Condition: "none" }))], 2, "code 3, and is not restarted"],
+  ["a server that exits with 0", () => [service("web", [task("t", "complete")], { ...restart({ Condition: "on-failure" }), EndpointSpec: { Ports: [{}] } })], 2, "code 0, and is not restarted"],
   ["a job that has used up its attempts", () => [service("job", [crashed("a"), crashed("b")], { ...JOB, ...restart({ MaxAttempts: 1 }) })], 2, "is not restarted", "none"],
   ["a paused update", () => [service("web", [crashed("c0"), task("old", "running", { Slot: 2, ...OLD })], TWO, PAUSED)], 0, "paused: a new task exited with code 3", "update"],
   ["a paused start-first update", () => [service("web", [task("old", "running", OLD), crashed("c0")], {}, PAUSED)], 0, "paused", "update"],
@@ -97,6 +100,8 @@ test.each<Row>([
   ["health", () => [service("web", [task("t", "starting", { Err: NOT_HEALTHY_YET })])], 120, "not healthy yet on host-1"],
   ["a second replica", () => [service("web", [task("t", "running")], TWO)], 120, "waits for its tasks"],
   ["an update that has not begun", () => [service("web", [task("t", "running", OLD)])], 120, "replaces its tasks", "update"],
+  ["a command whose spec has completed only before another one", () => [service("seed", [task("a", "complete"), task("b", "complete", OLD)], restart({ Condition: "none" }))], 120, "replaces its tasks", "update"],
+  ["a node that is silent", () => snapshotOf([running("web")], [node(1, "unknown")]), 120, "waits for news from host-1"],
   ["a canary that goes on by itself", () => [service("web", [task("t", "running"), task("o", "running", { Slot: 2, ...OLD })], { ...TWO, Labels: { "skep.update.canary.wait": "10m" } }, CANARY)], 120, "the canary waits", "update"],
 ])("waits for %s", check("waiting"));
 

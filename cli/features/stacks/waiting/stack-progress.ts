@@ -1,5 +1,7 @@
 /** Decides whether the wait for a stack is over. */
 import type { Instant } from "../../../../shared/util/clock.ts";
+import { nodesAmong } from "../../../api-verdict.ts";
+import type { Awaited, Blocker } from "../../problems/wait-rules.ts";
 import { judgeService, type ServiceProgress } from "./service-progress.ts";
 import type { Snapshot } from "./snapshot.ts";
 import type { Watch } from "./watch.ts";
@@ -12,8 +14,27 @@ export interface StackProgress {
 
 /** @param watch has seen `snapshot` already */
 export function judgeStack(watch: Watch, snapshot: Snapshot, now: Instant): StackProgress {
-  const services = watch.services.map((change) => judgeService(change, watch, snapshot, now));
+  const nodeOf = nodesAmong(snapshot.nodes.values());
+  const services = watch.services.map((one) => judgeService(one, watch, snapshot, nodeOf, now));
   return { outcome: outcomeOf(new Set(services.map(({ state }) => state))), services };
+}
+
+export function awaitedOf({ services }: StackProgress): readonly Awaited[] {
+  return services.map(({ id, state, obstacle }) => ({
+    id,
+    hasArrived: state === "done" || state === "settling",
+    obstacle,
+  }));
+}
+
+/** The problem's title takes the place of the service's text, without the service's name. */
+export function failedBy({ serviceId, problem }: Blocker, before: StackProgress): StackProgress {
+  const services = before.services.map((one): ServiceProgress => {
+    const { title } = problem;
+    const text = title.startsWith(`${one.name} `) ? title.slice(one.name.length + 1) : title;
+    return one.id === serviceId ? { ...one, state: "failed", text } : one;
+  });
+  return { outcome: "failed", services };
 }
 
 function outcomeOf(states: ReadonlySet<ServiceProgress["state"]>): StackProgress["outcome"] {

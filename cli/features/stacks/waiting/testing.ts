@@ -37,7 +37,8 @@ export function service(
   more: Partial<StackService> = {},
 ): StackService {
   const Spec = { ...spec, Name: `shop_${name}`, Labels: { [STACK_LABEL]: "shop", ...spec.Labels } };
-  return { ID: name, Version: { Index: 1 }, Spec, tasks, ...more };
+  const dated = tasks.map((one, at) => ({ CreatedAt: new Date(START + at).toISOString(), ...one }));
+  return { ID: name, Version: { Index: 1 }, Spec, tasks: dated, ...more };
 }
 
 export function node(number: number, State = "ready", Availability = "active"): ApiNode {

@@ -3,13 +3,13 @@
  * deploy. All times are this machine's, because the clocks of the nodes may differ from it.
  */
 
+import { dependenciesOf } from "../../../../shared/domain/after-labels.ts";
 import type { StackChange, StackResult } from "../../../../shared/domain/stack.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
+import { isWanted } from "../../../rollout.ts";
 import {
-  dependenciesOf,
   hasCrashed,
   hasEnded,
-  isWanted,
   mustComplete,
   runs,
   type Snapshot,

@@ -1,0 +1,97 @@
+/** Reads the cluster's problems for a command that waits for services. wait-rules.ts decides. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Problem, ProblemList } from "../../../shared/features/problems/problem.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { plainLine } from "../../../shared/util/plain-text.ts";
+import type { CliContext } from "../../context.ts";
+import { asCliError } from "../../exit.ts";
+import {
+  type Awaited,
+  type Blocker,
+  blockerOf,
+  type Deployed,
+  hindering,
+  LINGER_MS,
+  leftOver,
+  nextStandstills,
+  type Standstills,
+} from "./wait-rules.ts";
+
+const READ_MS = 1_000;
+const POLL_MS = 500;
+const ANSWER_MS = 5_000;
+/** A crash loop of short runs ends some 25 s after a cure that does not change the task. */
+const OUTLAST_MS = 45_000;
+
+export interface Outlook {
+  /** Those of the services that have not arrived. */
+  readonly problems: readonly Problem[];
+  readonly blocker?: Blocker | undefined;
+}
+
+export class WaitProblems {
+  readonly #context: CliContext;
+  #standstills: Standstills = new Map();
+  #listed: readonly Problem[] = [];
+  /** Until the first reading, the list may still have what the command has cured. */
+  #readAt: Instant | undefined;
+
+  constructor(context: CliContext) {
+    this.#context = context;
+  }
+
+  async look(services: readonly Awaited[], now: Instant): Promise<Outlook> {
+    this.#readAt ??= now + LINGER_MS;
+    this.#standstills = nextStandstills(this.#standstills, services, now);
+    if (now < this.#readAt || services.every(({ hasArrived }) => hasArrived)) {
+      return { problems: hindering(this.#listed, services) };
+    }
+    this.#readAt = now + READ_MS;
+    this.#listed = await readProblems(this.#context);
+    const blocker = blockerOf(this.#listed, services, this.#standstills, now);
+    return { problems: hindering(this.#listed, services), blocker };
+  }
+}
+
+/**
+ * Waits until the problems that a deploy has cured have left the list, so that a `skep status` right
+ * after it agrees. The deploy has succeeded, whatever happens here.
+ *
+ * @param say gets each line once
+ */
+export async function outlastProblems(
+  context: CliContext,
+  services: readonly Deployed[],
+  deadline: Instant,
+  say: (line: string) => void,
+): Promise<void> {
+  const end = Math.min(deadline, context.now() + OUTLAST_MS);
+  const said = new Set<string>();
+  while (true) {
+    const left = leftOver(await readProblems(context), services);
+    const ending = left.filter(({ ends }) => ends).map(({ problem }) => problem);
+    if (ending.length === 0 || context.now() >= end) {
+      for (const { problem } of left) {
+        say(`warning: \`skep status\` still lists a problem: ${plainLine(problem.title)}`);
+      }
+      return;
+    }
+    for (const { id, title } of ending.filter(({ id }) => !said.has(id))) {
+      said.add(id);
+      say(`Waiting for the end of an earlier problem: ${plainLine(title)}`);
+    }
+    await sleep(POLL_MS, undefined, { signal: context.signal });
+  }
+}
+
+/** A wait works without the list: the manager may be older, or refuse this client the route. */
+async function readProblems({ api, signal }: CliContext): Promise<readonly Problem[]> {
+  try {
+    const options = { signal, timeoutMs: ANSWER_MS };
+    return (await api().call<ProblemList>("/skep/v1/problems", options)).problems;
+  } catch (error) {
+    if (signal.aborted || asCliError(error) === undefined) throw error;
+    return [];
+  }
+}

@@ -1,0 +1,108 @@
+/** Decides what the cluster's problems mean for a command that waits for services. */
+
+import { LABELS } from "../../../shared/domain/gen/labels.ts";
+import type { Problem, ProblemKind } from "../../../shared/features/problems/problem.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import type { ApiService } from "../../commands/api-types.ts";
+import type { Obstacle } from "../../rollout.ts";
+
+/** A problem stays in a follower's list for about 5 s after its cure. */
+export const LINGER_MS = 6_000;
+
+export interface Awaited {
+  readonly id: string;
+  readonly hasArrived: boolean;
+  readonly obstacle?: Obstacle | undefined;
+}
+
+/** By service: its obstacle, and since when it has had that one. */
+export type Standstills = ReadonlyMap<string, Obstacle & { readonly sinceMs: Instant }>;
+
+export interface Blocker {
+  readonly serviceId: string;
+  readonly problem: Problem;
+}
+
+/** Tasks that run can end these. They don't end a lost node, or a failed backup. */
+const OF_TASKS: readonly ProblemKind[] = [
+  "crash-loop",
+  "rejected-tasks",
+  "waiting-tasks",
+  "waiting-volume",
+  "missing-replicas",
+  "failed-job",
+  "update",
+];
+
+export function names({ services }: Problem, serviceId: string): boolean {
+  return services.some(({ id }) => id === serviceId);
+}
+
+export function nextStandstills(
+  before: Standstills,
+  services: readonly Awaited[],
+  now: Instant,
+): Standstills {
+  return new Map(
+    services.flatMap(({ id, obstacle }) => {
+      if (obstacle === undefined) return [];
+      const known = before.get(id);
+      const isSame = known !== undefined && known.task === obstacle.task;
+      return [[id, isSame ? known : { ...obstacle, sinceMs: now }]];
+    }),
+  );
+}
+
+/**
+ * Returns a problem that ends the wait. Being listed is not enough: a deploy that cures it may take
+ * minutes to reach the last replica. So the present spec must have stood still for a while too.
+ */
+export function blockerOf(
+  problems: readonly Problem[],
+  services: readonly Awaited[],
+  standstills: Standstills,
+  now: Instant,
+): Blocker | undefined {
+  for (const problem of problems.filter(({ needsAction }) => needsAction)) {
+    // The first service has the trouble. If the command deploys it, those that wait for it can't tell.
+    const isOwn = services.some(({ id }) => id === problem.services[0]?.id);
+    const stuck = problem.services.find(({ id }) => {
+      const { task, sinceMs = now } = standstills.get(id) ?? {};
+      return now - sinceMs >= LINGER_MS && (task !== undefined || !isOwn);
+    });
+    if (stuck !== undefined) return { serviceId: stuck.id, problem };
+  }
+  return undefined;
+}
+
+/** Returns the problems that may explain why a service has not arrived. */
+export function hindering(problems: readonly Problem[], services: readonly Awaited[]): Problem[] {
+  const late = new Set(services.filter(({ hasArrived }) => !hasArrived).map(({ id }) => id));
+  return problems.filter(
+    ({ kind, services: named }) =>
+      [...OF_TASKS, "lost-node", "engine"].includes(kind) && named.some(({ id }) => late.has(id)),
+  );
+}
+
+/** A removed service has only its id. */
+export type Deployed = Pick<ApiService, "ID"> & Partial<ApiService>;
+
+/** Returns the problems of these services' tasks, and whether each will end by itself. */
+export function leftOver(
+  problems: readonly Problem[],
+  services: readonly Deployed[],
+): readonly { readonly problem: Problem; readonly ends: boolean }[] {
+  return problems.flatMap((problem) => {
+    const named = services.filter(({ ID }) => names(problem, ID));
+    if (named.length === 0 || !OF_TASKS.includes(problem.kind)) return [];
+    return { problem, ends: named.some((service) => mayEnd(problem, service)) };
+  });
+}
+
+function mayEnd({ kind }: Problem, { Spec, PreviousSpec, UpdateStatus }: Deployed): boolean {
+  if (kind === "failed-job") return Spec?.Labels?.[LABELS.cron.name] === undefined;
+  const { State: state = "" } = UpdateStatus ?? {};
+  // Only an automatic rollback drops the previous spec.
+  const isRolledBack = state === "rollback_completed" && PreviousSpec === undefined;
+  return kind !== "update" || !(isRolledBack || state.endsWith("paused"));
+}
