@@ -28,8 +28,13 @@ export class HandClock implements Clock {
 
   after(delayMs: number, fire: () => void): Timer {
     const entry = { at: this.#now + Math.max(0, delayMs), seq: this.#seq++, fire };
-    this.#waiting.add(entry);
-    return { cancel: () => void this.#waiting.delete(entry) };
+    const waiting = this.#waiting.add(entry);
+    return {
+      // A method, because tsx names each arrow function by a slow call.
+      cancel(): void {
+        waiting.delete(entry);
+      },
+    };
   }
 
   async advance(ms: number): Promise<void> {
