@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
-import { LATER_TAGS } from "./test/lib/later.ts";
+import { IS_LONG, LATER_TAGS, LONG_TAG } from "./test/lib/later.ts";
 import { FileReporter } from "./test/runner/file-reporter.ts";
 import { runFolder } from "./test/runner/run-folder.ts";
 
@@ -10,7 +10,10 @@ const raftSource = fileURLToPath(new URL("./shared/raft-ts/src/index.ts", import
 const oneSeed = fileURLToPath(new URL("./test/lib/one-seed.ts", import.meta.url));
 const tempFolders = fileURLToPath(new URL("./test/lib/temp-folder.ts", import.meta.url));
 const alias = { "raft-ts": raftSource };
-const tags = Object.entries(LATER_TAGS).map(([name, description]) => ({ name, description }));
+const tags = [
+  ...Object.entries(LATER_TAGS).map(([name, description]) => ({ name, description })),
+  { name: LONG_TAG, description: "left to the release check", ...(!IS_LONG && { skip: true }) },
+];
 
 const BUILT = ["**/node_modules/**", "**/dist/**"];
 const SIM = ["test/sim/**/*.test.ts"];

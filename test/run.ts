@@ -1,6 +1,6 @@
 /**
  * `npm test` builds, and runs the tests that need only Node and take a few minutes together.
- * `npm test -- PATH…` runs every test of the chosen files. See runner/README.md.
+ * `npm test -- PATH…` runs every test of the chosen files, long ones too. See runner/README.md.
  */
 import { writeFileSync } from "node:fs";
 import { chosenLanes, EARLY_LANES } from "./runner/batches.ts";
@@ -21,6 +21,7 @@ async function buildAndTest(paths: readonly string[]): Promise<RunReport> {
     return strayError("the build failed");
   }
   if (paths.length === 0) return runTests(EARLY_LANES);
+  process.env["SKEP_TEST_LONG"] ??= "1";
   const files = await filesOf("integration", paths);
   const queue = new Queue(files, DURATIONS);
   if (files.length === 0) return runTests(chosenLanes(paths, queue, false));

@@ -4,9 +4,11 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { IS_LONG } from "./lib/later.ts";
 import { cannotInstall, skipBecause } from "./lib/machine.ts";
+import { withoutScenarios } from "./programs/catalog.ts";
 import { type AfterNpmTest, type OtherNode, verifyLanes } from "./runner/batches.ts";
-import { touchesNode } from "./runner/node-apis.ts";
+import { touchesNode, wrapsNode } from "./runner/node-apis.ts";
 import { Queue, refreshed } from "./runner/queue.ts";
 import {
   EMPTY_REPORT,
@@ -67,7 +69,9 @@ async function npmTest(
     const report = await runForReport("npm test", ["npm", "test", "--silent"]);
     // A test may quote code whose imports lead nowhere.
     const read = (path: string): string => (existsSync(path) ? readFileSync(path, "utf8") : "");
-    const repeated = (await filesOf("unit")).filter((path) => touchesNode(path, read));
+    const repeated = (await filesOf("unit")).filter(
+      (path) => (IS_LONG || wrapsNode(path)) && touchesNode(path, read),
+    );
     after = { unfinished: unfinishedFiles(report), newest: await newest, repeated };
     return withoutLeftOut(report);
   });
@@ -84,7 +88,8 @@ function processorMs(): { all: number; busy: number } {
 async function otherTests(after: AfterNpmTest, debian: Promise<boolean>): Promise<RunReport> {
   const before = processorMs();
   const files = await filesOf("integration");
-  const queue = new Queue(files, DURATIONS);
+  // The release check runs the long form of the others as scenarios.
+  const queue = new Queue(IS_LONG ? await withoutScenarios(files) : files, DURATIONS);
   const lanes = verifyLanes(after, queue, cannotInstall() === undefined);
   const report = await runTests(lanes, debian);
   const { all, busy } = processorMs();
@@ -96,6 +101,15 @@ async function otherTests(after: AfterNpmTest, debian: Promise<boolean>): Promis
   return report;
 }
 
+async function execOn(newest: Promise<OtherNode>, debian: Promise<boolean>): Promise<RunReport> {
+  if (skipBecause(cannotInstall())) return EMPTY_REPORT;
+  // The scenario would otherwise install the same things at the same time.
+  await debian;
+  // The hosts run skepd with the Node that runs the test.
+  const scenario = ["test/programs/main.ts", "scenario", "swarm", "--only", "daemon: exec"];
+  return check([(await newest).program, "--import", "tsx", ...scenario, "--no-build"]);
+}
+
 async function verify(steps: Steps): Promise<void> {
   // The downloads go on beside the first steps. A step that needs one reports its failure.
   const [debian, newest] = [prepareDebian(), installNewestNode(join(RUN_FOLDER, "node"))];
@@ -105,15 +119,13 @@ async function verify(steps: Steps): Promise<void> {
   await Promise.all(
     Object.entries(CHECKS).map(([name, command]) => steps.run(name, () => check(command))),
   );
-  const after = await npmTest(steps, newest);
+  // The cluster mostly waits, and unit tests yield the processor to it.
+  const [after] = await Promise.all([
+    npmTest(steps, newest),
+    steps.run("a cluster with exec on the newest Node", () => execOn(newest, debian)),
+  ]);
   if (after !== undefined) await steps.run("all other tests", () => otherTests(after, debian));
   await downloads;
-  await steps.run("a cluster with exec on the newest Node", async () => {
-    if (skipBecause(cannotInstall())) return EMPTY_REPORT;
-    // The hosts run skepd with the Node that runs the test.
-    const scenario = ["test/programs/main.ts", "scenario", "swarm", "--only", "daemon: exec"];
-    return check([(await newest).program, "--import", "tsx", ...scenario, "--no-build"]);
-  });
 }
 
 const steps = new Steps(console.log, STOP);

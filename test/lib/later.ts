@@ -1,12 +1,11 @@
 /**
- * Marks the tests that `npm test` leaves to `npm run verify`. The marks are vitest's tags:
- * `npm test` runs the tests without such a tag, and verify then runs those with one.
+ * Marks the tests that run later than `npm test`. The marks are vitest's tags. `npm run verify` runs
+ * the tests that need more than Node, and `npm run release-check` the long ones.
  */
 import { findCommand } from "../../agent/network/installed-driver.ts";
 
 /** Each tag, with the reason that `npm test` gives for leaving a test out. */
 export const LATER_TAGS = {
-  long: "long simulation",
   root: "needs root",
   openssl: "needs openssl",
   flock: "needs flock",
@@ -15,20 +14,31 @@ export const LATER_TAGS = {
 type LaterTag = keyof typeof LATER_TAGS;
 
 interface LaterOptions {
-  readonly tags: LaterTag;
-  readonly skip?: boolean;
+  readonly tags?: LaterTag | typeof LONG_TAG;
+  readonly skip?: true;
 }
 
-/** `test.each([2, 3])("…, seed %i", LONG, …)` */
-export const LONG: LaterOptions = { tags: "long" };
+/** Long tests run, and the others take their long form. The release check sets the variable. */
+export const IS_LONG: boolean = process.env["SKEP_TEST_LONG"] === "1";
+
+export const LONG_TAG = "long";
+
+/** `test("…", LONG, …)` or `describe("…", LONG, …)`. Such tests run only if `IS_LONG`. */
+export const LONG: LaterOptions = { tags: LONG_TAG };
+
+/** For a table of cases, of which CI keeps some. */
+export function longIf(isLong: boolean | undefined): LaterOptions {
+  return isLong === true ? LONG : {};
+}
 
 /**
  * `describe("…", needing("root"), …)`. Where the need is not met, the tests are skipped with a
  * warning. Under CI=true they run all the same, and fail.
  */
-export function needing(need: Exclude<LaterTag, "long">): LaterOptions {
+export function needing(need: LaterTag): LaterOptions {
   const isMet = need === "root" ? process.getuid?.() === 0 : findCommand(need) !== undefined;
-  const skip = !isMet && process.env["CI"] !== "true";
-  if (skip) console.warn(`skipped: ${LATER_TAGS[need]}`);
-  return { tags: need, skip };
+  // `skip: false` would run the long tests among them.
+  if (isMet || process.env["CI"] === "true") return { tags: need };
+  console.warn(`skipped: ${LATER_TAGS[need]}`);
+  return { tags: need, skip: true };
 }

@@ -79,6 +79,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "conformance/raft/scenario.ts",
       "runs etcd's Raft scripts against raft-ts",
     ],
+    "long-tests": [
+      "core/long-tests-scenario.ts",
+      "runs all that CI runs and the long tests, except the files that are scenarios of their own",
+    ],
     properties: [
       "core/properties-scenario.ts",
       "checks every property with other examples than CI's",
@@ -175,4 +179,11 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
 export async function load(kind: Kind, name: string): Promise<Program> {
   const [file] = CATALOG[kind][name];
   return (await import(new URL(`../${file}`, import.meta.url).href)).program;
+}
+
+/** Returns those of vitest's files that no scenario runs. */
+export async function withoutScenarios(files: readonly string[]): Promise<readonly string[]> {
+  const names = Object.keys(CATALOG.scenario);
+  const programs = await Promise.all(names.map((name) => load("scenario", name)));
+  return files.filter((file) => !programs.some(({ testFiles }) => testFiles?.includes(file)));
 }

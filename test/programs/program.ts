@@ -10,6 +10,8 @@ export interface Program<O extends Options = Options> {
    */
   readonly needs?: "build" | "hosts" | "debian";
   readonly nodeFlags?: readonly string[];
+  /** The files of vitest that it runs in their long form. `long-tests` runs all others. */
+  readonly testFiles?: readonly string[];
   readonly options: O;
   /** It fails by throwing, or by `Run.fault`. */
   run(options: Values<O>, run: Run): Promise<void>;

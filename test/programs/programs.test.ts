@@ -4,11 +4,12 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { parseOptions, Refusal, whole } from "../lib/options.ts";
 import { projectFiles } from "../lib/project-files.ts";
-import { CATALOG, type Kind, load } from "./catalog.ts";
+import { CATALOG, type Kind, load, withoutScenarios } from "./catalog.ts";
 import { play } from "./play.ts";
 import type { Run } from "./program.ts";
 import { MOST_CLUSTERS, releaseParts, runParts } from "./release-parts.ts";
 
+const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const kinds = Object.keys(CATALOG) as Kind[];
 
 describe("the catalog", () => {
@@ -24,7 +25,7 @@ describe("the catalog", () => {
   );
 
   test("has every scenario and benchmark", () => {
-    const declared = projectFiles(fileURLToPath(new URL("../..", import.meta.url))).filter((file) =>
+    const declared = projectFiles(ROOT).filter((file) =>
       /^test\/(bench\/.*\/bench|(features|core|conformance)\/.*scenario|sim\/.*-scenario)\.ts$/.test(
         file,
       ),
@@ -112,15 +113,29 @@ describe("the release check", () => {
     }
   });
 
+  test("runs every test file in its long form, and once", async () => {
+    const files = projectFiles(ROOT).filter((file) => file.endsWith(".test.ts"));
+    const run = [...(await withoutScenarios(files))];
+    expect(parts).toHaveProperty("long-tests");
+    for (const [name, { args }] of Object.entries(parts)) {
+      const { testFiles, options } = await load("scenario", name);
+      if (testFiles === undefined) continue;
+      const { short, only } = parseOptions(options, args);
+      if (!short && only === undefined) run.push(...testFiles);
+    }
+    expect(run.sort()).toEqual(files.toSorted());
+  });
+
   test.each([1, MOST_CLUSTERS])(
     "runs each part once, with %i cluster(s) at most",
     async (clusters) => {
       const started: string[] = [];
       let [now, most] = [0, 0];
-      await runParts(parts, clusters, async (name, { onlyComputes }) => {
+      await runParts(parts, clusters, async (name, { onlyComputes, isAlone }) => {
         started.push(name);
         if (!onlyComputes) most = Math.max(most, ++now);
         await setImmediate();
+        if (isAlone) expect(started).toEqual([name]);
         if (!onlyComputes) now--;
       });
       expect(started.sort()).toEqual(Object.keys(parts).sort());

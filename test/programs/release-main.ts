@@ -26,7 +26,7 @@ const PATIENCE = 4;
 const SPARE_MINUTES = 20;
 
 const options = readOptions(
-  `npm run release-check -- [PART…] [options] runs random seeds and the long scenarios.
+  `npm run release-check -- [PART…] [options] runs the long tests, random seeds and the long scenarios.
 The parts are: ${ALL.join(", ")}`,
   {
     chosen: words("the parts to run; all by default", "PART", oneOf(ALL)),

@@ -7,6 +7,8 @@ export interface Part {
   readonly minutes: number;
   /** It runs no cluster and no real clock, so it can take what processor time the others leave. */
   readonly onlyComputes?: true;
+  /** It runs several clusters itself, so no other part runs beside it. */
+  readonly isAlone?: true;
 }
 
 /** Two cores carry no more. */
@@ -20,6 +22,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
   const soaking = ["--minutes", String(soakMinutes)];
   const range = `${seed}-${seed + DATA_MODEL_SEEDS - 1}`;
   return {
+    "long-tests": { args: [], minutes: 60, isAlone: true },
     properties: { args: seeded, minutes: 5, onlyComputes: true },
     sim: {
       args: [...seeded, "--seeds", String(SIM_SEEDS), "--keep-going"],
@@ -52,15 +55,19 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
   };
 }
 
-/** Runs the parts with clusters `clusters` at a time, and the others one by one beside them. */
+/**
+ * Runs the parts that must be alone first. Then it runs those with clusters `clusters` at a time,
+ * and the others one by one beside them.
+ */
 export async function runParts(
   parts: Readonly<Record<string, Part>>,
   clusters: number,
   run: (name: string, part: Part) => Promise<void>,
 ): Promise<void> {
   const sorted = Object.entries(parts).sort(([, a], [, b]) => b.minutes - a.minutes);
+  for (const next of sorted.filter(([, part]) => part.isAlone)) await run(...next);
   const computing = sorted.filter(([, part]) => part.onlyComputes);
-  const others = sorted.filter(([, part]) => !part.onlyComputes);
+  const others = sorted.filter(([, part]) => !part.onlyComputes && !part.isAlone);
   const lanes = [computing, ...Array.from({ length: clusters }, () => others)];
   await Promise.all(
     lanes.map(async (queue) => {

@@ -31,7 +31,7 @@ export async function runVitest(
   else if (JSON.parse(readFileSync(file, "utf8")).numPassedTests === 0) run.fault("no test ran");
 }
 
-/** The files run in the tests' Debian. Without `--short`, they see `SKEP_TEST_LONG=1`. */
+/** The files run in the tests' Debian. Without `--short`, in their long form (lib/later.ts). */
 export function longTests<O extends Options>(scenario: {
   readonly files: readonly string[];
   readonly options?: O;
@@ -40,6 +40,7 @@ export function longTests<O extends Options>(scenario: {
   const { files, options, variables } = scenario;
   return declare({
     needs: "debian",
+    testFiles: files,
     options: { only: ONLY, short: flag("runs what CI runs"), ...options },
     run: (given, run) =>
       runVitest(run, files, given.only, {

@@ -12,7 +12,7 @@ import {
   type TestRunEndReason,
   type TestSpecification,
 } from "vitest/node";
-import { LATER_TAGS } from "../lib/later.ts";
+import { IS_LONG, LATER_TAGS, LONG_TAG } from "../lib/later.ts";
 import { type Project, TAGS_FILTERS } from "./batches.ts";
 import { durationOf, type FileResult, type RunReport } from "./report.ts";
 import { runFolder, stopIn } from "./run-folder.ts";
@@ -91,9 +91,14 @@ function whyLater(test: TestCase): string | undefined {
   return Object.entries(LATER_TAGS).find(([tag]) => test.tags.includes(tag))?.[1];
 }
 
-/** Vitest calls the tests of the other part skipped. The result does not count them as such. */
+function isLeftToRelease(test: TestCase): boolean {
+  return !IS_LONG && test.tags.includes(LONG_TAG) && test.result().state === "skipped";
+}
+
+/** Vitest calls a test skipped if it is left to another run. The result does not. */
 function resultOf(file: TestModule, tagsFilter: string | undefined): FileResult {
-  const all = [...file.children.allTests()];
+  const declared = [...file.children.allTests()];
+  const all = declared.filter((test) => !isLeftToRelease(test));
   const [isEarly, isLater] = [tagsFilter === TAGS_FILTERS.early, tagsFilter === TAGS_FILTERS.later];
   const tests = all.filter((test) => (whyLater(test) === undefined ? !isLater : !isEarly));
   const inState = (state: string): readonly TestCase[] =>
@@ -113,6 +118,8 @@ function resultOf(file: TestModule, tagsFilter: string | undefined): FileResult 
     failed: broken ? 1 : failed.length,
     skipped: inState("skipped").map((test) => test.fullName),
     leftOut: isEarly ? all.flatMap((test) => whyLater(test) ?? []) : [],
+    // The early part has counted those of its files.
+    leftToRelease: isLater ? 0 : declared.length - all.length,
     seconds: file.diagnostic().duration / 1000,
     error: errors[0] ?? "",
   };

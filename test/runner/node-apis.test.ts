@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { touchesNode } from "./node-apis.ts";
+import { touchesNode, wrapsNode } from "./node-apis.ts";
 
 const MODULES: Readonly<Record<string, string>> = {
   "x/driver.ts": 'import {\n  readFile,\n} from "node:fs/promises";',
@@ -16,4 +16,9 @@ test.each([
   ["a.prop.test.ts", 'import { load } from "./driver.ts";', false],
 ])("%s with %s: %s", (name, text, touches) => {
   expect(touchesNode(`x/${name}`, (path) => MODULES[path] ?? text)).toBe(touches);
+});
+
+test("CI repeats the tests of the layer over Node's APIs", () => {
+  const tests = ["shared/node/grpc/grpc.test.ts", "agent/node/orphan.test.ts"];
+  expect(tests.map(wrapsNode)).toEqual([true, false]);
 });

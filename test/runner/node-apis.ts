@@ -24,3 +24,8 @@ export function touchesNode(test: string, read: (path: string) => string): boole
     .map((name) => join(dirname(test), name));
   return [test, ...modules].flatMap(importsOf).some((name) => !isOwn(name) && !PURE.test(name));
 }
+
+/** CI repeats only the tests of Skep's layer over Node's APIs. The release check repeats all. */
+export function wrapsNode(test: string): boolean {
+  return test.startsWith("shared/node/");
+}

@@ -15,6 +15,7 @@ const secondPasses = (count: number): RunReport =>
 test.each([
   ["passed tests", report(file("a", { passed: 3 }), file("b")), true, "4 passed, 0 failed"],
   ["skipped tests", report(file("a", { skipped: ["x"] })), true, "1 passed, 0 failed"],
+  ["long tests", report(file("a", { leftToRelease: 2 })), true, "1 passed, 0 failed"],
   ["failed tests", report(file("a", { failed: 2 })), false, "1 passed, 2 failed"],
   ["a stray error", { ...report(file("a")), strayErrors: ["x"] }, false, "1 passed, 1 failed"],
   ["no test", report(), false, "0 passed, 1 failed"],
@@ -28,7 +29,7 @@ test.each([
 test("the summary names what was slow, left out, skipped, repeated and failed", () => {
   const files = [
     file("a", { seconds: 5, leftOut: ["needs root", "needs root"], skipped: ["x", "y", "z"] }),
-    file("b", { seconds: 200, firstError: "no leader" }),
+    file("b", { seconds: 200, leftToRelease: 4, firstError: "no leader" }),
     failedFile("c", "no quorum"),
   ];
   expect(judge({ files, strayErrors: ["unhandled"] }, 210).lines).toEqual([
@@ -38,6 +39,8 @@ test("the summary names what was slow, left out, skipped, repeated and failed", 
     "          1 s  c",
     "test: left to `npm run verify`:",
     "  a: 2 (needs root)",
+    "test: left to `npm run release-check`:",
+    "  4 long tests",
     "test: skipped:",
     "  a: x, and 2 more",
     "test: passed in a second run only, after:",

@@ -11,6 +11,8 @@ export interface FileResult {
   readonly skipped: readonly string[];
   /** One reason for each test that this run left to `npm run verify`. */
   readonly leftOut: readonly string[];
+  /** How many long tests this run left to `npm run release-check`. */
+  readonly leftToRelease: number;
   readonly seconds: number;
   /** The first error, after its test's name. It is empty if nothing failed. */
   readonly error: string;
@@ -77,6 +79,7 @@ export function asRepetition({ files, strayErrors }: RunReport, version: string)
     path: `${file.path} on Node ${version}`,
     passed: 0,
     skipped: [],
+    leftToRelease: 0,
   }));
   return { files: repeated, strayErrors };
 }
@@ -105,6 +108,7 @@ export function judge({ files, strayErrors }: RunReport, seconds: number): Verdi
   const sections: readonly (readonly [string, readonly string[]])[] = [
     [`took ${durationOf(seconds)}; the slowest files`, slowest(files)],
     ["left to `npm run verify`", rowsOf(files, describeLeftOut)],
+    ["left to `npm run release-check`", describeLeftToRelease(files)],
     ["skipped", rowsOf(files, describeSkipped)],
     ["passed in a second run only, after", secondPasses],
     ["failed", rowsOf(files, (file) => (file.failed > 0 ? file.error : undefined))],
@@ -129,6 +133,11 @@ function rowsOf(
 function describeLeftOut({ leftOut }: FileResult): string | undefined {
   if (leftOut.length === 0) return undefined;
   return `${leftOut.length} (${[...new Set(leftOut)].join(", ")})`;
+}
+
+function describeLeftToRelease(files: readonly FileResult[]): readonly string[] {
+  const count = files.reduce((sum, file) => sum + file.leftToRelease, 0);
+  return count === 0 ? [] : [`${count} long ${count === 1 ? "test" : "tests"}`];
 }
 
 function describeSkipped({ skipped: [first, ...others] }: FileResult): string | undefined {

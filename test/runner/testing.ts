@@ -4,7 +4,7 @@ import type { FileResult, RunReport } from "./report.ts";
 
 /** Returns a file with one passed test, unless `more` says otherwise. */
 export function file(path: string, more: Partial<FileResult> = {}): FileResult {
-  const counts = { passed: 1, failed: 0, skipped: [], leftOut: [] };
+  const counts = { passed: 1, failed: 0, skipped: [], leftOut: [], leftToRelease: 0 };
   return { path, hasProcesses: true, ...counts, seconds: 1, error: "", ...more };
 }
 

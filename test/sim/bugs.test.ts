@@ -1,6 +1,6 @@
 /** The simulation finds every planted bug within a few seeds. */
 import { expect, test } from "vitest";
-import { LONG } from "../lib/later.ts";
+import { longIf } from "../lib/later.ts";
 import { PLANTED_BUGS } from "./bugs.ts";
 import type { Violation } from "./checkers/violation.ts";
 import { simulate } from "./simulation.ts";
@@ -25,7 +25,7 @@ async function firstViolation(bug: (typeof PLANTED_BUGS)[number]): Promise<Viola
 }
 
 for (const bug of PLANTED_BUGS) {
-  test(`the simulation finds a planted bug: ${bug.name}`, bug.isRare ? LONG : {}, async () => {
+  test(`the simulation finds a planted bug: ${bug.name}`, longIf(bug.isRare), async () => {
     expect(bug.breaks).toContain((await firstViolation(bug))?.promise);
   });
 }

@@ -1,11 +1,11 @@
-/** Declares a test for each seed, and divides the seeds between `npm test` and verify. */
+/** Declares a test for each seed, and divides the seeds between `npm test` and the release check. */
 import { test } from "vitest";
 import { LONG } from "../lib/later.ts";
 
 export interface Seeds {
   /** `npm test` plays these. */
   readonly early: readonly number[];
-  /** `npm run verify` plays these afterwards. */
+  /** `npm run release-check` plays these too. */
   readonly later: readonly number[];
 }
 
