@@ -3,8 +3,9 @@ import { afterAll, afterEach, beforeAll, describe } from "vitest";
 import { requests } from "../features/autoscale/requests.ts";
 import { servers } from "../features/autoscale/servers.ts";
 import { usage } from "../features/autoscale/usage.ts";
-import { LONG, type ScaleWorld, startWorld } from "../features/autoscale/world.ts";
+import { type ScaleWorld, startWorld } from "../features/autoscale/world.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
+import { IS_LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 
 describe.skipIf(unavailable(...HOSTS_NEED, "redis", "prometheus", "wrk", "haproxy"))(
@@ -13,7 +14,7 @@ describe.skipIf(unavailable(...HOSTS_NEED, "redis", "prometheus", "wrk", "haprox
     let world: ScaleWorld;
 
     beforeAll(async () => {
-      world = await startWorld(LONG ? 3 : 2);
+      world = await startWorld(IS_LONG ? 3 : 2);
     }, 600_000);
     afterEach(({ task }) => {
       if (task.result?.state === "fail") console.error(world.hosts.words());

@@ -11,6 +11,7 @@ import {
   type TestNode,
   wipe,
 } from "../lib/cluster.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -117,7 +118,7 @@ describe.skipIf(unavailable("docker", "openssl"))("root CA rotation", () => {
     await expectAllOf(await root(), cluster.nodes);
   });
 
-  test("waits for a node that is down, and new nodes can still join", async () => {
+  test("waits for a node that is down, and new nodes can still join", LONG, async () => {
     const worker = cluster.named("worker-1");
     const id = await ask("node", "ls", "-q", "-f", "name=worker-1");
     const before = await root();
@@ -216,7 +217,7 @@ describe.skipIf(unavailable("docker", "openssl"))("root CA rotation", () => {
     );
   });
 
-  test("after a restart of all machines, nodes reconnect and can rotate again", async () => {
+  test("after a restart of all machines, nodes reconnect and can rotate again", LONG, async () => {
     const ran = await tasks();
     await Promise.all(cluster.nodes.map((node) => node.crash()));
     await Promise.all(cluster.nodes.map((node) => node.start()));
@@ -235,7 +236,7 @@ describe.skipIf(unavailable("docker", "openssl"))("root CA rotation", () => {
     expect(await running()).toBe(4);
   });
 
-  test("continues after a restore from a backup made during the rotation", async () => {
+  test("continues after a restore from a backup made during the rotation", LONG, async () => {
     const worker = cluster.named("worker-1");
     const file = join(cluster.folder, "middle.skepbak");
     await worker.crash();

@@ -1,13 +1,17 @@
 /** Real managers under random faults. */
 import { describe, expect, test } from "vitest";
 import { runChaos } from "../core/chaos/run.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 
 const SEED = 1;
 const FAULTS_MS = 25_000;
 
 describe.skipIf(unavailable("ip"))("chaos", () => {
-  test("acknowledged writes survive, and reads never go back", { timeout: 600_000 }, async () => {
+  test("acknowledged writes survive, and reads never go back", {
+    ...LONG,
+    timeout: 600_000,
+  }, async () => {
     const notes: string[] = [];
     const outcome = await runChaos({
       seed: SEED,

@@ -1,7 +1,7 @@
 /** Compose files do under Skep what they do under Compose. See test/features/stacks/README.md. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, test, vi } from "vitest";
-import { LONG, runCase, type Sites } from "../features/stacks/compare.ts";
+import { runCase, type Sites } from "../features/stacks/compare.ts";
 import { CDI_SPEC, CONTAINERS } from "../features/stacks/containers.ts";
 import { DATA } from "../features/stacks/data.ts";
 import { DEPLOYS } from "../features/stacks/deploys.ts";
@@ -9,6 +9,7 @@ import { NETWORKS } from "../features/stacks/networks.ts";
 import { runShop } from "../features/stacks/shop.ts";
 import { runUpgrade } from "../features/stacks/upgrade.ts";
 import { HOSTS_NEED, type Hosts, type HostsOptions, startHosts } from "../lib/hosts.ts";
+import { LONG, longIf } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { releaseUnavailable } from "../lib/release.ts";
 
@@ -42,19 +43,18 @@ describe.skipIf(unavailable(...HOSTS_NEED))("compose:", () => {
       for (const hosts of started) hosts.stop();
     });
 
-    test
-      .runIf(LONG)
-      .concurrent("shop fails no request in deploys, a bad migration and rollbacks", () =>
-        runShop(sites.skep),
-      );
+    test.concurrent("shop fails no request in deploys, a bad migration and rollbacks", LONG, () =>
+      runShop(sites.skep),
+    );
 
     for (const [name, one] of Object.entries(CASES)) {
-      if (LONG || !one.long) test.concurrent(`case ${name}`, () => runCase(sites, name, one));
+      test.concurrent(`case ${name}`, longIf(one.long), () => runCase(sites, name, one));
     }
   });
 
-  test.runIf(LONG && !releaseUnavailable("0.2.0"))(
+  test.skipIf(releaseUnavailable("0.2.0"))(
     "upgrade: a stack of 0.2.0 keeps the containers whose meaning was not lost",
+    LONG,
     runUpgrade,
   );
 });

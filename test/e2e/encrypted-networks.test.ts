@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Flow, namespaceOf, serveDatagrams, startFlow } from "../lib/datagrams.ts";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, type Station, startHosts } from "../lib/hosts.ts";
+import { IS_LONG, LONG } from "../lib/later.ts";
 import { findCommand, type ToolName, unavailable } from "../lib/machine.ts";
 import { countTo, framesOf, vnisOf } from "../lib/pcap.ts";
 import { eventually } from "../lib/wait.ts";
@@ -38,7 +39,7 @@ describe.skipIf(unavailable(...NEED))("encrypted networks", () => {
   let captures: Capture[] = [];
 
   beforeAll(async () => {
-    hosts = await startHosts({ count: 3, managers: 3 });
+    hosts = await startHosts({ count: 3, managers: IS_LONG ? 3 : 1 });
     hosts.image();
     await hosts.init();
     swarm = (...args) => hosts.first.dockerOk(...args);
@@ -165,7 +166,7 @@ describe.skipIf(unavailable(...NEED))("encrypted networks", () => {
 
   test("services reach each other across hosts by name, with packets of any size", async () => {
     await allAnswer("secret");
-    for (const host of hosts.nodes) {
+    for (const host of IS_LONG ? hosts.nodes : [hosts.first]) {
       for (const other of hosts.nodes) {
         const command = `timeout 5 wget -qO- http://${await addressOf(other, "secret-web")}:8080/big`;
         const id = await containerOf(host, "secret-probe");
@@ -182,6 +183,7 @@ describe.skipIf(unavailable(...NEED))("encrypted networks", () => {
   });
 
   test("recovers from every fault without sending anything unencrypted", {
+    ...LONG,
     timeout: 600_000,
   }, async () => {
     const host = hosts.node(1);
@@ -212,7 +214,7 @@ describe.skipIf(unavailable(...NEED))("encrypted networks", () => {
     }
   });
 
-  test("tunnels survive kill -9 of skepd without losing a packet", async () => {
+  test("tunnels survive kill -9 of skepd without losing a packet", LONG, async () => {
     const host = hosts.node(2);
     const { space } = await tunnelOf(host);
     const device = `wireguard-go.*skw${space.replace(/.*-/, "")}`;
@@ -233,7 +235,10 @@ describe.skipIf(unavailable(...NEED))("encrypted networks", () => {
   /** The last host's key before the first rotation. */
   let old: Ring["current"];
 
-  test("rotates keys under traffic without losing a packet", { timeout: 400_000 }, async () => {
+  test("rotates keys under traffic without losing a packet", {
+    ...LONG,
+    timeout: 400_000,
+  }, async () => {
     // Not earlier: a host that is down for a whole period misses a key.
     for (const host of hosts.nodes) {
       const settings = { "wireguard-key-period": `${KEY_PERIOD_S}s` };
@@ -251,7 +256,7 @@ describe.skipIf(unavailable(...NEED))("encrypted networks", () => {
     await allAnswer("secret");
   });
 
-  test("refuses a handshake with an old key", { timeout: 400_000 }, async () => {
+  test("refuses a handshake with an old key", { ...LONG, timeout: 400_000 }, async () => {
     const host = hosts.node(2);
     const peers = async (): Promise<string> => {
       const { space } = await tunnelOf(hosts.first);
@@ -305,7 +310,7 @@ describe.skipIf(unavailable(...NEED))("encrypted networks", () => {
     return host.runOk("nsenter", `--net=${space}`, "wg", "show", device, "listen-port");
   }
 
-  test("cuts off a host with a wrong key until its agent restores it", async () => {
+  test("cuts off a host with a wrong key until its agent restores it", LONG, async () => {
     const host = hosts.node(2);
     const to = await addressOf(host, "secret-web");
     const { space, device } = await tunnelOf(host);

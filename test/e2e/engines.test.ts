@@ -10,6 +10,7 @@ import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
 import { CACHE } from "../lib/hosts/debian.ts";
 import { DOCKER_29, type EngineName } from "../lib/hosts/engines.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { longIf } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { readMatrix, withMatrix } from "../lib/matrix.ts";
 import { eventually } from "../lib/wait.ts";
@@ -308,7 +309,13 @@ function isTried(engine: EngineName): boolean {
 
 const tried = Object.entries(ENGINES).filter(([, engine]) => isTried(engine));
 
-describe.skipIf(unavailable(...HOSTS_NEED)).each(tried)("%s", (title, engine) => {
+for (const [title, engine] of tried) {
+  // CI keeps the oldest engine. Podman also takes part in the tests of images and current engines.
+  const options = longIf(engine === "podman" && !update);
+  describe.skipIf(unavailable(...HOSTS_NEED))(title, options, () => features(title, engine));
+}
+
+function features(title: string, engine: EngineName): void {
   let world: World;
 
   beforeAll(async () => {
@@ -327,7 +334,7 @@ describe.skipIf(unavailable(...HOSTS_NEED)).each(tried)("%s", (title, engine) =>
       found[feature] = { ...found[feature], [title]: await succeeds(use(world)) };
     });
   }
-});
+}
 
 function succeeds(attempt: Promise<unknown>): Promise<boolean> {
   return attempt.then(

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -91,7 +92,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a node out of touch", { timeout: 30
     await expect.poll(containers).toEqual(before);
   });
 
-  test("replaces nothing when it is the only manager", async () => {
+  test("replaces nothing when it is the only manager", LONG, async () => {
     const before = await containers();
     const known = await tasks("web");
     await gap(manager, 8_000);
@@ -105,7 +106,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a node out of touch", { timeout: 30
     expect(await tasks("web")).toEqual(known);
   });
 
-  test("loses only what was replaced after a long gap", async () => {
+  test("loses only what was replaced after a long gap", LONG, async () => {
     worker.cut();
     await eventually(
       "two tasks are replaced",
@@ -125,6 +126,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a node out of touch", { timeout: 30
 
   test.each([1, 2])(
     "uses up no restart attempt by power cuts or kills, engine %i",
+    LONG,
     async (index) => {
       const host = hosts.node(index);
       const name = `limited-${index}`;

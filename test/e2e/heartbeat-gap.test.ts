@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { type BenchCluster, type BenchManager, startCluster } from "../bench/raft/cluster.ts";
+import { LONG } from "../lib/later.ts";
 
 const WRITERS = 64;
 const SECONDS = 10;
@@ -18,6 +19,7 @@ async function write(leader: BenchManager): Promise<number> {
 }
 
 test("three managers under full load hold no election until the leader stops", {
+  ...LONG,
   timeout: 300_000,
 }, async () => {
   const cluster = await startCluster(3);

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
 import { formFirstCluster, useFirstCluster } from "../lib/first-cluster.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -75,7 +76,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("simulated hosts", { timeout: 6 * BO
     for (const host of hosts.nodes) expect(await host.engine("ps", "-q")).not.toBe("");
   });
 
-  test("can be cut off fully, in one direction or from one host", async () => {
+  test("can be cut off fully, in one direction or from one host", LONG, async () => {
     const [first, second, third] = [hosts.node(0), hosts.node(1), hosts.node(2)];
     expect(await reaches(first, second)).toBe(true);
     first.cutFrom(second);
@@ -99,7 +100,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("simulated hosts", { timeout: 6 * BO
     expect(await reaches(first, third)).toBe(true);
   });
 
-  test("keep their disks and lose everything else in a reboot", async () => {
+  test("keep their disks and lose everything else in a reboot", LONG, async () => {
     const host = hosts.node(2);
     await isReady(host);
     await host.runOk("ip", "link", "add", "stray", "type", "bridge");
@@ -122,7 +123,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("simulated hosts", { timeout: 6 * BO
     expect(existsSync(hosts.folder)).toBe(false);
   });
 
-  test("leave nothing behind when their owner is killed", async () => {
+  test("leave nothing behind when their owner is killed", LONG, async () => {
     const main = fileURLToPath(new URL("../lib/hosts/main.ts", import.meta.url));
     const args = ["--import", "tsx", main, "--count", "1"];
     const owner = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { LONG, longIf } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { type HostsRegistry, startHostsRegistry } from "../lib/registry.ts";
 import { eventually } from "../lib/wait.ts";
@@ -142,39 +143,43 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))("images", () => {
     await eventually("it runs", BOUND_MS, async () => (await versions("tool", 1))[0] === "newer");
   });
 
-  test("every client gives a name the same image, and changes it only when it names one", async () => {
-    await buildWithoutBuildKit(hosts.node(1), "same:1", "same");
-    const idle = ["--detach", "--replicas", "0"];
-    await builder.dockerOk("service", "create", "--name", "by-docker", ...idle, "same:1");
-    const pinned = await imageOf("by-docker");
-    expect(pinned).toMatch(/^same:1@sha256:/);
-    await builder.skepOk("service", "create", "--name", "by-skep", ...idle, "same:1");
-    const body = { name: "by-api", tasktemplate: { containerspec: { image: "same:1" } } };
-    await builder.api("/services/create", { method: "POST", body });
-    expect([await imageOf("by-skep"), await imageOf("by-api")]).toEqual([pinned, pinned]);
-    expect(await versions("by-api", 1)).toEqual(["same"]);
-    await builder.dockerOk(
-      "service",
-      "create",
-      "--name",
-      "bare",
-      "--no-resolve-image",
-      ...idle,
-      "same:1",
-    );
-    await buildWithoutBuildKit(hosts.node(1), "same:1", "next");
-    for (const name of ["by-skep", "bare"]) {
-      await builder.skepOk("service", "update", "--detach", "--env-add", "A=1", name);
-      await hosts.node(1).dockerOk("service", "update", "--detach", "--env-add", "B=1", name);
-    }
-    expect([await imageOf("by-skep"), await imageOf("bare")]).toEqual([pinned, "same:1"]);
-    const update = ["service", "update", "--detach", "--image", "same:1", "by-skep"];
-    const skep = [process.execPath, join(process.cwd(), "cli/bin/skep.js")];
-    const plan = await builder.skepOk("plan", "--", ...skep, ...update);
-    await builder.skepOk(...update);
-    expect(plan).toContain(`${pinned} → ${await imageOf("by-skep")}`);
-    await builder.dockerOk("service", "rm", "by-docker", "by-skep", "by-api", "bare");
-  });
+  test(
+    "every client gives a name the same image, and changes it only when it names one",
+    LONG,
+    async () => {
+      await buildWithoutBuildKit(hosts.node(1), "same:1", "same");
+      const idle = ["--detach", "--replicas", "0"];
+      await builder.dockerOk("service", "create", "--name", "by-docker", ...idle, "same:1");
+      const pinned = await imageOf("by-docker");
+      expect(pinned).toMatch(/^same:1@sha256:/);
+      await builder.skepOk("service", "create", "--name", "by-skep", ...idle, "same:1");
+      const body = { name: "by-api", tasktemplate: { containerspec: { image: "same:1" } } };
+      await builder.api("/services/create", { method: "POST", body });
+      expect([await imageOf("by-skep"), await imageOf("by-api")]).toEqual([pinned, pinned]);
+      expect(await versions("by-api", 1)).toEqual(["same"]);
+      await builder.dockerOk(
+        "service",
+        "create",
+        "--name",
+        "bare",
+        "--no-resolve-image",
+        ...idle,
+        "same:1",
+      );
+      await buildWithoutBuildKit(hosts.node(1), "same:1", "next");
+      for (const name of ["by-skep", "bare"]) {
+        await builder.skepOk("service", "update", "--detach", "--env-add", "A=1", name);
+        await hosts.node(1).dockerOk("service", "update", "--detach", "--env-add", "B=1", name);
+      }
+      expect([await imageOf("by-skep"), await imageOf("bare")]).toEqual([pinned, "same:1"]);
+      const update = ["service", "update", "--detach", "--image", "same:1", "by-skep"];
+      const skep = [process.execPath, join(process.cwd(), "cli/bin/skep.js")];
+      const plan = await builder.skepOk("plan", "--", ...skep, ...update);
+      await builder.skepOk(...update);
+      expect(plan).toContain(`${pinned} → ${await imageOf("by-skep")}`);
+      await builder.dockerOk("service", "rm", "by-docker", "by-skep", "by-api", "bare");
+    },
+  );
 
   test("the newest build wins on any manager, also while its own manager is away", async () => {
     const other = hosts.node(1);
@@ -207,7 +212,7 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))("images", () => {
     await builder.dockerOk("service", "rm", "twice");
   });
 
-  test("Podman's builds and loaded images count too", async () => {
+  test("Podman's builds and loaded images count too", LONG, async () => {
     const podman = hosts.node(2);
     await buildWithoutBuildKit(podman, "pod:1", "podman's");
     await create(builder, "pod", "pod:1");
@@ -228,6 +233,7 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))("images", () => {
     const manager = (): Host => hosts.node(index);
     const name = (): string => `${registry.address}/${stack}:1`;
     const service = `${stack}_app`;
+    const ifSecond = longIf(stack === "containerd");
     const pushFrom = async (host: Host, version: string): Promise<void> => {
       await build(host, name(), version);
       await host.engine("push", "--quiet", name());
@@ -250,20 +256,27 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))("images", () => {
     // The history of a stack keeps its images until the whole stack is removed.
     afterAll(() => builder.skepOk("stack", "rm", stack));
 
-    test("a push ends the rank of a build, so the registry's newer image runs", async () => {
-      await pushFrom(manager(), "v1");
-      await pushFrom(worker, "v2");
-      expect(await deploy(WITH_LOGIN)).toBe("");
-      await runs(service, "v2");
-    });
+    test(
+      "a push ends the rank of a build, so the registry's newer image runs",
+      async () => {
+        await pushFrom(manager(), "v1");
+        await pushFrom(worker, "v2");
+        expect(await deploy(WITH_LOGIN)).toBe("");
+        await runs(service, "v2");
+      },
+    );
 
-    test("a deploy without the login gets the newest image, not the manager's old tag", async () => {
-      await pushFrom(worker, "v3");
-      expect(await deploy()).toContain("with the credentials that the service has");
-      await runs(service, "v3");
-    });
+    test(
+      "a deploy without the login gets the newest image, not the manager's old tag",
+      ifSecond,
+      async () => {
+        await pushFrom(worker, "v3");
+        expect(await deploy()).toContain("with the credentials that the service has");
+        await runs(service, "v3");
+      },
+    );
 
-    test("a refused login and a deleted tag leave the service its image", async () => {
+    test("a refused login and a deleted tag leave the service its image", ifSecond, async () => {
       const pinned = await imageOf(service);
       registry.revokePassword();
       expect(await deploy(WITH_LOGIN)).toMatch(/keeps the image that it has.*unauthorized/);
@@ -275,19 +288,23 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))("images", () => {
       await worker.engine("push", "--quiet", name());
     });
 
-    test("a build runs instead of the registry's older image, also when it is built again", async () => {
-      // Such an image was created long before it got its tag, as one from the cache is.
-      const epoch = ["--provenance=false", "--build-arg", "SOURCE_DATE_EPOCH=1000000000"];
-      await build(manager(), name(), "v4", ...epoch);
-      expect(await deploy(WITH_LOGIN)).toContain("The registry has another one");
-      await runs(service, "v4");
-      const pinned = await imageOf(service);
-      await build(manager(), name(), "v4", ...epoch);
-      await deploy(WITH_LOGIN);
-      expect(await imageOf(service)).toBe(pinned);
-    });
+    test(
+      "a build runs instead of the registry's older image, also when it is built again",
+      ifSecond,
+      async () => {
+        // Such an image was created long before it got its tag, as one from the cache is.
+        const epoch = ["--provenance=false", "--build-arg", "SOURCE_DATE_EPOCH=1000000000"];
+        await build(manager(), name(), "v4", ...epoch);
+        expect(await deploy(WITH_LOGIN)).toContain("The registry has another one");
+        await runs(service, "v4");
+        const pinned = await imageOf(service);
+        await build(manager(), name(), "v4", ...epoch);
+        await deploy(WITH_LOGIN);
+        expect(await imageOf(service)).toBe(pinned);
+      },
+    );
 
-    test("what happened while skepd was down counts", async () => {
+    test("what happened while skepd was down counts", LONG, async () => {
       await manager().stop();
       await pushFrom(manager(), "v5");
       await pushFrom(worker, "v6");
@@ -310,14 +327,14 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))("images", () => {
       expect(await imageOf(service)).toBe(pinned);
     });
 
-    test("a push by BuildKit is found out, although it has no event", async () => {
+    test("a push by BuildKit is found out, although it has no event", LONG, async () => {
       await build(manager(), name(), "v7", "--push");
       await pushFrom(worker, "v8");
       await deploy(WITH_LOGIN);
       await runs(service, "v8");
     });
 
-    test("without records and events, a refusal still pins no old tag", async () => {
+    test("without records and events, a refusal still pins no old tag", LONG, async () => {
       await manager().stop();
       rmSync(join(manager().plan.dataRoot, "image-origins.json"));
       await manager().stopEngine();

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { addressFlags, SKEPD, TestCluster, type TestNode } from "../lib/cluster.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
@@ -29,7 +30,7 @@ async function restart(node: TestNode, program: string): Promise<void> {
 const logs = (node: TestNode, words: string): Promise<boolean> =>
   eventually(`${node.name} logs "${words}"`, WAIT_MS, () => node.log().includes(words));
 
-describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
+describe.skipIf(skipped)("mixed levels", { ...LONG, timeout: 120_000 }, () => {
   let cluster: TestCluster;
   let release: string;
   const manager = (number: number): TestNode => cluster.named(`manager-${number}`);

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packageFile } from "../../shared/node/package-file.ts";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -81,7 +82,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("current engines", { timeout: 4 * BO
     }
   });
 
-  test("services reach each other across hosts on each of their networks", async () => {
+  test("services reach each other across hosts on each of their networks", LONG, async () => {
     for (const host of hosts.nodes) {
       const probe = await containerOf(host, "probe");
       for (const network of ["front", "back"]) {
@@ -108,7 +109,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("current engines", { timeout: 4 * BO
     expect(answers.sort()).toEqual(wanted.sort());
   });
 
-  test("other nodes find a container that was connected to a second network", async () => {
+  test("other nodes find a container that was connected to a second network", LONG, async () => {
     const [first, second] = [hosts.node(0), hosts.node(1)];
     await second.dockerOk("run", "-d", "--name", "late", "--network", "front", WEB_IMAGE);
     await second.dockerOk("network", "connect", "back", "late");
@@ -127,7 +128,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("current engines", { timeout: 4 * BO
     await second.dockerOk("rm", "-f", "late");
   });
 
-  test("a container also resolves names on the engine's own networks", async () => {
+  test("a container also resolves names on the engine's own networks", LONG, async () => {
     const host = hosts.node(1);
     await host.dockerOk("network", "create", "shop_default");
     const db = ["run", "-d", "--name", "shop-db-1", "--network", "shop_default"];

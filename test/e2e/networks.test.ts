@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ask, type DatagramServer, namespaceOf, serveDatagrams } from "../lib/datagrams.ts";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { IS_LONG, LONG, longIf } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -52,7 +53,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
   let bare: string;
 
   beforeAll(async () => {
-    hosts = await startHosts({ count: 3, managers: 3 });
+    hosts = await startHosts({ count: 3, managers: IS_LONG ? 3 : 1 });
     hosts.image();
     bare = await tracesOn(hosts.node(2));
     await hosts.init();
@@ -179,7 +180,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
     }
   });
 
-  test("every host answers a load balancer in front of all hosts", async () => {
+  test("every host answers a load balancer in front of all hosts", LONG, async () => {
     for (let n = 0; n < 60; n++) {
       const host = hosts.node(n % hosts.nodes.length);
       const answer = await hosts.client.curl(`http://${host.address}:8000${WHO}`, ...LONG_TIMEOUT);
@@ -290,7 +291,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
     await eventually("the new one is refused", BOUND_MS, () => refused(at(first, 8011)));
   });
 
-  test("a network that conflicts with a host reports why and delays no other", async () => {
+  test("a network that conflicts with a host reports why and delays no other", LONG, async () => {
     await swarm("network", "create", "-d", "overlay", "--subnet", "172.17.0.0/24", "clash");
     const create = ["service", "create", "--detach", "--no-resolve-image", "--quiet"];
     const wait = ["--restart-condition", "none", BUSYBOX_IMAGE, "sleep", "1000000"];
@@ -383,7 +384,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
       },
     };
 
-    test.each(Object.keys(faults))("%s", async (what) => {
+    async function restores(what: string): Promise<void> {
       const host = hosts.node(1);
       await faults[what]?.(host);
       const begin = performance.now();
@@ -401,7 +402,12 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
         );
       });
       console.log(`${what}: whole again after ${Math.round(performance.now() - begin)} ms`);
-    });
+    }
+
+    const inCi = ["nft flush ruleset", "ip link del of VXLAN devices", "kill -9 of skepd"];
+    for (const what of Object.keys(faults)) {
+      test(what, longIf(!inCi.includes(what)), () => restores(what));
+    }
   });
 
   test("a host that is cut off gets no requests until it is back", async () => {
@@ -432,7 +438,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
     await answeredBy("healed", all(), () => hosts.client.curl(url));
   });
 
-  test("a host has all of its networks again after a reboot", async () => {
+  test("a host has all of its networks again after a reboot", LONG, async () => {
     const host = hosts.node(1);
     await host.reboot();
     const url = `http://${host.address}:8000${WHO}`;

@@ -3,11 +3,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HOSTS_NEED, type Hosts, startHosts } from "../lib/hosts.ts";
 import { buildHttpImage, HTTP_HEALTH, HTTP_IMAGE } from "../lib/http-image/image.ts";
+import { IS_LONG, LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 import { type WrkResult, wrk } from "../lib/wrk.ts";
 
-const REPLICAS = 10;
+const REPLICAS = IS_LONG ? 10 : 6;
 const BOUND_MS = 120_000;
 const STEP_S = 2;
 const AFTER_MS = 3_000;
@@ -86,7 +87,7 @@ describe.skipIf(unavailable(...HOSTS_NEED, "wrk"))("no request fails while", () 
     }),
   );
 
-  test("a node is drained", { timeout: 5 * BOUND_MS }, () =>
+  test("a node is drained", { ...LONG, timeout: 5 * BOUND_MS }, () =>
     under(async () => {
       await swarm("node", "update", "--availability", "drain", "host-3");
       await eventually("no task is left there", BOUND_MS, async () => {

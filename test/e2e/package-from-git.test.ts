@@ -7,6 +7,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { type CommandResult, runCommand } from "../lib/cluster.ts";
 import { expectToRunCluster } from "../lib/installed-skep.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
@@ -63,7 +64,7 @@ function publishSmallPackage(source: string | undefined): Promise<string> {
 }
 
 describe.skipIf(unavailable("git"))("a global install from git", { timeout: TIMEOUT_MS }, () => {
-  test("builds Skep, which then runs a cluster", async () => {
+  test("builds Skep, which then runs a cluster", LONG, async () => {
     const prefix = join(folder, "skep");
     const installed = await install(prefix, await publish(ROOT));
     expect(installed, installed.stderr).toMatchObject({ code: 0 });

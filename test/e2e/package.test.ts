@@ -14,6 +14,7 @@ import { outputOf } from "../lib/hosts/lan.ts";
 import { StockMachine } from "../lib/hosts/stock-machine.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { expectToRunCluster } from "../lib/installed-skep.ts";
+import { IS_LONG, LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { blocksOf } from "../lib/manual.ts";
 import { eventually } from "../lib/wait.ts";
@@ -48,7 +49,8 @@ let built: Promise<unknown>;
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "skep-package-"));
   // The commit's date is unknown where the tests cannot see git's history.
-  const build = ["-C", ROOT, "SOURCE_DATE_EPOCH=0", "npm", "run", "package", "--", folder];
+  const settings = ["SOURCE_DATE_EPOCH=0", ...(IS_LONG ? [] : ["WITHOUT_IMAGE=1"])];
+  const build = ["-C", ROOT, ...settings, "npm", "run", "package", "--", folder];
   const child = spawn("env", build, { stdio: ["ignore", "pipe", "inherit"] });
   built = once(child, "exit");
   for await (const line of createInterface(child.stdout)) if (line.endsWith(".deb")) break;
@@ -140,7 +142,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     expect(await machine.runOk("docker", "info", "--format", "{{.Swarm.NodeID}}")).toBe(nodeId);
   });
 
-  test("an upgrade keeps tasks and configuration", async () => {
+  test("an upgrade keeps tasks and configuration", LONG, async () => {
     const before = await containers();
     const configuration = '{ "metrics-addr": "127.0.0.1:9400" }\n';
     writeFileSync(join(machine.folder, "skepd.json"), configuration);
@@ -170,7 +172,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     await machine.runOk("apt-get", "purge", "--yes", "skep");
   });
 
-  test("the container image runs skepd", { timeout: BUILD_TIMEOUT_MS }, async () => {
+  test("the container image runs skepd", { ...LONG, timeout: BUILD_TIMEOUT_MS }, async () => {
     expect(await built).toEqual([0, null]);
     const engine = (...args: readonly string[]): Promise<string> =>
       machine.runOk("docker", "-H", "unix:///var/run/docker.sock", ...args);

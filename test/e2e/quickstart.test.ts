@@ -18,6 +18,7 @@ import { programsOf } from "../../cli/local/take-down.ts";
 import { runCommand } from "../lib/cluster.ts";
 import { type Engine, startEngine } from "../lib/engine.ts";
 import { condaProgram, lacksConda } from "../lib/hosts/conda.ts";
+import { LONG } from "../lib/later.ts";
 import { isRoot, unavailable } from "../lib/machine.ts";
 import { blocksOf } from "../lib/manual.ts";
 import { DOWN_MS, Quickstart, UP_MS } from "../lib/quickstart.ts";
@@ -96,7 +97,7 @@ describe("the quickstart", { timeout: 5 * (UP_MS + DOWN_MS) }, () => {
     for (const url of first.urls) await expect(fetch(url)).rejects.toThrow();
   });
 
-  test("refuses a second local cluster and leaves the first alone", async () => {
+  test("refuses a second local cluster and leaves the first alone", LONG, async () => {
     const first = up("--engine", "none", "--managers", "1", "--workers", "0");
     await first.isUp();
     const same = up("--engine", "none");
@@ -116,7 +117,7 @@ describe("the quickstart", { timeout: 5 * (UP_MS + DOWN_MS) }, () => {
     nothingIsLeft();
   });
 
-  test("names a port that another program uses, and accepts another port", async () => {
+  test("names a port that another program uses, and accepts another port", LONG, async () => {
     const other = createServer();
     await new Promise<void>((resolve) => {
       other.listen(0, `127.0.${SUBNET}.1`, resolve);
@@ -141,7 +142,7 @@ describe("the quickstart", { timeout: 5 * (UP_MS + DOWN_MS) }, () => {
     nothingIsLeft();
   });
 
-  test("starts again after kill -9 and replaces what was left", async () => {
+  test("starts again after kill -9 and replaces what was left", LONG, async () => {
     const killed = up("--engine", "none", "--managers", "1", "--workers", "1");
     await killed.isUp();
     const old = new Set(await Promise.all(killed.urls.map(taskAt)));
@@ -270,7 +271,7 @@ describe("the quickstart", { timeout: 5 * (UP_MS + DOWN_MS) }, () => {
         nothingIsLeft();
       });
 
-      test("removes the containers of a killed cluster", async () => {
+      test("removes the containers of a killed cluster", LONG, async () => {
         const killed = up("--engine", engine.address, "--managers", "1", "--workers", "0");
         await killed.isUp();
         const network = await overlayWithService(killed);

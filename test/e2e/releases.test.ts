@@ -16,6 +16,7 @@ import {
 import { addressFlags, SKEPD, wipe } from "../lib/cluster.ts";
 import { buildTestImages } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { longIf } from "../lib/later.ts";
 import { findCommand, unavailable } from "../lib/machine.ts";
 import { RELEASES, releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
@@ -32,6 +33,8 @@ const skipped = unavailable(...HOSTS_NEED) || releaseUnavailable(...RELEASES);
 describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => {
   const built = release === "0.1.0" ? [] : ["early-built", "late-built"];
   const replicated = ["web", "db", "templated", ...built];
+  // CI upgrades from every release, and changes and restores only what the last one stored.
+  const ifOlder = longIf(release !== RELEASES.at(-1));
   let hosts: Hosts;
   let manager: Host;
   /** Has no engine, so its tasks are processes. */
@@ -137,7 +140,7 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
     expect(await tasksIn("running", "shop_app", 2)).toEqual(before);
   });
 
-  test("scales, updates and rolls back its services", async () => {
+  test("scales, updates and rolls back its services", ifOlder, async () => {
     const isNew = ({ Spec }: ApiTask): boolean =>
       Spec.ContainerSpec.Env?.includes("NEW=1") ?? false;
     const change = async (name: string): Promise<void> => {
@@ -158,7 +161,7 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
     );
   });
 
-  test("runs its jobs again", async () => {
+  test("runs its jobs again", ifOlder, async () => {
     for (const name of ["once", "each-once"]) {
       const [before] = await tasksOf(name);
       await manager.dockerOk("service", "update", ...QUIET, "--force", name);
@@ -169,14 +172,14 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
     await tasksIn("complete", "early-cron", 2);
   });
 
-  test("rolls a secret's new data out", async () => {
+  test("rolls a secret's new data out", ifOlder, async () => {
     await manager.skepOk("secret", "set", "password", fileWith(manager, "password", "second"));
     await eventually("a task has the new data", BOUND_MS, async () => {
       return (await manager.dockerOk("exec", "web.1", "cat", "/run/secrets/password")) === "second";
     });
   });
 
-  test("lets a process task write its volume, and not as root", async () => {
+  test("lets a process task write its volume, and not as root", ifOlder, async () => {
     const before = starts();
     await manager.skepOk("service", "restart", "--detach", "db");
     await eventually("both replicas have written", BOUND_MS, () => starts() === before + 2);
@@ -224,7 +227,7 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
     });
   }
 
-  test("is restored from that version's backup, and runs", async () => {
+  test("is restored from that version's backup, and runs", ifOlder, async () => {
     const lost = await manager.dockerOk("info", "--format", "{{.Swarm.NodeID}}");
     manager.powerOff();
     wipe(manager);

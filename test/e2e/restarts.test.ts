@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -88,27 +89,31 @@ describe.skipIf(unavailable(...HOSTS_NEED))("skepd", { timeout: 300_000 }, () =>
     },
   );
 
-  test("has its tasks replaced at once when only its engine stops, and returns with it", async () => {
-    const [asked, host] = [hosts.first, hosts.node(1)];
-    const lost = (await containers(host)).split(",").length;
-    const before = ids(await runs(asked, 6));
-    await host.stopEngine();
-    const after = await eventually("six run on the others", 15_000, async () => {
-      const tasks = ids(await runs(asked, 6));
-      return tasks.filter((id) => !before.includes(id)).length === lost && tasks;
-    });
-    expect(await stateOf(asked, host)).toBe("Down");
-    expect(await messageOf(asked, host)).toBe("the machine or its container engine shuts down");
-    await host.startEngine();
-    await eventually("it is ready", 10_000, async () => (await stateOf(asked, host)) === "Ready");
-    expect(ids(await runs(asked, 6))).toEqual(after);
-    // The next tests need tasks on every node.
-    await asked.dockerOk("service", "scale", "--detach", "web=4");
-    await runs(asked, 4);
-    await asked.dockerOk("service", "scale", "--detach", "web=6");
-    await runs(asked, 6);
-    expect(await containers(host)).not.toBe("");
-  });
+  test(
+    "has its tasks replaced at once when only its engine stops, and returns with it",
+    LONG,
+    async () => {
+      const [asked, host] = [hosts.first, hosts.node(1)];
+      const lost = (await containers(host)).split(",").length;
+      const before = ids(await runs(asked, 6));
+      await host.stopEngine();
+      const after = await eventually("six run on the others", 15_000, async () => {
+        const tasks = ids(await runs(asked, 6));
+        return tasks.filter((id) => !before.includes(id)).length === lost && tasks;
+      });
+      expect(await stateOf(asked, host)).toBe("Down");
+      expect(await messageOf(asked, host)).toBe("the machine or its container engine shuts down");
+      await host.startEngine();
+      await eventually("it is ready", 10_000, async () => (await stateOf(asked, host)) === "Ready");
+      expect(ids(await runs(asked, 6))).toEqual(after);
+      // The next tests need tasks on every node.
+      await asked.dockerOk("service", "scale", "--detach", "web=4");
+      await runs(asked, 4);
+      await asked.dockerOk("service", "scale", "--detach", "web=6");
+      await runs(asked, 6);
+      expect(await containers(host)).not.toBe("");
+    },
+  );
 
   test("keeps its tasks while an engine with live-restore restarts", async () => {
     const host = hosts.first;

@@ -5,6 +5,7 @@ import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
+import { LONG } from "../lib/later.ts";
 
 const BOUND_MS = 20_000;
 const SUBNETS = ["10.61.0.0/29", "10.62.0.0/29"];
@@ -159,7 +160,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("several subnets", { timeout: 8 * BO
     }
   });
 
-  test("work without the agent, which restores removed devices and firewall rules", async () => {
+  test("work without the agent, which restores removed devices and firewall rules", LONG, async () => {
     const { first } = hosts;
     const places = await placesOf("web", 5);
     await first.crash();
@@ -177,7 +178,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("several subnets", { timeout: 8 * BO
     await allReachAll(places);
   });
 
-  test("docker run gets the address that it asks for", async () => {
+  test("docker run gets the address that it asks for", LONG, async () => {
     const { first } = hosts;
     // Free one, since all addresses are taken.
     const before = await placesOf("web", 5);

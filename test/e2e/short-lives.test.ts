@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -37,7 +38,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("short-lived objects", { timeout: 30
   };
   const containers = (): Promise<string> => host.engine("ps", "-aq");
 
-  test(`${SERVICES} services removed early leave no container`, async () => {
+  test(`${SERVICES} services removed early leave no container`, LONG, async () => {
     const ContainerSpec = {
       Image: BUSYBOX_IMAGE,
       Command: ["sleep", "100000"],
@@ -93,7 +94,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("short-lived objects", { timeout: 30
     await host.dockerOk("network", "rm", "local");
   });
 
-  test("a node leaves a swarm cleanly while a service crashes", async () => {
+  test("a node leaves a swarm cleanly while a service crashes", LONG, async () => {
     const subnet = ["--subnet", "10.77.0.0/24"];
     await host.dockerOk("network", "create", "-d", "overlay", ...subnet, "net");
     await create("crash", ["--network", "net", "--replicas", "5"], "false");

@@ -1,6 +1,7 @@
 /** The limit on tasks, with real managers that have small heaps. */
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { SKEPD, TestCluster, type TestNode } from "../lib/cluster.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
@@ -45,7 +46,7 @@ describe.skipIf(unavailable("docker"))("the limit on tasks", () => {
 
   test.skipIf(releaseUnavailable("0.2.0"))(
     "a small manager takes over a million replicas that 0.2.0 had begun to create",
-    { timeout: 600_000 },
+    { ...LONG, timeout: 600_000 },
     async () => {
       const program = await releaseProgram("0.2.0");
       cluster = await TestCluster.start({ managers: 1, workers: 0, flags: FLAGS, program });

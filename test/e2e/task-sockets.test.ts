@@ -2,9 +2,10 @@
 import { writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { bind, SOCKET } from "../features/api-sockets/sockets/client.ts";
-import { LONG, ON_SWARM, on } from "../features/swarm/site.ts";
+import { ON_SWARM, on } from "../features/swarm/site.ts";
 import { BUSYBOX_IMAGE, buildTestImages } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -12,10 +13,9 @@ const WAIT_MS = 60_000;
 const ENGINES = ["docker-28", "podman", "docker-20", "none"] as const;
 const READ = ["--label", "skep.api=read"];
 
-// It takes minutes, so only `npm run scenario -- api-sockets` runs it.
-const isLeftOut = !LONG || ON_SWARM || unavailable(...HOSTS_NEED);
+const isLeftOut = ON_SWARM || unavailable(...HOSTS_NEED);
 
-describe.skipIf(isLeftOut)("task sockets", { timeout: 240_000 }, () => {
+describe.skipIf(isLeftOut)("task sockets", { ...LONG, timeout: 240_000 }, () => {
   let hosts: Hosts;
 
   beforeAll(async () => {

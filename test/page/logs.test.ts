@@ -2,6 +2,7 @@
 import { readFile } from "node:fs/promises";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { openBrowser, seriousProblems } from "../lib/page/browser.ts";
 import { FakePage } from "../lib/page/fake-cluster-server.ts";
@@ -38,7 +39,7 @@ describe.skipIf(unavailable("chromium"))("the page's logs", () => {
     return Number(text?.replaceAll(/\D/g, ""));
   };
 
-  test("shows a hundred thousand lines with few elements, at their end", async () => {
+  test("shows a hundred thousand lines with few elements, at their end", LONG, async () => {
     await open("/logs/shop_web");
     await expect.poll(distanceToEnd).toBeLessThan(5);
     server.writeLogs(LINES);

@@ -1,6 +1,7 @@
 /** What every view has: keys, time travel, notices, login, and nothing that axe-core minds. */
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { IS_LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { openBrowser, seriousProblems } from "../lib/page/browser.ts";
 import { FakePage } from "../lib/page/fake-cluster-server.ts";
@@ -32,7 +33,8 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
   const markOf = (task: string) => page.locator(`[data-task="${task}"] i`);
 
   test.each(VIEWS)("axe-core finds nothing serious in %s", async (path) => {
-    for (const colorScheme of ["light", "dark"] as const) {
+    const schemes = IS_LONG || path === "/" ? (["light", "dark"] as const) : (["light"] as const);
+    for (const colorScheme of schemes) {
       await page.emulateMedia({ colorScheme });
       await page.goto(server.origin + path);
       await page.locator("main h1").first().waitFor({ state: "attached" });

@@ -12,6 +12,7 @@ import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import type { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import { createSigningRequest } from "../../shared/node/pki.ts";
 import { TestCluster, type TestNode } from "../lib/cluster.ts";
+import { LONG } from "../lib/later.ts";
 import { eventually } from "../lib/wait.ts";
 import { dialAs, stolenIdentity } from "./attacker.ts";
 import { stateIsFollowed } from "./node-state.ts";
@@ -318,7 +319,7 @@ describe("a worker that lies", () => {
     expect(JSON.stringify(targets)).not.toContain("169.254.169.254");
   });
 
-  test("delays no other node with a description of 9 MB", async () => {
+  test("delays no other node with a description of 9 MB", LONG, async () => {
     const label = "x".repeat(9 << 20);
     const { say } = pose({ engineLabels: { label } });
     say({ description: { hostname: "worker-2", engineLabels: { label } } });

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type BenchManager, startManagers } from "../bench/cluster/managers.ts";
 import { Crowd } from "../bench/heartbeat-gap/crowd.ts";
+import { LONG } from "../lib/later.ts";
 import { captureHello, Siege, says, saysNothing, saysTooMuch } from "../lib/siege.ts";
 
 const AGENTS = 1_000;
@@ -33,7 +34,7 @@ async function readyNodes(): Promise<number> {
 }
 
 /** Each attacker's connection is opened again when it is closed, so that waiting does not help. */
-test("1,000 agents behind one address reconnect during an attack", async () => {
+test("1,000 agents behind one address reconnect during an attack", LONG, async () => {
   const hello = await captureHello();
   const siege = new Siege(leader.addr, "127.66.0.1");
   try {

@@ -8,6 +8,7 @@ import { CONTROL_PORT } from "../../cli/local/plan.ts";
 import type { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import { WEB_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { type Relay, startRelay } from "../lib/relay.ts";
 import { datagramsIn, type ForgedSource, sendFrame } from "../lib/vxlan.ts";
@@ -79,39 +80,43 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks under attack", () => {
     expect(await arrives(target, first, forged), "a container as another node").toBe(false);
   });
 
-  test("a worker that reports a false address disturbs no other node's networks", async () => {
-    const stolen = hosts.node(2);
-    const identity = await stolenIdentity(stolen);
-    await stolen.crash();
-    const manager = { host: hosts.first.address, port: CONTROL_PORT };
-    relay = await startRelay(stolen.station, hosts.folder, manager);
-    channel = dialAs(identity, relay.address);
-    const subnet = "{{range .IPAM.Config}}{{.Subnet}}{{end}}";
-    const ingress = await hosts.first.dockerOk("network", "inspect", "-f", subnet, "ingress");
-    const inside = ingress.replace(/\.\d+\/\d+$/, ".77");
-    const publish = async (port: number, when: string): Promise<void> => {
-      const create = ["service", "create", "--detach", "--no-resolve-image", "--quiet"];
-      const published = ["--name", `web-${port}`, "--network", "front", "-p", `${port}:8080`];
-      const pinned = ["--constraint", `node.hostname==${hosts.node(1).name}`];
-      await hosts.first.dockerOk(...create, ...published, ...pinned, WEB_IMAGE);
-      for (const { address } of [hosts.first, hosts.node(1)]) {
-        await eventually(`${address}:${port} answers ${when}`, SOON_MS, () =>
-          hosts.client.curl(`http://${address}:${port}${WHO}`),
+  test(
+    "a worker that reports a false address disturbs no other node's networks",
+    LONG,
+    async () => {
+      const stolen = hosts.node(2);
+      const identity = await stolenIdentity(stolen);
+      await stolen.crash();
+      const manager = { host: hosts.first.address, port: CONTROL_PORT };
+      relay = await startRelay(stolen.station, hosts.folder, manager);
+      channel = dialAs(identity, relay.address);
+      const subnet = "{{range .IPAM.Config}}{{.Subnet}}{{end}}";
+      const ingress = await hosts.first.dockerOk("network", "inspect", "-f", subnet, "ingress");
+      const inside = ingress.replace(/\.\d+\/\d+$/, ".77");
+      const publish = async (port: number, when: string): Promise<void> => {
+        const create = ["service", "create", "--detach", "--no-resolve-image", "--quiet"];
+        const published = ["--name", `web-${port}`, "--network", "front", "-p", `${port}:8080`];
+        const pinned = ["--constraint", `node.hostname==${hosts.node(1).name}`];
+        await hosts.first.dockerOk(...create, ...published, ...pinned, WEB_IMAGE);
+        for (const { address } of [hosts.first, hosts.node(1)]) {
+          await eventually(`${address}:${port} answers ${when}`, SOON_MS, () =>
+            hosts.client.curl(`http://${address}:${port}${WHO}`),
+          );
+        }
+      };
+      await publish(8100, "at first");
+      const victim = hosts.node(1).address;
+      for (const [at, advertiseAddr] of ["x", inside, victim, "127.0.0.1"].entries()) {
+        agent?.leave();
+        const host = { networkHost: "mine/1", networkHostSecret: "mine/1", runtime: "docker" };
+        agent = poseAsAgent(channel, { ...host, hostname: stolen.name }, { advertiseAddr });
+        const onNetwork = heardBy(agent, "it is on a network", ({ networkState }) =>
+          networkState?.networks?.length ? "others hear of it" : undefined,
         );
+        const outcome = await Promise.any([agent.ended(), onNetwork]);
+        expect(outcome).toMatch(/advertise_addr|others hear of it/);
+        await publish(8101 + at, `though a node says that it is at ${advertiseAddr}`);
       }
-    };
-    await publish(8100, "at first");
-    const victim = hosts.node(1).address;
-    for (const [at, advertiseAddr] of ["x", inside, victim, "127.0.0.1"].entries()) {
-      agent?.leave();
-      const host = { networkHost: "mine/1", networkHostSecret: "mine/1", runtime: "docker" };
-      agent = poseAsAgent(channel, { ...host, hostname: stolen.name }, { advertiseAddr });
-      const onNetwork = heardBy(agent, "it is on a network", ({ networkState }) =>
-        networkState?.networks?.length ? "others hear of it" : undefined,
-      );
-      const outcome = await Promise.any([agent.ended(), onNetwork]);
-      expect(outcome).toMatch(/advertise_addr|others hear of it/);
-      await publish(8101 + at, `though a node says that it is at ${advertiseAddr}`);
-    }
-  });
+    },
+  );
 });

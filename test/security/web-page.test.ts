@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { routesOf } from "../../manager/gateway/router.ts";
 import { FEATURES } from "../../manager/process/features.ts";
 import { runCommand, TestCluster, type TestNode } from "../lib/cluster.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { PageClient } from "../lib/page-client.ts";
 import { Quickstart } from "../lib/quickstart.ts";
@@ -189,7 +190,7 @@ describe.skipIf(unavailable("docker"))("the web page of managers", () => {
     expect((await stream.closed).code).toBe(4401);
   });
 
-  test("goes on without a quorum, except for terminals", async () => {
+  test("goes on without a quorum, except for terminals", LONG, async () => {
     const { Token } = await tokenFor("operator");
     const page = pageOf(manager);
     await page.logIn(Token);

@@ -15,6 +15,7 @@ import { systemClock as clock } from "../../../shared/node/clock.ts";
 import { startNameServer } from "../../lib/acme/name-server.ts";
 import { type PebbleOptions, startPebble } from "../../lib/acme/pebble.ts";
 import { LOOPBACK } from "../../lib/acme/server.ts";
+import { LONG } from "../../lib/later.ts";
 import { unavailable } from "../../lib/machine.ts";
 import { eventually } from "../../lib/wait.ts";
 
@@ -59,7 +60,7 @@ async function worldWithPebble(options: Partial<PebbleOptions> = {}) {
   return { ...world, pebble, settings, account, served };
 }
 
-describe.skipIf(unavailable("pebble", "curl"))("with pebble", () => {
+describe.skipIf(unavailable("pebble", "curl"))("with pebble", LONG, () => {
   test("an order outlasts a leader at each step, and ARI brings its renewal forward", async () => {
     const world = await worldWithPebble();
     const { pebble } = world;

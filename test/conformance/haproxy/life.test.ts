@@ -5,7 +5,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { BOOKWORM, FORKY } from "../../lib/hosts/engines.ts";
-import { needing } from "../../lib/later.ts";
+import { LONG, longIf, needing } from "../../lib/later.ts";
 import { keptConnection, underPosts, visit, webSocket } from "./clients.ts";
 import { certificate, TestEdge, VERSIONS } from "./test-edge.ts";
 
@@ -31,7 +31,14 @@ async function shopWithCertificate(release) {
   return { edge, task, answers };
 }
 
-describe.each(VERSIONS)("HAProxy %s", needing("root"), (version, release) => {
+// CI keeps the oldest. The tests on hosts use the newest.
+describe("HAProxy", needing("root"), () => {
+  for (const [at, [version, release]] of VERSIONS.entries()) {
+    describe(version, longIf(at > 0), () => life(version, release));
+  }
+});
+
+function life(version, release): void {
   test("runs without root from the first route to the last", async () => {
     const { edge, task } = await shopWithCertificate(release);
     expect(edge.state).toMatchObject({ state: "running", problem: "" });
@@ -66,7 +73,7 @@ describe.each(VERSIONS)("HAProxy %s", needing("root"), (version, release) => {
     await answers();
   });
 
-  test("reloads for more backends and for a new program, and fails no request", async () => {
+  test("reloads for more backends and for a new program, and fails no request", LONG, async () => {
     const { edge, task } = await shopWithCertificate(release);
     const chat = await edge.serve("chat", "chat.test");
     const say = await webSocket(edge, "chat.test");
@@ -97,7 +104,7 @@ describe.each(VERSIONS)("HAProxy %s", needing("root"), (version, release) => {
     await edge.until("one process is left", () => edge.pids.length + edge.held.size === 1);
   });
 
-  test("counts requests across a reload", async () => {
+  test("counts requests across a reload", LONG, async () => {
     const edge = await TestEdge.start(release);
     await edge.serve("shop", "shop.test");
     for (let at = 0; at < 3; at++) await visit(edge, "shop.test");
@@ -155,7 +162,7 @@ describe.each(VERSIONS)("HAProxy %s", needing("root"), (version, release) => {
     await edge.until("it has both ports", () => edge.state.state === "running");
     expect((await visit(edge, "shop.test")).status).toBe(200);
   });
-});
+}
 
 describe("an edge", needing("root"), () => {
   test("keeps no key on its disk under autolock, and waits for the managers after a reboot", async () => {

@@ -5,11 +5,18 @@ import { existsSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { freePort } from "../../lib/free-port.ts";
-import { needing } from "../../lib/later.ts";
+import { LONG, longIf, needing } from "../../lib/later.ts";
 import { h2Session, keptConnection, underPosts, visit, webSocket } from "./clients.ts";
 import { certificate, TestEdge, VERSIONS } from "./test-edge.ts";
 
-describe.each(VERSIONS)("HAProxy %s", needing("root"), (_version, release) => {
+// CI keeps the oldest. The tests on hosts use the newest.
+describe("HAProxy", needing("root"), () => {
+  for (const [at, [version, release]] of VERSIONS.entries()) {
+    describe(version, longIf(at > 0), () => requests(release));
+  }
+});
+
+function requests(release): void {
   test("routes by host and by the longest path of whole segments", async () => {
     const edge = await TestEdge.start(release);
     const redirects = "www.shop.test=shop.test,*.old.test=shop.test";
@@ -236,7 +243,7 @@ describe.each(VERSIONS)("HAProxy %s", needing("root"), (_version, release) => {
     expect((await waiting).task).toBe(next.id);
   });
 
-  test("fails no POST if the last task leaves in the middle of a pass", async () => {
+  test("fails no POST if the last task leaves in the middle of a pass", LONG, async () => {
     const edge = await TestEdge.start(release);
     let task = await edge.serve("shop", "shop.test");
     const order = (holds: boolean): void => {
@@ -270,4 +277,4 @@ describe.each(VERSIONS)("HAProxy %s", needing("root"), (_version, release) => {
     const place = { client: "127.0.0.1", host: "shop.test", path: '/a"b' };
     expect(entry).toMatchObject({ ...place, status: 200, service: "shop", task: task.id });
   });
-});
+}

@@ -9,6 +9,7 @@ import { debianRoot } from "../../lib/hosts/debian.ts";
 import { BOOKWORM, FORKY, TRIXIE } from "../../lib/hosts/engines.ts";
 import { Lan, Station } from "../../lib/hosts/lan.ts";
 import { Sandbox } from "../../lib/hosts/sandbox.ts";
+import { LONG, longIf } from "../../lib/later.ts";
 import { unavailable } from "../../lib/machine.ts";
 import { ips } from "../../lib/network-values.ts";
 import { datagramsIn, type ForgedFrame, type ForgedSource, sendFrame } from "../../lib/vxlan.ts";
@@ -50,7 +51,13 @@ const ECHO_PORT = 7;
 const ALL = ["task-11", "task-12", "task-13"];
 
 const isSkipped = unavailable("ip", "nft", "mmdebstrap");
-describe.skipIf(isSkipped).each(VERSIONS)("nftables of $name", ({ command }) => {
+// CI keeps the oldest. The tests on hosts use the newest.
+for (const { name, command } of VERSIONS) {
+  const options = longIf(name === TRIXIE.suite || name === FORKY.suite);
+  describe.skipIf(isSkipped)(`nftables of ${name}`, options, () => rules(command));
+}
+
+function rules(command: () => Promise<string>): void {
   const sandbox = new Sandbox();
   let nft: string;
   let client: Station;
@@ -153,7 +160,7 @@ describe.skipIf(isSkipped).each(VERSIONS)("nftables of $name", ({ command }) => 
     }
   });
 
-  test("every flow reaches another node, whichever source port its frames get", async () => {
+  test("every flow reaches another node, whichever source port its frames get", LONG, async () => {
     const answers = await ask(asker, "udp", "10.0.1.12", 80, FLOWS);
     expect(answers.length).toBe(FLOWS);
   });
@@ -178,7 +185,7 @@ describe.skipIf(isSkipped).each(VERSIONS)("nftables of $name", ({ command }) => 
     expect(names(datagrams).length).toBeGreaterThan(1);
   });
 
-  test("each of a service's several ports leads to its own target port", async () => {
+  test("each of a service's several ports leads to its own target port", LONG, async () => {
     for (const container of containers) await serve(container, 81, sandbox.folder);
     const ports: Ports = new Map([[9000, 81]]);
     const reached = async (): Promise<readonly string[]> => {
@@ -376,4 +383,4 @@ describe.skipIf(isSkipped).each(VERSIONS)("nftables of $name", ({ command }) => 
     expect(names(there), "which has its own packets").toEqual(["task-12"]);
     expect(await arrivesAs("eth1", "10.0.0", 2), "as another node").toBe(false);
   });
-});
+}

@@ -2,6 +2,7 @@
 import { beforeAll, expect, test } from "vitest";
 import { type ApiTask, type ContainerCluster, containerOf } from "../../lib/container-cluster.ts";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../../lib/engine.ts";
+import { LONG } from "../../lib/later.ts";
 import { eventually } from "../../lib/wait.ts";
 
 // A shell as first process ignores SIGTERM.
@@ -75,7 +76,7 @@ export function updates(use: () => ContainerCluster): void {
     await world.remove("app");
   });
 
-  test("start-first never runs too few tasks, stop-first never too many", async () => {
+  test("start-first never runs too few tasks, stop-first never too many", LONG, async () => {
     for (const order of ["start-first", "stop-first"]) {
       const flags = ["--replicas", "2", "--update-order", order];
       await world.create(order, [...FAST, ...flags], SLEEP);
@@ -95,7 +96,7 @@ export function updates(use: () => ContainerCluster): void {
     await world.remove("start-first", "stop-first");
   });
 
-  test("respects parallelism and delay", async () => {
+  test("respects parallelism and delay", LONG, async () => {
     const pace = [
       "--update-parallelism",
       "2",
@@ -160,7 +161,7 @@ export function updates(use: () => ContainerCluster): void {
     await world.remove("turning");
   });
 
-  test("continues past failures if configured to", async () => {
+  test("continues past failures if configured to", LONG, async () => {
     const flags = ["--update-failure-action", "continue"];
     await world.create("going", [...FAST, "--replicas", "2", ...flags], SLEEP);
     await world.running("going", 2);

@@ -1,8 +1,9 @@
 /** Trials of sites: requests as a signal, and zero. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { LONG } from "../../lib/later.ts";
 import { eventually } from "../../lib/wait.ts";
-import { LONG, type ScaleWorld, scaling, WAIT_MS, WINDOW_S } from "./world.ts";
+import { type ScaleWorld, scaling, WAIT_MS, WINDOW_S } from "./world.ts";
 
 const UPLOAD_BYTES = 20 << 20;
 
@@ -60,7 +61,7 @@ export function requests(getWorld: () => ScaleWorld): void {
     await world.docker("service", "rm", "busy");
   });
 
-  test.runIf(LONG)("an open WebSocket keeps the last task", async () => {
+  test("an open WebSocket keeps the last task", LONG, async () => {
     const world = getWorld();
     await world.createSite("socket", ...scaling({ "": "0..1" }));
     await world.served("socket");
@@ -75,7 +76,7 @@ export function requests(getWorld: () => ScaleWorld): void {
     await world.docker("service", "rm", "socket");
   });
 
-  test.runIf(LONG)("a broken image gives a 503, and the service goes back to zero", async () => {
+  test("a broken image gives a 503, and the service goes back to zero", LONG, async () => {
     const world = getWorld();
     await world.createSite(
       "broken",

@@ -3,8 +3,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { IS_LONG, LONG } from "../../lib/later.ts";
 import { eventually } from "../../lib/wait.ts";
-import { IDLE, LONG, type ScaleWorld, scaling, WAIT_MS, WINDOW_S } from "./world.ts";
+import { IDLE, type ScaleWorld, scaling, WAIT_MS, WINDOW_S } from "./world.ts";
 
 const PASSWORD = "open sesame";
 const PASSWORD_BCRYPT = "$2b$04$abcdefghijklmnopqrstuu/LVz6MZlItEy42I2juLihZ66HnQx/cy";
@@ -49,7 +50,7 @@ const deploy = (world: ScaleWorld, version: number, replicas?: number): Promise<
 export function servers(getWorld: () => ScaleWorld): void {
   test("a list in Redis wakes workers, whose count outlasts a deploy and a rollback", async () => {
     const world = getWorld();
-    const count = LONG ? 8 : 2;
+    const count = IS_LONG ? 8 : 2;
     await createSecret(world, "queue-password");
     const server = ["redis-server", "--requirepass", PASSWORD, "--save", ""];
     await world.createServer("queue", ["redis-server", "redis-cli"], ...server);
@@ -70,65 +71,58 @@ export function servers(getWorld: () => ScaleWorld): void {
     const listed = ["service", "ls", "--filter=name=shop_worker", "--format={{.Replicas}}"];
     expect(await world.docker(...listed)).toMatch(new RegExp(`/${count}$`));
     expect(await world.steps("shop_worker")).toEqual([1, count]);
-    if (!LONG) await world.docker("service", "rm", "shop_worker", "queue");
+    if (!IS_LONG) await world.docker("service", "rm", "shop_worker", "queue");
   });
 
-  test.runIf(LONG)(
-    "8 replicas outlast skep up, a stack's rollback and the leader's death",
-    async () => {
-      const world = getWorld();
-      const [first, ...others] = world.hosts.nodes;
-      const file = stackFile(world, 3, 2);
-      expect(
-        await world.manager.skepOk("plan", "--", "docker", "stack", "deploy", "-c", file, "shop"),
-      ).toContain("The count is 8, and follows the load within 0..10");
-      await world.manager.skepOk("up", "-f", file, "-p", "shop");
-      await world.manager.skepOk("stack", "rollback", "shop");
-      expect(await world.steps("shop_worker")).toEqual([1, 8]);
-      await world.docker("node", "promote", ...others.map(({ name }) => name));
-      await eventually("all managers vote", WAIT_MS, async () => {
-        const states = await world.docker("node", "ls", "--format={{.ManagerStatus}}");
-        return states.split("\n").filter((state) => state === "Reachable").length === 2;
-      });
-      const leader = await world.hosts.leader();
-      world.manager = world.hosts.nodes.find((host) => host !== leader);
-      // A promoted manager may lack the events before its promotion.
-      const steps = await world.steps("shop_worker");
-      await leader.crash();
-      await world.reports("shop_worker", { Replicas: 8, Wish: 8 });
-      await leader.start();
-      await world.settles("shop_worker", 8);
-      await sleep(2_000 * WINDOW_S);
-      expect(await world.steps("shop_worker")).toEqual(steps);
-      expect((await world.report("shop_worker")).Replicas).toBe(8);
-      world.manager = first;
-    },
-  );
+  test("8 replicas outlast skep up, a stack's rollback and the leader's death", LONG, async () => {
+    const world = getWorld();
+    const [first, ...others] = world.hosts.nodes;
+    const file = stackFile(world, 3, 2);
+    expect(
+      await world.manager.skepOk("plan", "--", "docker", "stack", "deploy", "-c", file, "shop"),
+    ).toContain("The count is 8, and follows the load within 0..10");
+    await world.manager.skepOk("up", "-f", file, "-p", "shop");
+    await world.manager.skepOk("stack", "rollback", "shop");
+    expect(await world.steps("shop_worker")).toEqual([1, 8]);
+    await world.docker("node", "promote", ...others.map(({ name }) => name));
+    await eventually("all managers vote", WAIT_MS, async () => {
+      const states = await world.docker("node", "ls", "--format={{.ManagerStatus}}");
+      return states.split("\n").filter((state) => state === "Reachable").length === 2;
+    });
+    const leader = await world.hosts.leader();
+    world.manager = world.hosts.nodes.find((host) => host !== leader);
+    // A promoted manager may lack the events before its promotion.
+    const steps = await world.steps("shop_worker");
+    await leader.crash();
+    await world.reports("shop_worker", { Replicas: 8, Wish: 8 });
+    await leader.start();
+    await world.settles("shop_worker", 8);
+    await sleep(2_000 * WINDOW_S);
+    expect(await world.steps("shop_worker")).toEqual(steps);
+    expect((await world.report("shop_worker")).Replicas).toBe(8);
+    world.manager = first;
+  });
 
-  test.runIf(LONG)(
-    "a pin overrides, and a stream's pending entry keeps the last worker",
-    async () => {
-      const world = getWorld();
-      await world.manager.skepOk("scale", "pin", "shop_worker", "1");
-      expect(await world.manager.skepOk("scale", "ls")).toMatch(
-        /shop_worker +1\/1 +0\.\.10 +pinned/,
-      );
-      await redis(world, "DEL", "jobs");
-      await redis(world, "XGROUP", "CREATE", "jobs", "workers", "0", "MKSTREAM");
-      for (const id of ["1-0", "2-0"]) await redis(world, "XADD", "jobs", id, "job", "1");
-      await world.manager.skepOk("scale", "unpin", "-d", "shop_worker");
-      await world.settles("shop_worker", 2);
-      await redis(world, "XREADGROUP", "GROUP", "workers", "one", "STREAMS", "jobs", ">");
-      await redis(world, "XACK", "jobs", "workers", "1-0");
-      await world.reports("shop_worker", { Replicas: 1, Wish: 1, State: "steady" });
-      await redis(world, "XACK", "jobs", "workers", "2-0");
-      await world.settles("shop_worker", 0);
-      await world.docker("service", "rm", "shop_worker", "queue");
-    },
-  );
+  test("a pin overrides, and a stream's pending entry keeps the last worker", LONG, async () => {
+    const world = getWorld();
+    await world.manager.skepOk("scale", "pin", "shop_worker", "1");
+    expect(await world.manager.skepOk("scale", "ls")).toMatch(/shop_worker +1\/1 +0\.\.10 +pinned/);
+    await redis(world, "DEL", "jobs");
+    await redis(world, "XGROUP", "CREATE", "jobs", "workers", "0", "MKSTREAM");
+    for (const id of ["1-0", "2-0"]) await redis(world, "XADD", "jobs", id, "job", "1");
+    await world.manager.skepOk("scale", "unpin", "-d", "shop_worker");
+    await world.settles("shop_worker", 2);
+    await redis(world, "XREADGROUP", "GROUP", "workers", "one", "STREAMS", "jobs", ">");
+    await redis(world, "XACK", "jobs", "workers", "1-0");
+    await world.reports("shop_worker", { Replicas: 1, Wish: 1, State: "steady" });
+    await redis(world, "XACK", "jobs", "workers", "2-0");
+    await world.settles("shop_worker", 0);
+    await world.docker("service", "rm", "shop_worker", "queue");
+  });
 
-  test.runIf(LONG)(
+  test(
     "a query scales up and down, but not while it is empty or Prometheus is gone",
+    LONG,
     async () => {
       const world = getWorld();
       const targets = [{ targets: ["127.0.0.1:8000"] }];

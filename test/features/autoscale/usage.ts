@@ -1,10 +1,11 @@
 /** Trials of CPU and memory. */
 import { expect, test } from "vitest";
+import { LONG } from "../../lib/later.ts";
 import { SITE_IMAGE } from "../../lib/site/image.ts";
-import { IDLE, LONG, type ScaleWorld, scaling } from "./world.ts";
+import { IDLE, type ScaleWorld, scaling } from "./world.ts";
 
 export function usage(getWorld: () => ScaleWorld): void {
-  test.runIf(LONG)("CPU scales a site up and down", async () => {
+  test("CPU scales a site up and down", LONG, async () => {
     const world = getWorld();
     await world.createSite("hot", "--reserve-cpu=0.05", ...scaling({ "": "1..3", cpu: "70%" }));
     await world.served("hot");
@@ -14,7 +15,7 @@ export function usage(getWorld: () => ScaleWorld): void {
     await world.docker("service", "rm", "hot");
   });
 
-  test.runIf(LONG)("a task that burns CPU while it starts adds no replica", async () => {
+  test("a task that burns CPU while it starts adds no replica", LONG, async () => {
     const world = getWorld();
     const script = "timeout 10 sh -c 'while :; do :; done'; touch /started; sleep 9999";
     const labels = scaling({ "": "1..5", cpu: "0.02" });
@@ -26,7 +27,7 @@ export function usage(getWorld: () => ScaleWorld): void {
     await world.docker("service", "rm", "boot");
   });
 
-  test.runIf(LONG)("memory scales a service up and down", async () => {
+  test("memory scales a service up and down", LONG, async () => {
     const world = getWorld();
     await world.create("cache", ...scaling({ "": "1..3", memory: "12m" }), ...IDLE);
     await world.settles("cache", 1);

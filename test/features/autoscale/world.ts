@@ -9,8 +9,6 @@ import { Visitor } from "../../lib/site/visitor.ts";
 import { eventually } from "../../lib/wait.ts";
 import { type WrkResult, wrk } from "../../lib/wrk.ts";
 
-/** `npm run scenario -- autoscale` sets it. CI leaves out what takes minutes. */
-export const LONG: boolean = process.env["SKEP_TEST_LONG"] === "1";
 export const WAIT_MS = 20_000;
 export const WINDOW_S = 3;
 /** An image and a command for tasks that use next to nothing, and end at once. */

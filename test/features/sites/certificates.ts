@@ -5,9 +5,10 @@ import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { runCommand } from "../../lib/cluster.ts";
 import { outputOf, ROUTER_ADDRESS } from "../../lib/hosts/lan.ts";
+import { LONG } from "../../lib/later.ts";
 import { SITE_IMAGE } from "../../lib/site/image.ts";
 import { eventually } from "../../lib/wait.ts";
-import { BYSTANDER, LONG, on, WAIT_MS, type World } from "./world.ts";
+import { BYSTANDER, on, WAIT_MS, type World } from "./world.ts";
 
 export function certificates(use: () => World): void {
   beforeAll(async () => {
@@ -44,7 +45,7 @@ export function certificates(use: () => World): void {
     await allReachable(world);
   });
 
-  test.runIf(LONG)("a wrong DNS record costs nothing, across elections and stack rm", async () => {
+  test("a wrong DNS record costs nothing, across elections and stack rm", LONG, async () => {
     const world = use();
     const { pebble, names } = world.internet;
     const file = join(world.hosts.folder, "blog.yaml");
@@ -78,7 +79,7 @@ export function certificates(use: () => World): void {
     expect(pebble.counts().orders).toBe(before.orders + 1);
   });
 
-  test.runIf(LONG)("a wildcard from a secret is replaced under load", async () => {
+  test("a wildcard from a secret is replaced under load", LONG, async () => {
     const world = use();
     const [first, second] = [await wildcard(world, "first"), await wildcard(world, "second")];
     world.roots += first.certificate + second.certificate;
@@ -100,7 +101,7 @@ export function certificates(use: () => World): void {
   });
 
   // pebble has no limits, so the bystander plays the CA.
-  test.runIf(LONG)("a CA that answers 429 is not asked again after an election", async () => {
+  test("a CA that answers 429 is not asked again after an election", LONG, async () => {
     const world = use();
     const { nodes } = world.hosts;
     const [serial] = (await world.served(BYSTANDER)).map(({ certificate }) => certificate?.serial);

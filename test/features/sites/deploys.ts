@@ -1,10 +1,11 @@
 /** No deploy and no new route fails a request, or closes another site's WebSocket. */
 import { afterEach, expect, onTestFinished, test } from "vitest";
+import { IS_LONG, LONG } from "../../lib/later.ts";
 import { SITE_HEALTH, SITE_IMAGE } from "../../lib/site/image.ts";
 import { eventually } from "../../lib/wait.ts";
-import { BYSTANDER, LONG, on, proxiesOf, WAIT_MS, type World } from "./world.ts";
+import { BYSTANDER, on, proxiesOf, WAIT_MS, type World } from "./world.ts";
 
-const CHANGES = LONG ? Number(process.env["HTTPS_CHANGES"]) : 4;
+const CHANGES = IS_LONG ? Number(process.env["HTTPS_CHANGES"] ?? 50) : 4;
 const TRIAL_MS = 1_200_000;
 
 /** The deploys go to these services side by side. */
@@ -13,7 +14,7 @@ const SERVICES = [
   { name: "alone", replicas: 1, flags: ["--update-order", "stop-first"] },
   { name: "checked", replicas: 2, flags: ["--update-order", "stop-first", ...SITE_HEALTH] },
   { name: "together", replicas: 2, flags: ["--update-parallelism", "0"] },
-].slice(0, LONG ? undefined : 2);
+].slice(0, IS_LONG ? undefined : 2);
 
 export function deploys(use: () => World): void {
   afterEach(() => use().removeServices());
@@ -44,7 +45,10 @@ export function deploys(use: () => World): void {
     expect(await Promise.all(world.edges.map(proxiesOf))).toEqual(proxies);
   });
 
-  test(`${CHANGES} new routes and certificates fail no POST`, { timeout: TRIAL_MS }, async () => {
+  test(`${CHANGES} new routes and certificates fail no POST`, {
+    ...LONG,
+    timeout: TRIAL_MS,
+  }, async () => {
     const world = use();
     const proxies = await Promise.all(world.edges.map(proxiesOf));
     let started = 0;
@@ -77,7 +81,7 @@ export function deploys(use: () => World): void {
     expect(await Promise.all(world.edges.map(proxiesOf))).toEqual(proxies);
   });
 
-  test.runIf(LONG)("scaling, a drain, a rollback and a new port fail no POST", async () => {
+  test("scaling, a drain, a rollback and a new port fail no POST", LONG, async () => {
     const world = use();
     const notManager = ["--constraint", "node.role==worker"];
     await world.create("busy", "busy.example.com:8080", "--replicas=3", ...notManager);
@@ -109,7 +113,7 @@ export function deploys(use: () => World): void {
     });
   });
 
-  test.runIf(LONG)("a slow request and a stream outlast their task's replacement", async () => {
+  test("a slow request and a stream outlast their task's replacement", LONG, async () => {
     const world = use();
     await world.create("slow", "slow.example.com:8080", "--update-order", "start-first");
     await world.served("slow.example.com");
@@ -123,7 +127,7 @@ export function deploys(use: () => World): void {
     expect(byVersion[""]).toBeGreaterThanOrEqual(slow.length);
   });
 
-  test.runIf(LONG)("a canary gets its share of the requests", async () => {
+  test("a canary gets its share of the requests", LONG, async () => {
     const world = use();
     const canary = ["--label", "skep.update.canary=1", "--label", "skep.http.canary=10%"];
     await world.create("canary", "canary.example.com:8080", "--replicas=2", ...canary);

@@ -1,9 +1,10 @@
 /** Where a task or an edge can't serve, no client gets a 502, and the operator learns why. */
 import { spawn } from "node:child_process";
 import { afterEach, expect, test } from "vitest";
+import { LONG } from "../../lib/later.ts";
 import { SITE_HEALTH } from "../../lib/site/image.ts";
 import { eventually } from "../../lib/wait.ts";
-import { BYSTANDER, LONG, on, WAIT_MS, type World } from "./world.ts";
+import { BYSTANDER, on, WAIT_MS, type World } from "./world.ts";
 
 const SPREAD = ["--replicas=2", "--replicas-max-per-node=1", "--constraint=node.role==worker"];
 
@@ -31,7 +32,7 @@ export function notReady(use: () => World): void {
     await world.served("deaf.example.com");
   });
 
-  test.runIf(LONG)("an unhealthy task's replacement fails no request", async () => {
+  test("an unhealthy task's replacement fails no request", LONG, async () => {
     const world = use();
     await world.create("sick", "sick.example.com:8080", ...SPREAD, ...SITE_HEALTH);
     await bothAnswer(world, "sick.example.com");
@@ -45,7 +46,7 @@ export function notReady(use: () => World): void {
     });
   });
 
-  test.runIf(LONG)("a server that closes idle connections fails no request", async () => {
+  test("a server that closes idle connections fails no request", LONG, async () => {
     const world = use();
     await world.create("terse", "terse.example.com:8080", "--env", "KEEP_ALIVE_MS=1");
     await world.served("terse.example.com");
@@ -62,7 +63,7 @@ export function notReady(use: () => World): void {
     });
   });
 
-  test.runIf(LONG)("the requests for a dead node's task go to the other task", async () => {
+  test("the requests for a dead node's task go to the other task", LONG, async () => {
     const world = use();
     await world.create("half", "half.example.com:8080", ...SPREAD);
     await bothAnswer(world, "half.example.com");

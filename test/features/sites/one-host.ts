@@ -4,15 +4,16 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { planLocal } from "../../../cli/local/plan.ts";
 import { formSwarm, TestNode } from "../../lib/cluster.ts";
 import { type Hosts, startHosts } from "../../lib/hosts.ts";
+import { LONG } from "../../lib/later.ts";
 import { loadSiteImage, SITE_IMAGE } from "../../lib/site/image.ts";
 import { Visitor } from "../../lib/site/visitor.ts";
 import { eventually } from "../../lib/wait.ts";
-import { LONG, WAIT_MS } from "./world.ts";
+import { WAIT_MS } from "./world.ts";
 
 const OWN_NETWORK = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
 
 export function oneHost(): void {
-  describe.runIf(LONG)("on one host", () => {
+  describe("on one host", LONG, () => {
     let hosts: Hosts;
     let visitor: Visitor;
 

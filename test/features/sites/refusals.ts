@@ -3,8 +3,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import type { Host } from "../../lib/hosts.ts";
+import { LONG } from "../../lib/later.ts";
 import { eventually } from "../../lib/wait.ts";
-import { BYSTANDER, LONG, on, proxiesOf, WAIT_MS, type World } from "./world.ts";
+import { BYSTANDER, on, proxiesOf, WAIT_MS, type World } from "./world.ts";
 
 const BAD_LABELS = [
   "a.example.com:8080;show info",
@@ -58,7 +59,7 @@ export function refusals(use: () => World): void {
     expect(new Set(modes.split("\n"))).toEqual(new Set(["root 600"]));
   });
 
-  test.runIf(LONG)("a node that loses its label keeps no key and no proxy", async () => {
+  test("a node that loses its label keeps no key and no proxy", LONG, async () => {
     const world = use();
     const { worker } = world;
     const before = await keysOn(worker);
@@ -71,7 +72,7 @@ export function refusals(use: () => World): void {
     });
   });
 
-  test.runIf(LONG)("a secret that is no certificate is refused", async () => {
+  test("a secret that is no certificate is refused", LONG, async () => {
     const world = use();
     const file = join(world.hosts.folder, "password");
     writeFileSync(file, "hunter2\n");

@@ -1,8 +1,9 @@
 /** Routes and certificates outlast skepd, HAProxy and the machine. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Host } from "../../lib/hosts.ts";
+import { IS_LONG, LONG } from "../../lib/later.ts";
 import { eventually } from "../../lib/wait.ts";
-import { BYSTANDER, LONG, on, proxiesOf, WAIT_MS, type World } from "./world.ts";
+import { BYSTANDER, on, proxiesOf, WAIT_MS, type World } from "./world.ts";
 
 const SITE = "steady.example.com";
 
@@ -22,7 +23,7 @@ export function restarts(use: () => World): void {
     await world.expectNoFailure([...world.posts(SITE), ...world.webSockets()], async () => {
       await world.edge.stop();
       await world.edge.start();
-      if (LONG) {
+      if (IS_LONG) {
         await world.manager.crash();
         await world.manager.start();
       }
@@ -46,7 +47,7 @@ export function restarts(use: () => World): void {
     }
   });
 
-  test("an edge that reboots without a quorum serves again", async () => {
+  test("an edge that reboots without a quorum serves again", LONG, async () => {
     const world = use();
     const serial = await serialAt(world.edge);
     await world.manager.crash();

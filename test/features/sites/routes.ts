@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { chromium } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Host } from "../../lib/hosts.ts";
+import { IS_LONG } from "../../lib/later.ts";
 import { eventually } from "../../lib/wait.ts";
-import { LONG, on, WAIT_MS, type World } from "./world.ts";
+import { on, WAIT_MS, type World } from "./world.ts";
 
 const SHOP = "shop.example.com";
 const WORDS = ["one", "two", "three"];
@@ -63,7 +64,7 @@ export function routes(use: () => World): void {
   });
 
   onEachEdge("large bodies go up and down over HTTP/1.1 and HTTP/2", async (world, edge) => {
-    const bytes = LONG ? 20_000_000 : 2_000_000;
+    const bytes = IS_LONG ? 20_000_000 : 2_000_000;
     for (const http2 of [false, true]) {
       expect((await world.echo(SHOP, edge, { method: "PUT", bytes, http2 })).bytes).toBe(bytes);
       expect((await world.get(`${SHOP}/?bytes=${bytes}`, edge, { http2 })).body.length).toBe(bytes);
@@ -123,7 +124,7 @@ export function routes(use: () => World): void {
       for (const [typed, host] of [
         [`www.${SHOP}`, SHOP],
         ["shop.test", "shop.test"],
-      ].slice(0, LONG ? 2 : 1)) {
+      ].slice(0, IS_LONG ? 2 : 1)) {
         await page.goto(`http://${typed}/cart`, { timeout: 4 * WAIT_MS });
         expect(page.url()).toBe(`https://${host}/cart`);
         expect(await page.content()).toContain("shop.1.host-3");

@@ -4,16 +4,16 @@ import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import { addressFlags, wipe } from "../../lib/cluster.ts";
 import type { Host } from "../../lib/hosts.ts";
+import { LONG } from "../../lib/later.ts";
 import { SITE_IMAGE } from "../../lib/site/image.ts";
 import { eventually } from "../../lib/wait.ts";
 import { keysOn } from "./refusals.ts";
-import { BYSTANDER, LONG, on, proxiesOf, WAIT_MS, type World } from "./world.ts";
+import { BYSTANDER, on, proxiesOf, WAIT_MS, type World } from "./world.ts";
 
 const PROGRAM = "/usr/sbin/haproxy";
 
 export function upkeep(use: () => World): void {
   afterEach(() => use().removeServices());
-  const trial = test.runIf(LONG);
 
   const serialAt = async (edge: Host): Promise<string | undefined> =>
     (await use().served(BYSTANDER, [edge]))[0]?.certificate?.serial;
@@ -36,7 +36,7 @@ export function upkeep(use: () => World): void {
     await counts(1);
   }
 
-  trial("a reload for more backends fails no request and closes no WebSocket", async () => {
+  test("a reload for more backends fails no request and closes no WebSocket", LONG, async () => {
     const world = use();
     await expectReload(world, async () => {
       for (let service = 0; service < 6; service++) {
@@ -46,7 +46,7 @@ export function upkeep(use: () => World): void {
     });
   });
 
-  trial("a new HAProxy binary fails no request and closes no WebSocket", async () => {
+  test("a new HAProxy binary fails no request and closes no WebSocket", LONG, async () => {
     const world = use();
     const replace = `cp ${PROGRAM} ${PROGRAM}.new && mv ${PROGRAM}.new ${PROGRAM}`;
     await expectReload(world, () =>
@@ -54,7 +54,7 @@ export function upkeep(use: () => World): void {
     );
   });
 
-  trial("a missing HAProxy is named, and the edge serves when it is installed", async () => {
+  test("a missing HAProxy is named, and the edge serves when it is installed", LONG, async () => {
     const world = use();
     const { worker } = world;
     await worker.runOk("mv", PROGRAM, `${PROGRAM}.away`);
@@ -74,7 +74,7 @@ export function upkeep(use: () => World): void {
     await world.served(BYSTANDER, [worker]);
   });
 
-  trial("the access log has a line for a request, without its query", async () => {
+  test("the access log has a line for a request, without its query", LONG, async () => {
     const world = use();
     await world.manager.skepOk("http", "access-log", "on");
     for (const edge of world.edges) {
@@ -90,55 +90,63 @@ export function upkeep(use: () => World): void {
     await world.manager.skepOk("http", "access-log", "off");
   });
 
-  trial("a plan of a stack file orders nothing, and its deploy takes odd spellings", async () => {
-    const world = use();
-    const file = join(world.hosts.folder, "odd.yaml");
-    const lines = [
-      ...["services:", "  web:", `    image: ${SITE_IMAGE}`, "    deploy:", "      labels:"],
-      '        - "skep.http= HTTPS://Bücher.Example.COM.:8080/ , odd.example.com/api/ "',
-      "        - skep.http.redirect=https://WWW.odd.example.com/ -> odd.example.com",
-    ];
-    writeFileSync(file, `${lines.join("\r\n")}\r\n`);
-    const { orders } = world.internet.pebble.counts();
-    const deploy = ["stack", "deploy", "--detach", "--resolve-image=never", "-c", file, "odd"];
-    expect(await world.manager.skepOk("plan", "docker", ...deploy)).toContain("odd_web");
-    // This site's order would come after one of the plan.
-    await world.create("after", "after.example.com:8080", "--replicas=0");
-    await world.served("after.example.com", world.edges, 503);
-    expect(world.internet.pebble.counts().orders).toBe(orders + 1);
-    await world.docker(...deploy);
-    await world.served("xn--bcher-kva.example.com");
-    await world.served("odd.example.com/api/books");
-    await world.served("www.odd.example.com", world.edges, 308);
-    // The CLI would round `0s` down to a whole second.
-    const window = ["--since=10m", `--until=${Date.now() / 1000}`, "--filter=type=certificate"];
-    expect(await world.docker("events", ...window)).toMatch(/create odd\.example\.com/);
-  });
+  test(
+    "a plan of a stack file orders nothing, and its deploy takes odd spellings",
+    LONG,
+    async () => {
+      const world = use();
+      const file = join(world.hosts.folder, "odd.yaml");
+      const lines = [
+        ...["services:", "  web:", `    image: ${SITE_IMAGE}`, "    deploy:", "      labels:"],
+        '        - "skep.http= HTTPS://Bücher.Example.COM.:8080/ , odd.example.com/api/ "',
+        "        - skep.http.redirect=https://WWW.odd.example.com/ -> odd.example.com",
+      ];
+      writeFileSync(file, `${lines.join("\r\n")}\r\n`);
+      const { orders } = world.internet.pebble.counts();
+      const deploy = ["stack", "deploy", "--detach", "--resolve-image=never", "-c", file, "odd"];
+      expect(await world.manager.skepOk("plan", "docker", ...deploy)).toContain("odd_web");
+      // This site's order would come after one of the plan.
+      await world.create("after", "after.example.com:8080", "--replicas=0");
+      await world.served("after.example.com", world.edges, 503);
+      expect(world.internet.pebble.counts().orders).toBe(orders + 1);
+      await world.docker(...deploy);
+      await world.served("xn--bcher-kva.example.com");
+      await world.served("odd.example.com/api/books");
+      await world.served("www.odd.example.com", world.edges, 308);
+      // The CLI would round `0s` down to a whole second.
+      const window = ["--since=10m", `--until=${Date.now() / 1000}`, "--filter=type=certificate"];
+      expect(await world.docker("events", ...window)).toMatch(/create odd\.example\.com/);
+    },
+  );
 
-  trial("under autolock an edge has no key on its disk, and waits for the managers", async () => {
-    const world = use();
-    const { edge, manager } = world;
-    const serial = await serialAt(edge);
-    await world.docker("swarm", "update", "--autolock=true");
-    await eventually("only the node's key is left", WAIT_MS, async () => {
-      return (await keysOn(edge)).length === 1;
-    });
-    manager.cut();
-    try {
-      await edge.reboot();
-      await eventually("the doctor says why", WAIT_MS, async () => {
-        return (await edge.skep("network", "doctor")).stdout.includes("waits for the managers");
+  test(
+    "under autolock an edge has no key on its disk, and waits for the managers",
+    LONG,
+    async () => {
+      const world = use();
+      const { edge, manager } = world;
+      const serial = await serialAt(edge);
+      await world.docker("swarm", "update", "--autolock=true");
+      await eventually("only the node's key is left", WAIT_MS, async () => {
+        return (await keysOn(edge)).length === 1;
       });
-      expect(await proxiesOf(edge)).toEqual([]);
-    } finally {
-      manager.heal();
-    }
-    expect(await serialAt(edge)).toBe(serial);
-    await world.docker("swarm", "update", "--autolock=false");
-    await eventually("the keys are back", WAIT_MS, async () => (await keysOn(edge)).length === 2);
-  });
+      manager.cut();
+      try {
+        await edge.reboot();
+        await eventually("the doctor says why", WAIT_MS, async () => {
+          return (await edge.skep("network", "doctor")).stdout.includes("waits for the managers");
+        });
+        expect(await proxiesOf(edge)).toEqual([]);
+      } finally {
+        manager.heal();
+      }
+      expect(await serialAt(edge)).toBe(serial);
+      await world.docker("swarm", "update", "--autolock=false");
+      await eventually("the keys are back", WAIT_MS, async () => (await keysOn(edge)).length === 2);
+    },
+  );
 
-  trial("a restored cluster has its certificates, its account and its local CA", async () => {
+  test("a restored cluster has its certificates, its account and its local CA", LONG, async () => {
     const world = use();
     const { manager, internet } = world;
     const file = join(world.hosts.folder, "cluster.backup");

@@ -10,8 +10,6 @@ import type { Answer, Visit } from "../../lib/site/visitor/request.ts";
 import { Visitor } from "../../lib/site/visitor.ts";
 import { eventually } from "../../lib/wait.ts";
 
-/** `npm run scenario -- sites` sets it. CI leaves out what takes minutes. */
-export const LONG: boolean = process.env["SKEP_TEST_LONG"] === "1";
 export const WAIT_MS = 15_000;
 /** This site runs through all trials, on the manager. */
 export const BYSTANDER = "chat.example.com";

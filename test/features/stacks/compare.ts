@@ -3,11 +3,9 @@ import { fileURLToPath } from "node:url";
 import { expect } from "vitest";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { Hosts } from "../../lib/hosts.ts";
+import { IS_LONG } from "../../lib/later.ts";
 import type { Project } from "./project.ts";
 import { ComposeProject, SkepProject } from "./sides.ts";
-
-/** `npm run scenario -- stacks` sets it. CI leaves out what takes long. */
-export const LONG: boolean = process.env["SKEP_TEST_LONG"] === "1";
 
 interface Common {
   /** CI leaves the case out. */
@@ -48,7 +46,7 @@ export async function runCase(sites: Sites, name: string, one: Cases[string]): P
     using(compose, one.see),
     using(skep, async () => {
       const seen = await one.see(skep);
-      if (LONG) await expectNoReplacement(skep);
+      if (IS_LONG) await expectNoReplacement(skep);
       return seen;
     }),
   ]);

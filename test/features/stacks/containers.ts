@@ -47,6 +47,7 @@ export const CONTAINERS: Cases = {
     },
   },
   cdi: {
+    long: true,
     see: outputsOf("named", "reserved", "without"),
     right: {
       named: ["/dev/probe-a", "PROBE_a=on"],

@@ -118,6 +118,7 @@ export const DATA: Cases = {
     right: { script: ["started"], folder: ["site", "deep"], reader: ["new"], state: "new\n" },
   },
   "relative-bind-file": {
+    long: true,
     files: { "site.conf": "title=one\n" },
     see: async (project) => {
       await project.up();

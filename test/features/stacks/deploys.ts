@@ -14,10 +14,12 @@ async function migrate(project: Project, version: number): Promise<object> {
 
 export const DEPLOYS: Cases = {
   "migrate-again": {
+    long: true,
     see: async (project) => [await migrate(project, 1), await migrate(project, 2)],
     right: [1, 2].map((v) => ({ lines: [`migrated to ${v}`, `app ${v} started`], inOrder: true })),
   },
   resolved: {
+    long: true,
     files: {
       ".env": "WORD=one\n",
       Dockerfile: "FROM skep-test/busybox\nARG WORD\nENV SAYS=$WORD\n",
@@ -32,6 +34,7 @@ export const DEPLOYS: Cases = {
     right: { said: ["here", "one"], debug: 0 },
   },
   "slow-start": {
+    long: true,
     see: async (project) => {
       await project.up();
       await project.newest("app", "healthy");
@@ -50,6 +53,7 @@ export const DEPLOYS: Cases = {
     right: { health: "healthy", starts: 1 },
   },
   "no-restart": {
+    long: true,
     see: async (project) => {
       await project.up();
       return { output: await project.output("seed"), starts: await project.starts("seed") };
@@ -89,6 +93,7 @@ export const DEPLOYS: Cases = {
     },
   },
   partial: {
+    long: true,
     check: async (project) => {
       project.edit("compose.yaml", "sticky: true", "sticky: perhaps");
       const { code, stderr } = await project.tryUp();

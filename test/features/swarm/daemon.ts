@@ -5,8 +5,9 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { WEB_IMAGE } from "../../lib/engine.ts";
 import type { Host } from "../../lib/hosts.ts";
+import { LONG } from "../../lib/later.ts";
 import { eventually } from "../../lib/wait.ts";
-import { LONG, ON_SWARM, on, type Site, WAIT_MS } from "./site.ts";
+import { ON_SWARM, on, type Site, WAIT_MS } from "./site.ts";
 
 /** More than the ten listeners at which Node warns. */
 const MANY = 12;
@@ -101,7 +102,7 @@ function start(site: Site): void {
     }
   });
 
-  test("says that nft refuses the rules, and gets no task that needs them", async () => {
+  test("says that nft refuses the rules, and gets no task that needs them", LONG, async () => {
     const { manager, worker } = site;
     const nft = worker.file("/usr/local/sbin/nft");
     const oldNft = `#!/bin/sh
@@ -150,14 +151,18 @@ function log(site: Site): void {
     await site.manager.dockerOk("service", "rm", "everywhere");
   };
 
-  test.for(["worker", "manager"] as const)("has no warning after a %s's restart", async (role) => {
-    const warnings = watchLogs([site[role]]);
-    await restart(site[role]);
-    await settled();
-    expect(warnings()).toEqual([]);
-  });
+  test.for(["worker", "manager"] as const)(
+    "has no warning after a %s's restart",
+    LONG,
+    async (role) => {
+      const warnings = watchLogs([site[role]]);
+      await restart(site[role]);
+      await settled();
+      expect(warnings()).toEqual([]);
+    },
+  );
 
-  test.runIf(LONG)("has no warning after a reboot", async () => {
+  test("has no warning after a reboot", LONG, async () => {
     site.worker.powerOff();
     const warnings = watchLogs([site.worker]);
     await site.worker.powerOn();
@@ -165,15 +170,11 @@ function log(site: Site): void {
     expect(warnings()).toEqual([]);
   });
 
-  test.runIf(LONG)(
-    "has no warning after eleven idle minutes",
-    { timeout: 2 * IDLE_MS },
-    async () => {
-      await settled();
-      const warnings = watchLogs(site.hosts.nodes);
-      await pause(IDLE_MS);
-      await settled();
-      expect(warnings()).toEqual([]);
-    },
-  );
+  test("has no warning after eleven idle minutes", { ...LONG, timeout: 2 * IDLE_MS }, async () => {
+    await settled();
+    const warnings = watchLogs(site.hosts.nodes);
+    await pause(IDLE_MS);
+    await settled();
+    expect(warnings()).toEqual([]);
+  });
 }

@@ -8,13 +8,11 @@ import { type Host, type Hosts, startHosts } from "../../lib/hosts.ts";
 import { oneOf } from "../../lib/options.ts";
 import { eventually } from "../../lib/wait.ts";
 
-const { SCENARIOS_ON = "skep", SCENARIOS_FIREWALL = "ufw", SKEP_TEST_LONG } = process.env;
+const { SCENARIOS_ON = "skep", SCENARIOS_FIREWALL = "ufw" } = process.env;
 
 export const ORCHESTRATOR: Orchestrator = oneOf(["skep", "swarm"])(SCENARIOS_ON, "on");
 /** `test.skipIf(ON_SWARM)` marks what Swarm lacks, or can't do on a kernel without IPVS. */
 export const ON_SWARM: boolean = ORCHESTRATOR === "swarm";
-/** `npm run scenario -- swarm` sets it. CI leaves out what takes minutes. */
-export const LONG: boolean = SKEP_TEST_LONG === "1";
 export const FIREWALL: Firewall = oneOf(FIREWALLS)(SCENARIOS_FIREWALL, "firewall");
 export const WAIT_MS = 30_000;
 

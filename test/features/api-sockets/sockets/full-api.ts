@@ -1,8 +1,9 @@
 /** Without a label, a task that mounts the engine's socket gets the API of its node in the swarm. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { IS_LONG } from "../../../lib/later.ts";
 import { eventually } from "../../../lib/wait.ts";
-import { LONG, ON_SWARM, on, type Site, WAIT_MS } from "../../swarm/site.ts";
+import { ON_SWARM, on, type Site, WAIT_MS } from "../../swarm/site.ts";
 import { bind, CLIENT_IMAGE, clientIn, SOCKET } from "./client.ts";
 
 const NODES = "docker node ls --quiet | wc -l";
@@ -65,7 +66,7 @@ export function fullApi(site: Site): void {
       await site.running("lasting", 1);
       const task = await manager.dockerOk("service", "ps", "--quiet", "--no-trunc", "lasting");
       const client = await clientIn(site, manager, "lasting");
-      for (const end of LONG ? (["crash", "stop", "crash"] as const) : (["crash"] as const)) {
+      for (const end of IS_LONG ? (["crash", "stop", "crash"] as const) : (["crash"] as const)) {
         await manager[end]();
         await manager.start();
         await eventually(

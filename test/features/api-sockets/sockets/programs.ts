@@ -6,8 +6,9 @@ import { WEB_IMAGE } from "../../../lib/engine.ts";
 import { condaProgram, lacksConda } from "../../../lib/hosts/conda.ts";
 import { loadProgramImage } from "../../../lib/hosts/program-image.ts";
 import type { Host } from "../../../lib/hosts.ts";
+import { IS_LONG, LONG } from "../../../lib/later.ts";
 import { eventually } from "../../../lib/wait.ts";
-import { LONG, ON_SWARM, type Site, WAIT_MS } from "../../swarm/site.ts";
+import { ON_SWARM, type Site, WAIT_MS } from "../../swarm/site.ts";
 import { clientIn } from "./client.ts";
 
 const IMAGE = "skep-test/proxies:latest";
@@ -98,7 +99,7 @@ export function programs(site: Site): void {
 
   describe.skipIf(lacksConda("traefik"))("Traefik and Prometheus", () => {
     beforeAll(async () => {
-      const hosts = LONG ? [site.manager, site.guarded] : [site.guarded];
+      const hosts = IS_LONG ? [site.manager, site.guarded] : [site.guarded];
       await loadProgramImage(hosts, IMAGE, [condaProgram("traefik"), "prometheus"]);
       const often = readFileSync(SHIPPED, "utf8").replaceAll(
         /^( +)role: .*/gm,
@@ -113,13 +114,15 @@ export function programs(site: Site): void {
       );
     }, TEST_MS);
 
-    test.runIf(LONG)("work on the manager", { timeout: TEST_MS }, async () => {
+    test("work on the manager", { ...LONG, timeout: TEST_MS }, async () => {
       const group = await site.manager.runOk("stat", "-L", "-c", "%g", "/var/run/docker.sock");
       await discovers(site.manager, "", group);
     });
 
-    test.skipIf(ON_SWARM)("work on a worker with skep.api=read", { timeout: TEST_MS }, () =>
-      discovers(site.guarded, "skep.api: read", "65534"),
+    test.skipIf(ON_SWARM)(
+      "work on a worker with skep.api=read",
+      { ...LONG, timeout: TEST_MS },
+      () => discovers(site.guarded, "skep.api: read", "65534"),
     );
   });
 }

@@ -3,8 +3,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { WEB_IMAGE } from "../../../lib/engine.ts";
 import type { Host } from "../../../lib/hosts.ts";
+import { LONG } from "../../../lib/later.ts";
 import { eventually } from "../../../lib/wait.ts";
-import { LONG, ON_SWARM, type Site, WAIT_MS } from "../site.ts";
+import { ON_SWARM, type Site, WAIT_MS } from "../site.ts";
 import { containers, createServer, leaveAll, PORT, restoreSite } from "./steps.ts";
 
 /** The flags that a refusal names after these words. */
@@ -76,7 +77,7 @@ export function besideSwarm(site: Site): void {
       await restoreSite(site);
     });
 
-    test.runIf(LONG)("the doctor warns when the engine joins one later", async () => {
+    test("the doctor warns when the engine joins one later", LONG, async () => {
       const { worker } = site;
       expect((await worker.skep("network", "doctor")).stdout).not.toContain("Docker Swarm");
       await worker.engine("swarm", "init", "--advertise-addr", worker.address);
@@ -106,41 +107,38 @@ export function besideSwarm(site: Site): void {
       await tasksMeet("old");
     });
 
-    test.runIf(LONG)(
-      "both run on the same engines with the flags that the refusals name",
-      async () => {
-        const { manager, worker } = site;
-        const old = await containers(site, "old");
-        const init = await refusalOf(manager, "init");
-        await restart(manager, flagsAfter("restart skepd", init));
-        const said = await manager.dockerOk("swarm", "init", ...flagsAfter("this command", init));
-        const [, ...joining] = /docker swarm (join .*)/.exec(said)?.[0].split(" ").slice(1) ?? [];
-        const refusal = await refusalOf(worker, ...joining);
-        await restart(worker, flagsAfter("restart skepd", refusal));
-        await worker.dockerOk("swarm", ...joining, ...flagsAfter("this command", refusal));
+    test("both run on the same engines with the flags that the refusals name", LONG, async () => {
+      const { manager, worker } = site;
+      const old = await containers(site, "old");
+      const init = await refusalOf(manager, "init");
+      await restart(manager, flagsAfter("restart skepd", init));
+      const said = await manager.dockerOk("swarm", "init", ...flagsAfter("this command", init));
+      const [, ...joining] = /docker swarm (join .*)/.exec(said)?.[0].split(" ").slice(1) ?? [];
+      const refusal = await refusalOf(worker, ...joining);
+      await restart(worker, flagsAfter("restart skepd", refusal));
+      await worker.dockerOk("swarm", ...joining, ...flagsAfter("this command", refusal));
 
-        await manager.dockerOk("network", "create", "-d", "overlay", "--opt", "encrypted", "ours");
-        const flags = ["--mode", "global", "--network", "ours", "--publish", `${PORT}:8080`];
-        await createServer(site, "new", ...flags);
-        await tasksMeet("new");
-        const ingress = await manager.dockerOk("network", "inspect", "ingress");
-        expect(ingress).toContain("172.16.0.0/24");
-        const answers = new Set<string>();
-        await eventually("both tasks answer through the mesh", WAIT_MS, async () => {
-          answers.add(await site.hosts.client.curl(`http://${worker.address}:${PORT}/`));
-          return answers.size === 2;
-        });
-        await tasksMeet("old");
-        for (const host of pair()) {
-          expect(await host.skepOk("network", "doctor")).toMatch(/ok +Docker Swarm/);
-        }
-        await leaveAll(site);
-        await tasksMeet("old");
-        expect(await containers(site, "old")).toEqual(old);
-      },
-    );
+      await manager.dockerOk("network", "create", "-d", "overlay", "--opt", "encrypted", "ours");
+      const flags = ["--mode", "global", "--network", "ours", "--publish", `${PORT}:8080`];
+      await createServer(site, "new", ...flags);
+      await tasksMeet("new");
+      const ingress = await manager.dockerOk("network", "inspect", "ingress");
+      expect(ingress).toContain("172.16.0.0/24");
+      const answers = new Set<string>();
+      await eventually("both tasks answer through the mesh", WAIT_MS, async () => {
+        answers.add(await site.hosts.client.curl(`http://${worker.address}:${PORT}/`));
+        return answers.size === 2;
+      });
+      await tasksMeet("old");
+      for (const host of pair()) {
+        expect(await host.skepOk("network", "doctor")).toMatch(/ok +Docker Swarm/);
+      }
+      await leaveAll(site);
+      await tasksMeet("old");
+      expect(await containers(site, "old")).toEqual(old);
+    });
 
-    test.runIf(LONG)("a Swarm's worker finds the Swarm's own port and pool", async () => {
+    test("a Swarm's worker finds the Swarm's own port and pool", LONG, async () => {
       const { worker } = site;
       await endSwarm();
       await startSwarm("--data-path-port", "4800", "--default-addr-pool", "172.16.0.0/16");

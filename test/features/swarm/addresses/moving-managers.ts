@@ -1,8 +1,9 @@
 /** Managers whose addresses change. Swarm follows no device. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Host } from "../../../lib/hosts.ts";
+import { LONG } from "../../../lib/later.ts";
 import { eventually } from "../../../lib/wait.ts";
-import { LONG, ON_SWARM, type Site, WAIT_MS } from "../site.ts";
+import { ON_SWARM, type Site, WAIT_MS } from "../site.ts";
 import {
   containers,
   formAnew,
@@ -16,7 +17,7 @@ import {
 } from "./steps.ts";
 
 export function movingManagers(site: Site): void {
-  describe.runIf(LONG && !ON_SWARM)("a manager", () => {
+  describe.skipIf(ON_SWARM)("a manager", LONG, () => {
     let before: readonly string[];
     const allServe = async (): Promise<void> => {
       for (const via of site.hosts.nodes) await servedBy(site, via, site.hosts.nodes);

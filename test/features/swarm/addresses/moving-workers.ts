@@ -2,8 +2,9 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { addressFlags } from "../../../lib/cluster.ts";
 import type { Host } from "../../../lib/hosts.ts";
+import { IS_LONG, LONG } from "../../../lib/later.ts";
 import { eventually } from "../../../lib/wait.ts";
-import { LONG, ON_SWARM, on, type Site, WAIT_MS } from "../site.ts";
+import { ON_SWARM, on, type Site, WAIT_MS } from "../site.ts";
 import {
   containers,
   createServer,
@@ -28,7 +29,7 @@ export function movingWorkers(site: Site): void {
       host.dockerOk("info", "--format", format);
 
     beforeAll(async () => {
-      await startWeb(site, ...(LONG ? ["--opt", "encrypted"] : []));
+      await startWeb(site, ...(IS_LONG ? ["--opt", "encrypted"] : []));
       before = await containers(site);
     });
     afterAll(async () => {
@@ -40,45 +41,49 @@ export function movingWorkers(site: Site): void {
       await removeWeb(site);
     });
 
-    test("whose own address is gone says so, and leaves the balance until it is back", async () => {
-      const { manager, worker, guarded } = site;
-      await createServer(site, "only", ...on(worker), "--network", "moving");
-      await site.running("only", 1);
-      const only = await site.container(worker, "only");
-      await lease(worker, spare(52));
-      await shows(manager, worker, "{{.Status.State}} {{.Status.Message}}", /^ready .* is gone/);
-      await servedBy(site, manager, [manager, guarded]);
-      const web = await site.container(manager, "web");
-      const names = await site.exec(manager, web, "nslookup -type=a tasks.web. | grep -c ^Name");
-      expect(names.stdout).toBe("2\n");
+    test(
+      "whose own address is gone says so, and leaves the balance until it is back",
+      LONG,
+      async () => {
+        const { manager, worker, guarded } = site;
+        await createServer(site, "only", ...on(worker), "--network", "moving");
+        await site.running("only", 1);
+        const only = await site.container(worker, "only");
+        await lease(worker, spare(52));
+        await shows(manager, worker, "{{.Status.State}} {{.Status.Message}}", /^ready .* is gone/);
+        await servedBy(site, manager, [manager, guarded]);
+        const web = await site.container(manager, "web");
+        const names = await site.exec(manager, web, "nslookup -type=a tasks.web. | grep -c ^Name");
+        expect(names.stdout).toBe("2\n");
 
-      const step = "skep reconnect --advertise-addr";
-      expect(await manager.skepOk("node", "ls")).toMatch(/host-2 +Ready \(no address\)/);
-      expect(await info(worker, "{{.Warnings}}")).toContain(step);
-      expect((await worker.skep("network", "doctor")).stdout).toContain(step);
-      expect(worker.log()).toContain(step);
+        const step = "skep reconnect --advertise-addr";
+        expect(await manager.skepOk("node", "ls")).toMatch(/host-2 +Ready \(no address\)/);
+        expect(await info(worker, "{{.Warnings}}")).toContain(step);
+        expect((await worker.skep("network", "doctor")).stdout).toContain(step);
+        expect(worker.log()).toContain(step);
 
-      // A service's only task stays, for the containers beside it.
-      const beside = await site.container(worker, "web");
-      expect((await site.exec(worker, beside, "wget -qO- http://only:8080/")).stdout).toBe(
-        "host-2\n",
-      );
-      expect((await site.exec(manager, web, "wget -qO- http://only:8080/")).stderr).toContain(
-        "refused",
-      );
-      await createServer(site, "later", ...on(worker), "--network", "moving");
-      await createServer(site, "plain", ...on(worker));
-      await site.running("plain", 1);
-      const why = await manager.dockerOk("service", "ps", "--no-trunc", "later");
-      expect(why).toContain("no address for the cluster's networks on 1 node");
+        // A service's only task stays, for the containers beside it.
+        const beside = await site.container(worker, "web");
+        expect((await site.exec(worker, beside, "wget -qO- http://only:8080/")).stdout).toBe(
+          "host-2\n",
+        );
+        expect((await site.exec(manager, web, "wget -qO- http://only:8080/")).stderr).toContain(
+          "refused",
+        );
+        await createServer(site, "later", ...on(worker), "--network", "moving");
+        await createServer(site, "plain", ...on(worker));
+        await site.running("plain", 1);
+        const why = await manager.dockerOk("service", "ps", "--no-trunc", "later");
+        expect(why).toContain("no address for the cluster's networks on 1 node");
 
-      await lease(worker, worker.address);
-      await isReadyAt(manager, worker, worker.address);
-      await site.running("later", 1);
-      await allServe();
-      expect(await site.container(worker, "only")).toBe(only);
-      expect(await info(worker, "{{.Warnings}}")).not.toContain(step);
-    });
+        await lease(worker, worker.address);
+        await isReadyAt(manager, worker, worker.address);
+        await site.running("later", 1);
+        await allServe();
+        expect(await site.container(worker, "only")).toBe(only);
+        expect(await info(worker, "{{.Warnings}}")).not.toContain(step);
+      },
+    );
 
     test("follows its device, and keeps its containers", async () => {
       const { manager, worker } = site;
@@ -89,7 +94,7 @@ export function movingWorkers(site: Site): void {
       expect(await info(worker, "{{.Swarm.NodeAddr}}")).toBe(spare(52));
     });
 
-    test.runIf(LONG)("waits out a link-local address, and keeps one of several", async () => {
+    test("waits out a link-local address, and keeps one of several", LONG, async () => {
       const { manager, worker } = site;
       await lease(worker);
       await worker.runOk("ip", "address", "add", "169.254.7.7/16", "dev", "eth0");
@@ -103,7 +108,7 @@ export function movingWorkers(site: Site): void {
       expect(await info(worker, "{{.Swarm.NodeAddr}}")).toBe(spare(52));
     });
 
-    test.runIf(LONG)("swaps addresses with another one", async () => {
+    test("swaps addresses with another one", LONG, async () => {
       const { manager, worker, guarded } = site;
       await lease(worker, worker.address);
       await guarded.skepOk("reconnect", "--advertise-addr", "eth0");
@@ -115,7 +120,7 @@ export function movingWorkers(site: Site): void {
       await Promise.all([lease(worker, worker.address), lease(guarded, guarded.address)]);
     });
 
-    test.runIf(LONG)("follows a change while skepd is stopped", async () => {
+    test("follows a change while skepd is stopped", LONG, async () => {
       const { manager, worker } = site;
       await isReadyAt(manager, worker, worker.address);
       await worker.stop();
@@ -125,7 +130,7 @@ export function movingWorkers(site: Site): void {
       await allServe();
     });
 
-    test.runIf(LONG)("keeps an address that its router has", async () => {
+    test("keeps an address that its router has", LONG, async () => {
       const { manager, worker } = site;
       await worker.skepOk("reconnect", "--advertise-addr", spare(200));
       await worker.stop();
@@ -137,7 +142,7 @@ export function movingWorkers(site: Site): void {
       await allServe();
     });
 
-    test.runIf(LONG)("follows its data path's device across a reboot", async () => {
+    test("follows its data path's device across a reboot", LONG, async () => {
       const { manager, worker, guarded } = site;
       worker.powerOff();
       // Meanwhile another node gets the address.

@@ -1,6 +1,7 @@
 /** Filters that skepd shares out between the engine and the swarm. */
 import { expect, test } from "vitest";
 import { WEB_IMAGE } from "../../../lib/engine.ts";
+import { LONG } from "../../../lib/later.ts";
 import { on, type Site } from "../site.ts";
 
 const LABELS: Readonly<Record<string, readonly string[]>> = {
@@ -35,22 +36,26 @@ export function filters(site: Site): void {
     expect(await prune()).toEqual(pair("both"));
   });
 
-  test("docker ps finds tasks by is-task beside other filters, and by their overlay", async () => {
-    const { manager } = site;
-    const id = await manager.dockerOk("network", "create", "-d", "overlay", "listed");
-    await site.create("inside", ...on(manager), "--network", "listed", WEB_IMAGE);
-    await site.create("outside", ...on(manager), WEB_IMAGE);
-    for (const name of ["inside", "outside"]) await site.running(name, 1);
-    const found = async (...given: readonly string[]): Promise<readonly string[]> => {
-      const flags = given.flatMap((filter) => ["--filter", filter]);
-      const names = await manager.dockerOk("ps", "--format", "{{.Names}}", ...flags);
-      return names.match(/^[a-z]+/gm) ?? [];
-    };
-    expect(await found("is-task=true", "name=outside")).toEqual(["outside"]);
-    expect(await found("is-task=false", "name=outside")).toEqual([]);
-    expect(await found("network=listed", "is-task=true")).toEqual(["inside"]);
-    expect(await found(`network=${id.slice(0, 12)}`, "status=running")).toEqual(["inside"]);
-    await site.removeServices();
-    await manager.dockerOk("network", "rm", "listed");
-  });
+  test(
+    "docker ps finds tasks by is-task beside other filters, and by their overlay",
+    LONG,
+    async () => {
+      const { manager } = site;
+      const id = await manager.dockerOk("network", "create", "-d", "overlay", "listed");
+      await site.create("inside", ...on(manager), "--network", "listed", WEB_IMAGE);
+      await site.create("outside", ...on(manager), WEB_IMAGE);
+      for (const name of ["inside", "outside"]) await site.running(name, 1);
+      const found = async (...given: readonly string[]): Promise<readonly string[]> => {
+        const flags = given.flatMap((filter) => ["--filter", filter]);
+        const names = await manager.dockerOk("ps", "--format", "{{.Names}}", ...flags);
+        return names.match(/^[a-z]+/gm) ?? [];
+      };
+      expect(await found("is-task=true", "name=outside")).toEqual(["outside"]);
+      expect(await found("is-task=false", "name=outside")).toEqual([]);
+      expect(await found("network=listed", "is-task=true")).toEqual(["inside"]);
+      expect(await found(`network=${id.slice(0, 12)}`, "status=running")).toEqual(["inside"]);
+      await site.removeServices();
+      await manager.dockerOk("network", "rm", "listed");
+    },
+  );
 }

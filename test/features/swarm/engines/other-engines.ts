@@ -6,8 +6,9 @@ import { withFileMounts } from "../../../../agent/runtime/docker/file-mounts.ts"
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../../../lib/engine.ts";
 import type { EngineName } from "../../../lib/hosts/engines.ts";
 import { type Host, type Hosts, startHosts } from "../../../lib/hosts.ts";
+import { LONG } from "../../../lib/later.ts";
 import { eventually } from "../../../lib/wait.ts";
-import { LONG, ON_SWARM, ORCHESTRATOR, WAIT_MS } from "../site.ts";
+import { ON_SWARM, ORCHESTRATOR, WAIT_MS } from "../site.ts";
 import { cli29, HAS_CLI_29 } from "./api.ts";
 
 const BOUND_MS = 300_000;
@@ -233,13 +234,14 @@ async function tellsMinimum(): Promise<void> {
 }
 
 export function otherEngines(): void {
-  const onSkep = test.runIf(LONG && !ON_SWARM && HAS_CLI_29);
-  onSkep.each(ENGINES)("the CLI 29 sees through skepd what %s shows it", comparesCli29, BOUND_MS);
-  onSkep("/version tells an engine's higher minimum", tellsMinimum, BOUND_MS);
+  const onSkep = test.runIf(!ON_SWARM && HAS_CLI_29);
+  const options = { ...LONG, timeout: BOUND_MS };
+  onSkep.each(ENGINES)("the CLI 29 sees through skepd what %s shows it", options, comparesCli29);
+  onSkep("/version tells an engine's higher minimum", options, tellsMinimum);
   const remapping: readonly EngineName[] = ["docker-20", "docker-28", "podman"];
-  test.runIf(LONG).each(remapping.filter((engine) => !ON_SWARM || engine !== "podman"))(
+  test.each(remapping.filter((engine) => !ON_SWARM || engine !== "podman"))(
     "a task in a user namespace of %s has its files, names and ports",
+    options,
     runsInUserNamespace,
-    BOUND_MS,
   );
 }

@@ -6,8 +6,9 @@ import { expect, test } from "vitest";
 import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
 import { loadProgramImage } from "../../../lib/hosts/program-image.ts";
 import type { Host } from "../../../lib/hosts.ts";
+import { LONG } from "../../../lib/later.ts";
 import { eventually } from "../../../lib/wait.ts";
-import { LONG, ON_SWARM, on, type Site, WAIT_MS } from "../site.ts";
+import { ON_SWARM, on, type Site, WAIT_MS } from "../site.ts";
 
 const SOCAT_IMAGE = "skep-test/plugin-root:latest";
 const SCRIPT = fileURLToPath(new URL("./plugin.sh", import.meta.url));
@@ -91,7 +92,7 @@ export function plugins(site: Site): void {
   }, 180_000);
 
   // Swarm accepts the default and drops it.
-  test.runIf(LONG && !ON_SWARM)("the swarm's default log driver may be a plugin", async () => {
+  test.skipIf(ON_SWARM)("the swarm's default log driver may be a plugin", LONG, async () => {
     const { manager, worker } = site;
     const setDefaults = async (TaskDefaults: object): Promise<void> => {
       const curl = ["-fsS", "--unix-socket", manager.host.replace("unix://", "")];
@@ -113,8 +114,9 @@ export function plugins(site: Site): void {
     await worker.dockerOk("plugin", "rm", "--force", "usual");
   });
 
-  test.runIf(LONG)(
+  test(
     "a plugin's volume follows its task, and a tag must match",
+    LONG,
     async () => {
       const { manager, worker, guarded } = site;
       const name = "team/store:v1";

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { WEB_IMAGE } from "../../../lib/engine.ts";
+import { LONG } from "../../../lib/later.ts";
 import { on, type Site } from "../site.ts";
 
 export function requests(site: Site): void {
@@ -36,7 +37,7 @@ export function requests(site: Site): void {
     for (const kind of ["secret", "config"]) await manager.dockerOk(kind, "rm", "overlap");
   });
 
-  test("log options without a driver are for the engine's default driver", async () => {
+  test("log options without a driver are for the engine's default driver", LONG, async () => {
     const { manager, worker } = site;
     const service = {
       image: WEB_IMAGE,

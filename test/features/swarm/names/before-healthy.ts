@@ -2,8 +2,9 @@
 import { expect, test } from "vitest";
 import { WEB_IMAGE } from "../../../lib/engine.ts";
 import { loadProgramImage } from "../../../lib/hosts/program-image.ts";
+import { LONG, longIf } from "../../../lib/later.ts";
 import { eventually } from "../../../lib/wait.ts";
-import { LONG, ON_SWARM, type Site, WAIT_MS } from "../site.ts";
+import { ON_SWARM, type Site, WAIT_MS } from "../site.ts";
 
 const ETCD_IMAGE = "skep-test/etcd";
 /** A member is healthy only with a quorum. Swarm answers no host name before that. */
@@ -47,7 +48,7 @@ services:
 `;
 
 export function beforeHealthy(site: Site): void {
-  test("three members of etcd form their cluster by host names", async () => {
+  test("three members of etcd form their cluster by host names", LONG, async () => {
     const { guarded, manager } = site;
     await loadProgramImage(site.hosts.nodes, ETCD_IMAGE, ["etcd", "etcdctl"]);
     await site.deploy("kv", ETCD);
@@ -66,16 +67,18 @@ export function beforeHealthy(site: Site): void {
   });
 
   for (const mode of ["vip", "dnsrr"]) {
-    test.skipIf(ON_SWARM || (mode === "dnsrr" && !LONG))(
+    test.skipIf(ON_SWARM)(
       `a task's check reaches it by its service's name: ${mode}`,
+      longIf(mode === "dnsrr"),
       async () => {
         await site.deploy(mode, selfChecking(mode, 8080));
         await site.running(`${mode}_api`, 1);
       },
     );
 
-    test.runIf(LONG && !ON_SWARM)(
+    test.skipIf(ON_SWARM)(
       `an old task does not pass a new one's check: ${mode}`,
+      LONG,
       async () => {
         await site.deploy(mode, selfChecking(mode, 8080));
         await site.running(`${mode}_api`, 1);

@@ -3,8 +3,9 @@ import { expect, test } from "vitest";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../../../lib/engine.ts";
 import { closeFirewall, FIREWALLS, openFirewall } from "../../../lib/hosts/firewall.ts";
 import type { Host } from "../../../lib/hosts.ts";
+import { LONG } from "../../../lib/later.ts";
 import { eventually } from "../../../lib/wait.ts";
-import { FIREWALL, LONG, ON_SWARM, type Site, WAIT_MS } from "../site.ts";
+import { FIREWALL, ON_SWARM, type Site, WAIT_MS } from "../site.ts";
 import { type Askers, NETWORK, virtualAddress } from "./askers.ts";
 
 export function behindFirewalls(site: Site, askers: Askers): void {
@@ -22,7 +23,7 @@ export function behindFirewalls(site: Site, askers: Askers): void {
     await expectNames();
   });
 
-  test.runIf(LONG)("names resolve when any firewall is switched on or reloaded", async () => {
+  test("names resolve when any firewall is switched on or reloaded", LONG, async () => {
     const { guarded } = site;
     await openFirewall(guarded, FIREWALL);
     try {
@@ -40,24 +41,21 @@ export function behindFirewalls(site: Site, askers: Askers): void {
     }
   });
 
-  test.runIf(LONG && !ON_SWARM)(
-    "names come back when their rules or link are removed",
-    async () => {
-      const { worker } = site;
-      const link = "ip -o link | grep -o 'skn[0-9]*' | xargs -n 1 ip link del";
-      for (const damage of ["nft delete table netdev skep_names", link]) {
-        await worker.runOk("sh", "-c", damage);
-        await askers.get(worker, await askers.working());
-      }
-    },
-  );
+  test.skipIf(ON_SWARM)("names come back when their rules or link are removed", LONG, async () => {
+    const { worker } = site;
+    const link = "ip -o link | grep -o 'skn[0-9]*' | xargs -n 1 ip link del";
+    for (const damage of ["nft delete table netdev skep_names", link]) {
+      await worker.runOk("sh", "-c", damage);
+      await askers.get(worker, await askers.working());
+    }
+  });
 
   test.skipIf(ON_SWARM)("the doctor fails if containers can't resolve", async () => {
     const said = await doctorBehind(site.worker, "prerouting", "udp dport 53 drop");
     expect(said).toContain(`network ${NETWORK}: a container here does not resolve asker over UDP`);
   });
 
-  test.runIf(LONG && !ON_SWARM)("the doctor finds a closed port and a closed way", async () => {
+  test.skipIf(ON_SWARM)("the doctor finds a closed port and a closed way", LONG, async () => {
     await site.create("open", "--publish=8053:8080", "--mode=global", WEB_IMAGE);
     await site.running("open", site.hosts.nodes.length);
     const closed = await doctorBehind(site.worker, "input", "udp dport 4789 reject");

@@ -6,8 +6,9 @@ import { METRICS_PORT } from "../../../../cli/local/plan.ts";
 import { WEB_IMAGE } from "../../../lib/engine.ts";
 import { loadProgramImage } from "../../../lib/hosts/program-image.ts";
 import type { Host } from "../../../lib/hosts.ts";
+import { IS_LONG, LONG } from "../../../lib/later.ts";
 import { eventually } from "../../../lib/wait.ts";
-import { LONG, ON_SWARM, type Site, WAIT_MS } from "../site.ts";
+import { ON_SWARM, type Site, WAIT_MS } from "../site.ts";
 import type { Askers } from "./askers.ts";
 
 const IMAGE = "skep-test/dnsmasq";
@@ -45,28 +46,28 @@ export function port53(site: Site, askers: Askers): void {
     }
   };
 
-  describe("dnsmasq answers on port 53", () => {
+  describe("dnsmasq answers on port 53", LONG, () => {
     beforeAll(() => loadProgramImage(site.hosts.nodes, IMAGE, ["dnsmasq"]), 120_000);
 
     test.skipIf(ON_SWARM)("of every node, through the routing mesh", () =>
       withService(PROTOCOLS.flatMap((protocol) => ["--publish", `53:53/${protocol}`])),
     );
 
-    test.runIf(LONG)("of every node, in host mode", () => {
+    test("of every node, in host mode", () => {
       const ports = PROTOCOLS.map(
         (one) => `--publish=mode=host,published=53,target=53,protocol=${one}`,
       );
       return withService(["--mode", "global", ...ports]);
     });
 
-    test.runIf(LONG)("with docker run", async () => {
+    test("with docker run", async () => {
       const { guarded } = site;
       const ports = PROTOCOLS.flatMap((protocol) => ["--publish", `53:53/${protocol}`]);
       await guarded.dockerOk("run", "--detach", "--name", "dns", ...ports, ...DNSMASQ);
       await answersOn(guarded).finally(() => guarded.dockerOk("rm", "--force", "dns"));
     });
 
-    test.runIf(LONG)("as a program of the host, started after or before skepd", async () => {
+    test("as a program of the host, started after or before skepd", async () => {
       const { worker } = site;
       const pidFile = join(worker.folder, "dnsmasq.pid");
       await worker.runOk("dnsmasq", ...OPTIONS, `--pid-file=${pidFile}`);
@@ -95,7 +96,7 @@ export function port53(site: Site, askers: Askers): void {
       });
     await expectPorts(manager, [...everywhere, "tcp 2377", "tcp 7946"]);
     await expectPorts(worker, everywhere);
-    if (!LONG) return;
+    if (!IS_LONG) return;
     await manager.dockerOk("network", "create", "-d", "overlay", "--opt", "encrypted", "sealed");
     await site.create("sealed", "--mode", "global", "--network", "sealed", WEB_IMAGE);
     await site.running("sealed", site.hosts.nodes.length);

@@ -2,7 +2,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { WEB_IMAGE } from "../../../lib/engine.ts";
 import type { Host } from "../../../lib/hosts.ts";
-import { LONG, ON_SWARM, on, type Site } from "../site.ts";
+import { LONG } from "../../../lib/later.ts";
+import { ON_SWARM, on, type Site } from "../site.ts";
 import { type Askers, NETWORK, virtualAddress } from "./askers.ts";
 
 /** The hosts' own resolver refuses every query. */
@@ -87,7 +88,7 @@ export function tableOfNames(site: Site, askers: Askers): void {
       });
     });
 
-    test.runIf(LONG)("an attached container's names only while it runs", async () => {
+    test("an attached container's names only while it runs", LONG, async () => {
       const { manager, worker } = site;
       await run("--name=brief");
       await worker.dockerOk("kill", "brief");
@@ -100,7 +101,7 @@ export function tableOfNames(site: Site, askers: Askers): void {
       await askers.get(manager, { brief: OUTSIDE, renamed: address });
     });
 
-    test.runIf(LONG)("one host name of several tasks, and host names of nodes", async () => {
+    test("one host name of several tasks, and host names of nodes", LONG, async () => {
       const { nodes } = site.hosts;
       for (const [name, hostname] of Object.entries({ twins: "twin", own: "{{.Node.Hostname}}" })) {
         const flags = ["--mode=global", "--network", NETWORK, "--hostname", hostname];
@@ -121,7 +122,7 @@ export function tableOfNames(site: Site, askers: Askers): void {
       await site.manager.dockerOk("service", "rm", "twins", "own");
     });
 
-    test.runIf(LONG && !ON_SWARM)("no host name in place of a stronger name", async () => {
+    test.skipIf(ON_SWARM)("no host name in place of a stronger name", LONG, async () => {
       const shop = await task(site.guarded, "shop");
       const names = ["shop", "tasks.shop", shop.name, shop.id, "till1"];
       const expected = await askers.ask(site.manager, names);

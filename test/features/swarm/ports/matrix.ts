@@ -2,8 +2,9 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
 import type { Host } from "../../../lib/hosts.ts";
+import { LONG } from "../../../lib/later.ts";
 import { eventually } from "../../../lib/wait.ts";
-import { LONG, ON_SWARM, on, type Site, WAIT_MS } from "../site.ts";
+import { ON_SWARM, on, type Site, WAIT_MS } from "../site.ts";
 import {
   allAnswer,
   type Cell,
@@ -170,26 +171,32 @@ export function matrix(site: Site): void {
     return (await wrong).flat();
   }
 
-  test.skipIf(ON_SWARM)("connections outlast the kernel's timeouts in every state", async () => {
-    const { worker, hosts } = site;
-    const tasks = ["portless", `on-${worker.name}`].map((name) => taskOf(site, worker, name));
-    const names = ["close_wait", "fin_wait", "max_retrans"].map(
-      (state) => `net.netfilter.nf_conntrack_tcp_timeout_${state}`,
-    );
-    for (const place of [...hosts.nodes, ...(await Promise.all(tasks))]) {
-      const before = (await runIn(place, "sysctl", ...names)).replaceAll(" ", "").split("\n");
-      onTestFinished(async () => void (await runIn(place, "sysctl", "-w", ...before)));
-      await runIn(place, "sysctl", "-w", ...names.map((name) => `${name}=1`));
-    }
-    const lastsFiveDays = async (): Promise<void> => {
-      const table = (): Promise<string> => worker.runOk("cat", "/proc/net/nf_conntrack");
-      const lasting = / 43[3-5]\d{3} CLOSE_WAIT .* dport=810\d /;
-      await eventually("an entry has five days", WAIT_MS, async () => lasting.test(await table()));
-    };
-    expect(await brokenAfter(4_000, lastsFiveDays)).toEqual([]);
-  });
+  test.skipIf(ON_SWARM)(
+    "connections outlast the kernel's timeouts in every state",
+    LONG,
+    async () => {
+      const { worker, hosts } = site;
+      const tasks = ["portless", `on-${worker.name}`].map((name) => taskOf(site, worker, name));
+      const names = ["close_wait", "fin_wait", "max_retrans"].map(
+        (state) => `net.netfilter.nf_conntrack_tcp_timeout_${state}`,
+      );
+      for (const place of [...hosts.nodes, ...(await Promise.all(tasks))]) {
+        const before = (await runIn(place, "sysctl", ...names)).replaceAll(" ", "").split("\n");
+        onTestFinished(async () => void (await runIn(place, "sysctl", "-w", ...before)));
+        await runIn(place, "sysctl", "-w", ...names.map((name) => `${name}=1`));
+      }
+      const lastsFiveDays = async (): Promise<void> => {
+        const table = (): Promise<string> => worker.runOk("cat", "/proc/net/nf_conntrack");
+        const lasting = / 43[3-5]\d{3} CLOSE_WAIT .* dport=810\d /;
+        await eventually("an entry has five days", WAIT_MS, async () =>
+          lasting.test(await table()),
+        );
+      };
+      expect(await brokenAfter(4_000, lastsFiveDays)).toEqual([]);
+    },
+  );
 
-  test.runIf(LONG && !ON_SWARM)("connections rest for minutes while skepd restarts", async () => {
+  test.skipIf(ON_SWARM)("connections rest for minutes while skepd restarts", LONG, async () => {
     const restart = async (): Promise<void> => {
       const table = (): Promise<string> => site.worker.runOk("cat", "/proc/net/nf_conntrack");
       await eventually("they rest", WAIT_MS, async () => /CLOSE_WAIT/.test(await table()));

@@ -1,7 +1,8 @@
 /** Ranges of thousands of ports, as telephony has them. */
 import { afterEach, expect, test } from "vitest";
 import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
-import { LONG, ON_SWARM, on, type Site } from "../site.ts";
+import { LONG } from "../../../lib/later.ts";
+import { ON_SWARM, on, type Site } from "../site.ts";
 import { allAnswer, type Cell, server, wrongOf } from "./programs.ts";
 
 const RANGE = "16384-32768";
@@ -22,7 +23,7 @@ export function ranges(site: Site): void {
   const inspect = (format: string, service: string): Promise<string> =>
     site.manager.dockerOk("service", "inspect", "--format", format, service);
 
-  test.skipIf(ON_SWARM)("of 16,385 UDP ports answers on every node", async () => {
+  test.skipIf(ON_SWARM)("of 16,385 UDP ports answers on every node", LONG, async () => {
     const { manager, worker, hosts } = site;
     const flags = [...on(worker), "--publish", `${RANGE}:${RANGE}/udp`];
     await site.create("rtp", ...flags, ...server("rtp", 16_383, ...SAMPLES));
@@ -34,7 +35,7 @@ export function ranges(site: Site): void {
     expect(await manager.dockerOk("service", "ls")).toContain(`*:${RANGE}->${RANGE}/udp`);
   });
 
-  test.runIf(LONG && !ON_SWARM)("by TCP and UDP is deployed, updated and rolled back", async () => {
+  test.skipIf(ON_SWARM)("by TCP and UDP is deployed, updated and rolled back", LONG, async () => {
     const { manager, hosts } = site;
     const deploy = (name: string): Promise<string> => {
       const command = server(name, ...SAMPLES).slice(3);

@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import type { Host } from "../../../lib/hosts.ts";
+import { LONG } from "../../../lib/later.ts";
 import { eventually } from "../../../lib/wait.ts";
 import { ON_SWARM, on, type Site, WAIT_MS } from "../site.ts";
 import { allAnswer, PROTOCOLS, publish, server } from "./programs.ts";
@@ -48,7 +49,7 @@ export function takenPorts(site: Site): void {
     await annotate(`open after ${Math.round(performance.now() - from)} ms`);
   });
 
-  test("opens in host mode, where tasks fail meanwhile", async ({ annotate }) => {
+  test("opens in host mode, where tasks fail meanwhile", LONG, async ({ annotate }) => {
     const { manager, worker } = site;
     const giveUp = await hold(worker, 8401);
     await site.create("own", ...on(worker), ...publish(8401, 80, "host"), ...server("own", 80));
