@@ -256,15 +256,12 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))("images", () => {
     // The history of a stack keeps its images until the whole stack is removed.
     afterAll(() => builder.skepOk("stack", "rm", stack));
 
-    test(
-      "a push ends the rank of a build, so the registry's newer image runs",
-      async () => {
-        await pushFrom(manager(), "v1");
-        await pushFrom(worker, "v2");
-        expect(await deploy(WITH_LOGIN)).toBe("");
-        await runs(service, "v2");
-      },
-    );
+    test("a push ends the rank of a build, so the registry's newer image runs", async () => {
+      await pushFrom(manager(), "v1");
+      await pushFrom(worker, "v2");
+      expect(await deploy(WITH_LOGIN)).toBe("");
+      await runs(service, "v2");
+    });
 
     test(
       "a deploy without the login gets the newest image, not the manager's old tag",

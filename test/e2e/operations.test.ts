@@ -131,28 +131,24 @@ describe.skipIf(unavailable("docker"))("operations", () => {
     expect(hours).toBeLessThan(50);
   });
 
-  test(
-    "docker swarm update --dispatcher-heartbeat sets when a silent node is down",
-    async () => {
-      const leader = await cluster.leader();
-      const worker = cluster.named("worker-1");
-      await leader.dockerOk("swarm", "update", "--dispatcher-heartbeat", "12s");
-      const sessions = (): number => worker.log().split("session established").length;
-      const before = sessions();
-      await restart(worker);
-      await eventually("its session has the new interval", 20_000, () => sessions() > before);
-      const is = (status: string) => async () =>
-        (await nodes(leader)).includes(`worker-1 ${status}`);
-      await worker.crash();
-      const silent = performance.now();
-      await eventually("the worker is down", 40_000, is("Down"));
-      // The default heartbeat gives 3 s.
-      expect(performance.now() - silent).toBeGreaterThan(6_000);
-      await leader.dockerOk("swarm", "update", "--dispatcher-heartbeat", "5s");
-      await worker.start();
-      await eventually("the worker is back", 30_000, is("Ready"));
-    },
-  );
+  test("docker swarm update --dispatcher-heartbeat sets when a silent node is down", async () => {
+    const leader = await cluster.leader();
+    const worker = cluster.named("worker-1");
+    await leader.dockerOk("swarm", "update", "--dispatcher-heartbeat", "12s");
+    const sessions = (): number => worker.log().split("session established").length;
+    const before = sessions();
+    await restart(worker);
+    await eventually("its session has the new interval", 20_000, () => sessions() > before);
+    const is = (status: string) => async () => (await nodes(leader)).includes(`worker-1 ${status}`);
+    await worker.crash();
+    const silent = performance.now();
+    await eventually("the worker is down", 40_000, is("Down"));
+    // The default heartbeat gives 3 s.
+    expect(performance.now() - silent).toBeGreaterThan(6_000);
+    await leader.dockerOk("swarm", "update", "--dispatcher-heartbeat", "5s");
+    await worker.start();
+    await eventually("the worker is back", 30_000, is("Ready"));
+  });
 
   test("demoting the leader fails no write through another manager", async () => {
     const leader = await cluster.leader();
