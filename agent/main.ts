@@ -13,6 +13,7 @@ import { checkOnMachine, readConfigFile } from "./config/config-driver.ts";
 import type { SkepdConfig } from "./config/config-schema.ts";
 import { logFormatOf, logLevelOf } from "./config/log-settings.ts";
 import { startDaemon } from "./daemon/daemon-driver.ts";
+import { boundExit } from "./programs/exit-driver.ts";
 
 const STOP_TIMEOUT_MS = 30_000;
 
@@ -69,6 +70,7 @@ function stopOn(
 
 async function main(): Promise<void> {
   closeInheritedFiles();
+  boundExit();
   const { config, warnings } = configure();
   const logger = createLogger({
     name: "skepd",

@@ -100,6 +100,7 @@ const LAYERS: Readonly<Record<string, readonly (readonly string[])[]>> = {
   ],
   agent: [
     ["programs"],
+    ["paths"],
     ["config", "engine", "health", "http", "membership", "sockets", "supervisor"],
     ["runtime"],
     ["network"],

@@ -1,4 +1,5 @@
 /** Starts a list of capabilities, passes each call on to all of them, and stops them in reverse. */
+import { untilAborted } from "../../shared/node/until-aborted.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { MetricFamily } from "../../shared/util/metrics.ts";
@@ -88,7 +89,12 @@ export class CapabilityRunner {
     const started = this.#started.toReversed();
     this.#started = [];
     for (const one of started) {
-      await logFailure(one, "a capability did not stop cleanly", (running) => running.stop?.(why));
+      await logFailure(one, "a capability did not stop cleanly", (running) => {
+        const stopped = Promise.resolve(running.stop?.(why));
+        // A node that leaves must finish its cleaning. Otherwise the process ends, and its work with it.
+        const endsProcess = why === "restart" || why === "shutdown";
+        return endsProcess ? untilAborted(stopped, AbortSignal.timeout(STOP_MS), tooSlow) : stopped;
+      });
     }
   }
 
@@ -102,6 +108,10 @@ export class CapabilityRunner {
     await Promise.all(this.#started.map((one) => logFailure(one, failure, call)));
   }
 }
+
+/** Long enough for restic to remove its lock. */
+const STOP_MS = 8_000;
+const tooSlow = (): Error => new Error(`its work has not ended within ${STOP_MS / 1000} s`);
 
 const NOT_APPLIED = "a capability could not apply the managers' network state";
 

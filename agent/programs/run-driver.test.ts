@@ -1,6 +1,8 @@
 import { getEventListeners, once } from "node:events";
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { BRIEF, outputOf, runProgram, runProgramSync } from "./run-driver.ts";
 import { startProgram } from "./start-driver.ts";
 
@@ -70,3 +72,26 @@ test("a signal kills a started child that ignores SIGTERM", async () => {
   await new Promise((resolve) => child.once("exit", resolve));
   expect(child.signalCode).toBe("SIGKILL");
 });
+
+test("lets the kernel kill bulk work first, and its children too", async () => {
+  const script = 'cat /proc/self/oom_score_adj; pwd; echo "$1"';
+  const options = { ...BRIEF, runsAs: "bulk", cwd: "/usr" };
+  expect(await outputOf([...sh(script), "sh", "a $b"], options)).toBe("1000\n/usr\na $b\n");
+});
+
+test("runs no ranked program outside of its folder", async () => {
+  const outcome = await runProgram(["pwd"], { ...BRIEF, runsAs: "task", cwd: "/no/such" });
+  expect(outcome).toMatchObject({ stdout: "", stderr: expect.stringContaining("/no/such") });
+  expect(outcome.code).not.toBe(0);
+});
+
+test("ends a process whose exit waits for a thread that hangs", async () => {
+  const pipe = join(tempFolder(), "pipe");
+  await outputOf(["mkfifo", pipe], BRIEF);
+  const script = `
+    (await import("./agent/programs/exit-driver.ts")).boundExit();
+    (await import("node:fs")).readFile(process.argv[1], () => {});
+    setTimeout(() => process.exit(0), 200);`;
+  const node = [process.execPath, "--import=tsx", "--input-type=module", "-e", script, pipe];
+  expect((await runProgram(node, BRIEF)).stderr).toBe("ended by SIGKILL");
+}, 60_000);

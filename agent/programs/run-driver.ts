@@ -1,19 +1,20 @@
 /** Runs a program to its end, within a time limit or until a signal aborts. */
 import { spawnSync } from "node:child_process";
 import type { Readable } from "node:stream";
-import { type Bound, startProgram } from "./start-driver.ts";
+import { type Bound, type Rank, startProgram } from "./start-driver.ts";
 
 /** For a program that answers in milliseconds on an idle machine. */
 export const BRIEF: { readonly limitMs: number } = { limitMs: 120_000 };
 
 /** A killed child may hang in the kernel, and its own children may keep its pipes open. */
-const AFTER_KILL_MS = 1_000;
+export const AFTER_KILL_MS = 1_000;
 const MAX_ERROR_BYTES = 2 ** 20;
 
 export type RunOptions = Bound & {
   readonly input?: string;
   readonly cwd?: string;
   readonly env?: NodeJS.ProcessEnv;
+  readonly runsAs?: Rank;
   readonly onStart?: ((pid: number) => void) | undefined;
 };
 
@@ -42,9 +43,15 @@ export async function outputOf(words: readonly string[], options: RunOptions): P
 
 /** Rejects with the system's error if the program can't start, and with the signal's reason. */
 export async function runProgram(words: readonly string[], options: RunOptions): Promise<Outcome> {
-  const { input = "", cwd, env, limitMs, signal, onStart } = options;
+  const { input = "", cwd, env, limitMs, signal, onStart, runsAs } = options;
   signal?.throwIfAborted();
-  const child = startProgram(words, { cwd, env, stdio: ["pipe", "pipe", "pipe"], isOwned: true });
+  const child = startProgram(words, {
+    cwd,
+    env,
+    runsAs,
+    stdio: ["pipe", "pipe", "pipe"],
+    isOwned: true,
+  });
   if (child.pid === undefined) throw await new Promise((resolve) => child.once("error", resolve));
   onStart?.(child.pid);
   const [stdout, stderr] = [collect(child.stdout), collect(child.stderr, MAX_ERROR_BYTES)];

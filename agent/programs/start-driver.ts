@@ -20,9 +20,24 @@ type Descriptor = "pipe" | "ignore" | "inherit" | "ipc" | number;
 export interface StartOptions<Stdio>
   extends Pick<SpawnOptions, "cwd" | "env" | "detached" | "serialization"> {
   readonly stdio: Stdio;
-  /** For users' programs and long work, which would inherit skepd's raised priority. */
-  readonly hasNormalPriority?: boolean;
+  /** Without this, the child shares skepd's raised priority and its protection from the OOM killer. */
+  readonly runsAs?: Rank | undefined;
 }
+
+/**
+ * What each rank adds to a process's OOM score. A user's program is like a container. Bulk work
+ * grows with the user's data and can be repeated, so the kernel must kill it before any task.
+ */
+const OOM_SCORES = { task: 0, bulk: 1000 } as const;
+export type Rank = keyof typeof OOM_SCORES;
+
+/**
+ * The child sets its own score, so that none of its children can be born with skepd's. It also enters
+ * its folder itself, because `spawn` would block skepd while that folder does not answer. The kernel
+ * refuses a score only if it is lower than the present one.
+ */
+const AS_RANK = `{ echo "$1" >/proc/self/oom_score_adj; } 2>/dev/null
+cd "$2" && shift 2 && exec "$@"`;
 
 type Piped<One, Stream> = One extends "pipe" ? Stream : null;
 
@@ -33,14 +48,20 @@ export type StartedProgram<Stdio extends readonly Descriptor[] = readonly Descri
     Piped<Stdio[2], Readable>
   >;
 
-/** The child emits "error" if it can't start, and when the signal aborts. */
+/**
+ * The child emits "error" if it can't start, and when the signal aborts. With `runsAs`, a missing
+ * program ends with the code 127 instead.
+ */
 export function startProgram<const Stdio extends readonly Descriptor[]>(
-  [file = "", ...args]: readonly string[],
+  words: readonly string[],
   options: StartOptions<Stdio> & (Bound | Owned),
 ): StartedProgram<Stdio> {
-  const { cwd, env, detached, serialization, stdio, signal, limitMs } = options;
+  const { cwd, env, detached, serialization, stdio, signal, limitMs, runsAs } = options;
   const bound = { signal, timeout: limitMs, killSignal: "SIGKILL" } as const;
-  const start = () =>
-    spawn(file, args, { cwd, env, detached, serialization, stdio: [...stdio], ...bound });
-  return (options.hasNormalPriority ? atNormalPriority(start) : start()) as StartedProgram<Stdio>;
+  const common = { env, detached, serialization, stdio: [...stdio], ...bound };
+  if (runsAs === undefined) {
+    return spawn(words[0] ?? "", words.slice(1), { cwd, ...common }) as StartedProgram<Stdio>;
+  }
+  const args = ["-c", AS_RANK, "sh", `${OOM_SCORES[runsAs]}`, `${cwd ?? "."}`, ...words];
+  return atNormalPriority(() => spawn("/bin/sh", args, common)) as StartedProgram<Stdio>;
 }

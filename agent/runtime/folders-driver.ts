@@ -5,14 +5,19 @@ import { dirname } from "node:path";
 import { isBind } from "../../shared/domain/api-access.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
 import { folderIdentity } from "../../shared/domain/volume-identity.ts";
-import { followLinks } from "../../shared/node/host-root.ts";
-import { lookAtPath } from "../../shared/node/look-at-path.ts";
 import { messageOf } from "../../shared/util/errors.ts";
+import { pathJob } from "../paths/jobs-driver.ts";
+import { lookAt, reach } from "../paths/look-driver.ts";
 import { type RunnableTask, TaskRejected } from "./runtime.ts";
+
+interface Owner {
+  readonly uid: number;
+  readonly gid: number;
+}
 
 export interface FolderOptions {
   /** The host's ids of the container's root, if they differ from skepd's. */
-  owner(): Promise<{ readonly uid: number; readonly gid: number } | undefined>;
+  owner(): Promise<Owner | undefined>;
   /** True if the engine makes a folder that skepd may not make. */
   readonly engineMakes: boolean;
   /** Precedes each path, if the engine's files are not skepd's own. */
@@ -24,7 +29,7 @@ export async function identityOfFolder(
   signal: AbortSignal,
   root = "",
 ): Promise<string> {
-  const seen = await lookAtPath(path, signal, root);
+  const seen = await lookAt({ root, path }, signal);
   return folderIdentity(seen, seen.birth);
 }
 
@@ -60,19 +65,26 @@ function asksForFolder(mount: Mount): boolean {
 /** Returns false if the engine must see to the path. */
 async function ensure(path: string, options: FolderOptions, signal: AbortSignal): Promise<boolean> {
   const { root = "" } = options;
-  const { Kind } = await lookAtPath(path, signal, root);
+  const { Kind } = await lookAt({ root, path }, signal);
   if (Kind !== "missing") return Kind !== "unknown" || !options.engineMakes;
   const owner = await options.owner();
   try {
-    const folder = root + (await followLinks(root, path));
-    const first = await mkdir(folder, { recursive: true, mode: 0o755 });
-    if (owner === undefined || first === undefined) return true;
-    for (let made = folder; made.length >= first.length; made = dirname(made)) {
-      await chown(made, owner.uid, owner.gid);
-    }
+    await makeFolder({ folder: await reach(root, path, signal), owner }, signal);
     return true;
   } catch (cause) {
+    signal.throwIfAborted();
     if (options.engineMakes && (cause as NodeJS.ErrnoException).code === "EACCES") return false;
     throw new TaskRejected(`cannot make the folder ${path}: ${messageOf(cause)}`, { cause });
   }
 }
+
+const makeFolder = pathJob(
+  "make a bind source",
+  async ({ folder, owner }: { readonly folder: string; readonly owner: Owner | undefined }) => {
+    const first = await mkdir(folder, { recursive: true, mode: 0o755 });
+    if (owner === undefined || first === undefined) return;
+    for (let made = folder; made.length >= first.length; made = dirname(made)) {
+      await chown(made, owner.uid, owner.gid);
+    }
+  },
+);

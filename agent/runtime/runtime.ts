@@ -199,8 +199,15 @@ export interface Runtime {
   ): Promise<PausableTask | undefined>;
   /** Also removes anonymous volumes, unless `keepsVolumes` is set. */
   remove(taskId: TaskId, signal: AbortSignal, keepsVolumes?: boolean): Promise<void>;
-  /** Leaves out other nodes that share the engine. */
-  list(nodeId: NodeId, signal: AbortSignal): Promise<readonly Observed[]>;
+  /**
+   * Leaves out other nodes that share the engine.
+   * @param onSilent hears of each container that is left out because the engine hangs on it
+   */
+  list(
+    nodeId: NodeId,
+    signal: AbortSignal,
+    onSilent?: (taskId: TaskId) => void,
+  ): Promise<readonly Observed[]>;
   /** See shared/domain/volume-identity.ts. Absent if the runtime keeps no volumes. */
   volumeIdentity?(name: string, signal: AbortSignal): Promise<string>;
   /** The same for the source of a bind mount. Absent if the runtime's files are not this machine's. */

@@ -148,7 +148,7 @@ export function spawnBeside(
     cwd: "/",
     detached: true,
     env: launchEnv(own, env),
-    hasNormalPriority: true,
+    runsAs: "task",
     isOwned: true,
   });
 }

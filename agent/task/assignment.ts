@@ -7,7 +7,8 @@ import {
   type TemplateContext,
 } from "../../shared/domain/expand-spec.ts";
 import type { Config, NodeDescription, Secret, Task } from "../../shared/domain/objects.ts";
-import type { FileTarget, ServiceSpec } from "../../shared/domain/spec.ts";
+import type { ContainerSpec, FileTarget, ServiceSpec } from "../../shared/domain/spec.ts";
+import { TemplateError } from "../../shared/domain/template.ts";
 import { invariant } from "../../shared/util/errors.ts";
 import type { ConfigId, NodeId, SecretId, TaskId } from "../../shared/util/ids.ts";
 import type { NodeLocalNetwork, RunnableFile, RunnableTask } from "../runtime/runtime.ts";
@@ -94,16 +95,7 @@ export class Assignment {
     invariant(assigned !== undefined, `task ${id} is not assigned`);
     const { task } = assigned;
     if (written === undefined) throw new TaskRejected(`spec ${assigned.specRevision} is missing`);
-    const { hostname, os, architecture } = node;
-    const context: TemplateContext = {
-      service: {
-        id: task.serviceId,
-        name: written.Name ?? task.serviceName,
-        labels: written.Labels ?? {},
-      },
-      node: { id: nodeId, hostname, os, architecture },
-      task: { id: task.id, slot: task.slot },
-    };
+    const context = contextOf(task, written, nodeId, node);
     const { registryAuth: auth, networks = [] } = this.specs.get(assigned.specRevision) ?? {};
     try {
       const spec = expandSpec(written, context);
@@ -112,6 +104,21 @@ export class Assignment {
       return { task, spec, nodeLocalNetworks: networks, ...credentials, ...files };
     } catch (error) {
       if (error instanceof Error) throw new TaskRejected(error.message, { cause: error });
+      throw error;
+    }
+  }
+
+  /** Unlike `runnable`, this needs no secrets. It leaves a faulty template to `runnable`, which rejects the task. */
+  containerOf(id: TaskId, nodeId: NodeId, node: NodeName): ContainerSpec {
+    const task = this.tasks.get(id)?.task;
+    const written = this.specOf(id);
+    const container = written?.TaskTemplate?.ContainerSpec ?? {};
+    if (task === undefined || written === undefined || !container.Mounts?.length) return container;
+    try {
+      const spec = expandSpec(written, contextOf(task, written, nodeId, node));
+      return spec.TaskTemplate?.ContainerSpec ?? {};
+    } catch (error) {
+      if (error instanceof TemplateError) return {};
       throw error;
     }
   }
@@ -147,6 +154,24 @@ export class Assignment {
       configs: configs.map((ref) => fileOf("config", ref, "/", expand)),
     };
   }
+}
+
+function contextOf(
+  task: Task,
+  written: ServiceSpec,
+  nodeId: NodeId,
+  node: NodeName,
+): TemplateContext {
+  const { hostname, os, architecture } = node;
+  return {
+    service: {
+      id: task.serviceId,
+      name: written.Name ?? task.serviceName,
+      labels: written.Labels ?? {},
+    },
+    node: { id: nodeId, hostname, os, architecture },
+    task: { id: task.id, slot: task.slot },
+  };
 }
 
 /** What templates may name. */

@@ -2,9 +2,10 @@
 
 import { hostPortsOfTask } from "../../shared/domain/network/port-bindings.ts";
 import type { Port, TaskStatus } from "../../shared/domain/objects.ts";
-import type { ContainerHook } from "../../shared/domain/spec.ts";
+import type { ContainerHook, ContainerSpec } from "../../shared/domain/spec.ts";
 import { ownDevicesOf } from "../../shared/features/devices/node-devices.ts";
 import { hasRoutes } from "../../shared/features/sites/labels.ts";
+import { abortWith } from "../../shared/node/abort-with.ts";
 import type { LeasedSlots } from "../../shared/node/leased-slots.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
@@ -14,6 +15,7 @@ import type { ContainerNetworking, Observed, RunnableTask } from "../runtime/run
 import { ContainerHooks } from "./container-hooks-driver.ts";
 import { awaitHostPorts } from "./host-ports-driver.ts";
 import { awaitListeners, listenersOf } from "./listening-driver.ts";
+import { awaitMounts, explainSlowCall, hostPathsOf } from "./mounts-driver.ts";
 import type { EngineStep, Networking, Verdict } from "./next-step.ts";
 import { awaitOwnDevices, type DeviceHost } from "./own-devices-driver.ts";
 import type { TaskHooks } from "./task-hooks.ts";
@@ -32,6 +34,8 @@ export interface TaskHost extends VolumeHost, DeviceHost {
   /** True once a manager has sent all assignments to this agent. */
   hasHeardManagers(): boolean;
   runnable(id: TaskId): RunnableTask;
+  /** With its templates expanded. Empty when the task is not assigned. */
+  containerOf(id: TaskId): ContainerSpec;
   /** Undefined when the task is not assigned. */
   attachable(id: TaskId): AttachableTask | undefined;
   stopOf(id: TaskId): StopRules;
@@ -61,7 +65,7 @@ export interface StepsLoop {
   readonly hasLostPart: () => boolean;
   readonly become: (verdict: Verdict) => void;
   /** Changes only the status's error. */
-  readonly show: (err: string) => void;
+  readonly show: (err: string | undefined) => void;
   readonly onStopped: () => void;
 }
 
@@ -75,6 +79,8 @@ export class TaskSteps {
   #volumes: TaskVolumes | undefined;
   /** Only for a container that has hooks. */
   #commands: ContainerHooks | undefined;
+  /** Set while the task waits for its mounts. */
+  #mountWait: AbortController | undefined;
 
   constructor(host: TaskHost, id: TaskId, loop: StepsLoop) {
     this.#host = host;
@@ -117,6 +123,8 @@ export class TaskSteps {
         this.#attached = undefined;
         return this.#loop.observed();
       case "prepare":
+        await this.#awaitMounts(signal);
+        signal.throwIfAborted();
         if (!step.isRemake && this.#host.checksOf(this.#id).length > 0) {
           await this.#awaitVolumes(signal);
         }
@@ -124,7 +132,8 @@ export class TaskSteps {
         await this.#attach(signal);
         break;
       case "start":
-        if (await this.#awaitTurn(signal)) break;
+        await this.#awaitMounts(signal);
+        if (!this.#loop.ends() && (await this.#awaitTurn(signal))) break;
         return this.#loop.observed();
       case "stop":
         // Other nodes know only running tasks.
@@ -141,6 +150,27 @@ export class TaskSteps {
         break;
     }
     return slots[step.kind].run(() => this.#execute(step, signal), signal);
+  }
+
+  /** For a task that is no longer wanted. */
+  giveUpMounts(): void {
+    this.#mountWait?.abort();
+  }
+
+  async #awaitMounts(signal: AbortSignal): Promise<void> {
+    const paths = hostPathsOf(this.#host, this.#host.containerOf(this.#id));
+    if (paths.length === 0) return;
+    const wait = new AbortController();
+    this.#mountWait = wait;
+    abortWith(wait, [signal]);
+    await awaitMounts(this.#host, paths, this.#loop.show, wait.signal);
+    wait.abort();
+    this.#mountWait = undefined;
+  }
+
+  #explained<Result>(verb: string, usualMs: number, done: Promise<Result>): Promise<Result> {
+    const container = this.#host.containerOf(this.#id);
+    return explainSlowCall(this.#host, container, { verb, usualMs, done }, this.#loop.show);
   }
 
   async #awaitVolumes(signal: AbortSignal): Promise<void> {
@@ -229,7 +259,8 @@ export class TaskSteps {
 
   #execute(step: SlottedStep, signal: AbortSignal): Promise<Observed | undefined> {
     const { runtime, hooks } = this.#host;
-    const start = (): Promise<Observed> => runtime.start(this.#id, signal);
+    const start = (): Promise<Observed> =>
+      this.#explained("start", 0, runtime.start(this.#id, signal));
     const executors: { [K in SlottedStep["kind"]]: () => Promise<Observed | undefined> } = {
       inspect: () => runtime.inspect(this.#id, signal),
       prepare: async () => {
@@ -248,7 +279,7 @@ export class TaskSteps {
       start: () => hooks?.start(this.#id, start) ?? start(),
       stop: async () => {
         const { signal: stopSignal, graceMs } = this.#host.stopOf(this.#id);
-        await runtime.stop(this.#id, stopSignal, graceMs, signal);
+        await this.#explained("stop", graceMs, runtime.stop(this.#id, stopSignal, graceMs, signal));
         this.#loop.onStopped();
         return await runtime.inspect(this.#id, signal);
       },

@@ -77,7 +77,8 @@ export class TaskLoop {
       hasLostPart: () => this.#removals > 0,
       become: (verdict) => this.#become(verdict),
       show: (err) => {
-        this.#status = { ...this.#status, err };
+        const { err: _, ...status } = this.#status;
+        this.#status = { ...status, ...(err !== undefined && { err }) };
         host.onStatus(id, this.#status);
       },
       onStopped: () => {
@@ -138,8 +139,8 @@ export class TaskLoop {
   }
 
   /** Ignored during an operation, whose result is newer. */
-  found(observed: Observed | undefined): void {
-    if (this.#operation === undefined) this.#see(observed);
+  found(observed: Observed | undefined | "unasked"): void {
+    if (this.#operation === undefined && observed !== "unasked") this.#see(observed);
   }
 
   #see(observed: Observed | undefined): void {
@@ -180,6 +181,7 @@ export class TaskLoop {
       if (this.#operation?.kind === "prepare") {
         this.#operation.abort.abort(new Error("the task is not wanted any more"));
       }
+      this.#steps.giveUpMounts();
       this.#giveUpConnecting();
       this.#cancelRetry();
     }

@@ -57,6 +57,9 @@ export interface MeasuredTask {
 
 export type HealthEvent = Extract<RuntimeEvent, { kind: "health" }>;
 
+/** "unasked": the engine has the container, but has not answered about it. */
+type Listed = ReadonlyMap<TaskId, Observed | "unasked">;
+
 const DEFAULT_PARALLEL = 10;
 const LEASE_MS = 2_000;
 const RELIST_MS = 1_000;
@@ -87,6 +90,8 @@ export class TaskWorker {
   readonly #host: TaskHost;
   /** A removed task's spec may be gone before its container. */
   readonly #stopping = new Map<TaskId, ReturnType<TaskHost["stopOf"]>>();
+  /** The removed tasks that still have a loop. One that hangs must delay only those that share its data. */
+  readonly #removed = new Map<TaskId, ReturnType<TaskHost["attachable"]>>();
   readonly #stop = new AbortController();
   /** Whether the containers of unknown tasks were removed since the start. */
   #swept = false;
@@ -121,6 +126,8 @@ export class TaskWorker {
         ...this.#assignment.runnable(id, this.#options.nodeId, this.#options.node),
         ...this.#logDefaults,
       }),
+      containerOf: (id) =>
+        this.#assignment.containerOf(id, this.#options.nodeId, this.#options.node),
       checksOf: (id) => this.#assignment.tasks.get(id)?.task.volumes ?? [],
       writerOf: (id, volume) => this.#writerOf(id, volume),
       userOf: (id, devices) => this.#userOf(id, devices),
@@ -144,6 +151,7 @@ export class TaskWorker {
       onForgotten: (id) => {
         this.#loops.delete(id);
         this.#stopping.delete(id);
+        this.#removed.delete(id);
         this.unknownTasks.forget(id);
         this.#options.hooks?.remove(id);
         this.#save({ kind: "gone", id });
@@ -159,29 +167,30 @@ export class TaskWorker {
     return volumes.map(({ name }) => name).filter(isEngineName);
   }
 
-  /** Other services may share the volume. A task that is no longer assigned may be of any. */
+  /** Other services may share the volume. A task that this agent never knew may be of any. */
   async #writerOf(id: TaskId, volume: string): Promise<TaskId | undefined> {
     await this.#sweeping;
     const own = this.#assignment.tasks.get(id)?.task;
     for (const loop of this.#loops.values()) {
       if (this.unknownTasks.uses(loop.id, volume)) return loop.id;
       if (loop.id === id || !loop.lingers) continue;
-      const other = this.#host.attachable(loop.id);
+      const assigned = this.#host.attachable(loop.id);
+      const other = assigned ?? this.#removed.get(loop.id);
       if (other === undefined) return loop.id;
       const { task, spec } = other;
-      if (task.serviceId !== own?.serviceId && task.desiredState !== "remove") continue;
+      if (assigned && task.serviceId !== own?.serviceId && task.desiredState !== "remove") continue;
       const volumes = localVolumesOf(spec, task.serviceId, task.slot);
       if (volumes.some(({ name, writes }) => writes && name === volume)) return loop.id;
     }
     return undefined;
   }
 
-  /** A task that is no longer assigned may have had any device. */
+  /** A task that this agent never knew may have had any device. */
   async #userOf(id: TaskId, devices: readonly string[]): Promise<TaskId | undefined> {
     await this.#sweeping;
     for (const loop of this.#loops.values()) {
       if (loop.id === id || !loop.lingers) continue;
-      const task = this.#assignment.tasks.get(loop.id)?.task;
+      const task = (this.#assignment.tasks.get(loop.id) ?? this.#removed.get(loop.id))?.task;
       if (task === undefined || ownDevicesOf(task).some((one) => devices.includes(one))) {
         return loop.id;
       }
@@ -209,7 +218,7 @@ export class TaskWorker {
     this.#restore(saved, listed);
   }
 
-  #restore(saved: SavedTasks, listed: ReadonlyMap<TaskId, Observed> | undefined): void {
+  #restore(saved: SavedTasks, listed: Listed | undefined): void {
     for (const spec of saved.specs.values()) {
       // An assignment that came first is newer.
       if (!this.#assignment.specs.has(spec.id)) this.#assignment.specs.set(spec.id, spec);
@@ -251,6 +260,7 @@ export class TaskWorker {
   #take(change: AssignmentChange): void {
     const leaving = change.complete ? [...this.#assignment.tasks.keys()] : change.removedTasks;
     for (const id of leaving) this.#stopping.set(id, this.#host.stopOf(id));
+    const known = new Map(leaving.map((id) => [id, this.#withSpec(id)]));
     const { changed, gone } = this.#assignment.apply(change);
     for (const spec of change.specs) {
       const { registryAuth: _, ...kept } = spec;
@@ -261,7 +271,10 @@ export class TaskWorker {
     for (const id of gone) {
       const loop = this.#loops.get(id);
       if (loop === undefined) this.#stopping.delete(id);
-      else loop.release();
+      else {
+        this.#removed.set(id, known.get(id));
+        loop.release();
+      }
     }
     if (change.complete && !this.#swept) {
       this.#swept = true;
@@ -269,6 +282,10 @@ export class TaskWorker {
         this.#options.logger.error({ err: messageOf(error) }, "cannot remove old containers");
       });
     }
+  }
+
+  #withSpec(id: TaskId): ReturnType<TaskHost["attachable"]> {
+    return this.#assignment.specOf(id) && this.#host.attachable(id);
   }
 
   #assign(id: TaskId): void {
@@ -306,10 +323,13 @@ export class TaskWorker {
     if (listed !== undefined) this.#options.hooks?.keepOnly((id) => this.#loops.has(id));
   }
 
-  async #list(): Promise<ReadonlyMap<TaskId, Observed> | undefined> {
+  async #list(): Promise<Listed | undefined> {
     try {
-      const all = await this.#options.runtime.list(this.#options.nodeId, this.#stop.signal);
-      return new Map(all.map((observed) => [observed.taskId, observed]));
+      const { runtime, nodeId } = this.#options;
+      const listed = new Map<TaskId, Observed | "unasked">();
+      const all = await runtime.list(nodeId, this.#stop.signal, (id) => listed.set(id, "unasked"));
+      for (const observed of all) listed.set(observed.taskId, observed);
+      return listed;
     } catch (error) {
       if (!this.#stop.signal.aborted) {
         this.#options.logger.warn({ err: messageOf(error) }, "cannot list containers");

@@ -1,4 +1,4 @@
-/** The real `Disk`. It looks at a volume's folder as a whole, flushes it and moves it. */
+/** The real `Disk`. It looks at a volume's folder as a whole, flushes it and moves it, in path jobs. */
 
 import { existsSync, readdirSync } from "node:fs";
 import {
@@ -15,25 +15,61 @@ import {
 } from "node:fs/promises";
 import { dirname } from "node:path";
 import { readFileIfAny, syncDirectory, writeFileAtomic } from "../../shared/node/atomic-file.ts";
-import { followLinks } from "../../shared/node/host-root.ts";
+import { type PathJob, pathJob } from "../paths/jobs-driver.ts";
+import { reach } from "../paths/look-driver.ts";
 import { outputOf } from "../programs/run-driver.ts";
 import type { Disk } from "./disk.ts";
 import { measure } from "./measure-driver.ts";
 
-export const HOST_DISK: Disk = {
-  reach: async (root, hostPath) => root + (await followLinks(root, hostPath)),
-  requireAccess: (path) => access(path, constants.R_OK | constants.W_OK),
-  async freeBytes(path) {
-    const { bavail, bsize } = await statfs(path);
-    return bavail * bsize;
+/** The id stays with a folder through renames and reboots. It is undefined for a missing one. */
+export const folderIdOf: PathJob<string, string | undefined> = pathJob(
+  "folder id",
+  async (path: string) => {
+    const stats = await stat(path, { bigint: true }).catch(unlessMissing);
+    // File systems use an inode's number again.
+    return stats && `${stats.ino}:${stats.birthtimeNs}`;
   },
+);
+
+/** A missing folder is empty too. */
+export const isEmpty: PathJob<string, boolean> = pathJob("is empty", async (path: string) => {
+  const folder = await opendir(path).catch(unlessMissing);
+  try {
+    return ((await folder?.read()) ?? null) === null;
+  } finally {
+    await folder?.close();
+  }
+});
+
+export const fileSystemOf: PathJob<string, { readonly type: number; readonly freeBytes: number }> =
+  pathJob("file system", async (path: string) => {
+    const { type, bavail, bsize } = await statfs(path);
+    return { type, freeBytes: bavail * bsize };
+  });
+
+const measureFolder = pathJob("measure", ([path, maxFiles]: readonly [string, number], signal) =>
+  measure(path, maxFiles, signal),
+);
+
+const moveFolder = pathJob("move a folder", async ([from, to]: readonly [string, string]) => {
+  // The operator may have moved a volume and left a link, which can't replace a folder.
+  if ((await lstat(from)).isSymbolicLink()) await rmdir(to).catch(unlessMissing);
+  await rename(from, to);
+  await syncDirectory(dirname(to));
+  await syncDirectory(dirname(from));
+});
+
+export const HOST_DISK: Disk = {
+  reach,
+  requireAccess: pathJob("access", (path: string) => access(path, constants.R_OK | constants.W_OK)),
+  freeBytes: async (path) => (await fileSystemOf(path)).freeBytes,
   folderIdOf,
   isEmpty,
-  measure,
-  async makeFolder(path) {
+  measure: (path, maxFiles, signal) => measureFolder([path, maxFiles], signal),
+  makeFolder: pathJob("make a folder", async (path: string) => {
     await mkdir(path, { recursive: true, mode: 0o755 });
-  },
-  moveFolder,
+  }),
+  moveFolder: (from, to) => moveFolder([from, to]),
   flush,
   readText: readFileIfAny,
   async writeText(path, text) {
@@ -49,32 +85,7 @@ function unlessMissing(error: unknown): undefined {
   throw error;
 }
 
-/** The id stays with a folder through renames and reboots. It is undefined for a missing one. */
-export async function folderIdOf(path: string): Promise<string | undefined> {
-  const stats = await stat(path, { bigint: true }).catch(unlessMissing);
-  // File systems use an inode's number again.
-  return stats && `${stats.ino}:${stats.birthtimeNs}`;
-}
-
-/** A missing folder is empty too. */
-export async function isEmpty(path: string): Promise<boolean> {
-  const folder = await opendir(path).catch(unlessMissing);
-  try {
-    return ((await folder?.read()) ?? null) === null;
-  } finally {
-    await folder?.close();
-  }
-}
-
 /** Writes all changes of the folder's file system to its disk, including those made by `mmap`. */
 export async function flush(path: string, signal: AbortSignal): Promise<void> {
   await outputOf(["sync", "-f", "--", path], { signal });
-}
-
-async function moveFolder(from: string, to: string): Promise<void> {
-  // The operator may have moved a volume and left a link, which can't replace a folder.
-  if ((await lstat(from)).isSymbolicLink()) await rmdir(to).catch(unlessMissing);
-  await rename(from, to);
-  await syncDirectory(dirname(to));
-  await syncDirectory(dirname(from));
 }

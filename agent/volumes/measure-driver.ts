@@ -11,7 +11,7 @@ function unlessGone(error: NodeJS.ErrnoException): undefined {
   throw error;
 }
 
-/** One file at a time, which leaves the other threads of Node's pool to the rest of skepd. */
+/** One file at a time, which leaves the other threads to other work. */
 export async function measure(
   path: string,
   maxFiles: number,

@@ -21,12 +21,17 @@ export const UNKNOWN_PATH: SeenPath = { ...NOTHING, Kind: "unknown" };
 /** A dead NFS server blocks the thread that asks, and Node.js has only four for all files. */
 const THREAD = new Slots(1);
 
-/** @param root precedes each path of the machine; see host-root.ts */
-export function lookAtPath(path: string, signal: AbortSignal, root = ""): Promise<SeenPath> {
+/** For the CLI. skepd looks through a helper (agent/paths). */
+export function lookAtPath(path: string, signal: AbortSignal): Promise<SeenPath> {
   return untilAborted(
-    THREAD.run(signal, async () => look(root, await followLinks(root, path))),
+    THREAD.run(signal, () => look("", path)),
     signal,
   );
+}
+
+/** @param root precedes each path of the machine; see host-root.ts */
+export async function seePath(root: string, path: string): Promise<SeenPath> {
+  return look(root, await followLinks(root, path));
 }
 
 async function look(root: string, path: string): Promise<SeenPath> {

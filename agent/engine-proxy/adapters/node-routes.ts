@@ -6,11 +6,12 @@ import {
   withoutTrailingSlashes,
 } from "../../../shared/domain/routes/route-finder.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
-import { lookAtPath, UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
+import { UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { readDocument, sendEmpty, sendJson, sendText } from "../../http/messages-driver.ts";
 import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
+import { lookAt } from "../../paths/look-driver.ts";
 import {
   parseInit,
   parseJoin,
@@ -144,7 +145,7 @@ async function describePath(parts: ProxyParts, exchange: Exchange): Promise<void
   // Containers of an engine at a TCP address mount the files of that engine's machine.
   const isRemote = parts.engine !== undefined && parts.engine.kind !== "unix";
   const root = parts.engine === undefined ? "" : hostRoot();
-  const seen = isRemote ? UNKNOWN_PATH : await lookAtPath(path, exchange.signal, root);
+  const seen = isRemote ? UNKNOWN_PATH : await lookAt({ root, path }, exchange.signal);
   const { birth: _, ...report } = seen;
   sendJson(exchange.response, report satisfies PathReport);
 }

@@ -11,7 +11,7 @@ import type { TaskId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import type { RunnableTask } from "../../runtime/runtime.ts";
 import type { TaskHooks } from "../../task/task-hooks.ts";
-import { FileFinder } from "./find-files-driver.ts";
+import { findFile } from "./find-files-driver.ts";
 import {
   type FoundFile,
   type FoundFiles,
@@ -46,7 +46,6 @@ const EVERYBODY = 0o666;
 export class TaskSockets implements TaskHooks {
   readonly #options: TaskSocketsOptions;
   readonly #files: SocketFiles;
-  readonly #finder = new FileFinder();
   readonly #sockets = new Map<TaskId, TaskSocket>();
   /** For all changes of files and mounts. */
   readonly #queue = new SerialQueue();
@@ -104,9 +103,12 @@ export class TaskSockets implements TaskHooks {
     const isRead = apiAccessOf(spec) === "read";
     const found = new Map<string, FoundFile>();
     try {
-      await bounded(clock, FIND_BOUND_MS, signal, (bound) =>
-        this.#finder.find(paths, found, bound),
-      );
+      await bounded(clock, FIND_BOUND_MS, signal, async (bound) => {
+        for (const path of paths) {
+          const file = await findFile(path, bound);
+          if (file !== undefined) found.set(path, file);
+        }
+      });
     } catch (cause) {
       signal.throwIfAborted();
       const message = `cannot check where the task's mounts lead: ${messageOf(cause)}`;

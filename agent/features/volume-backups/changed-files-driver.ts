@@ -8,6 +8,7 @@
 import { constants, open } from "node:fs/promises";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
+import { pathJob } from "../../paths/jobs-driver.ts";
 import { ProgramError, runProgram } from "../../programs/run-driver.ts";
 import { startProgram } from "../../programs/start-driver.ts";
 
@@ -36,7 +37,7 @@ export async function findWhileWritten(
   signal: AbortSignal,
 ): Promise<string> {
   const words = ["find", ...args];
-  const outcome = await runProgram(words, { signal });
+  const outcome = await runProgram(words, { signal, runsAs: "bulk" });
   if (outcome.code !== 0 && outcome.code !== 1) throw new ProgramError(words, outcome);
   return outcome.stdout;
 }
@@ -49,6 +50,7 @@ export async function markChangedFiles(
 ): Promise<void> {
   const find = startProgram(["find", folder, ...changedSince(flushedMs), "-print0"], {
     signal,
+    runsAs: "bulk",
     stdio: ["ignore", "pipe", "pipe"],
   });
   let complaint = "";
@@ -64,14 +66,18 @@ export async function markChangedFiles(
   for await (const part of find.stdout.setEncoding("latin1")) {
     const paths = `${rest}${part}`.split("\0");
     rest = paths.pop() ?? "";
-    while (paths.length > 0 && !signal.aborted) {
-      await Promise.all(paths.splice(0, FILES_AT_ONCE).map(mark));
-    }
+    await markAll(paths, signal);
   }
   const code = await exit;
   signal.throwIfAborted();
   if (code !== 0) throw new ClusterError("UNKNOWN", `cannot find the changed files: ${complaint}`);
 }
+
+const markAll = pathJob("mark files", async (paths: readonly string[], signal) => {
+  for (let at = 0; at < paths.length && !signal.aborted; at += FILES_AT_ONCE) {
+    await Promise.all(paths.slice(at, at + FILES_AT_ONCE).map(mark));
+  }
+});
 
 async function mark(path: string): Promise<void> {
   const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;

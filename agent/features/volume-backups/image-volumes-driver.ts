@@ -1,8 +1,8 @@
 /** Names the data that a task keeps in a `VOLUME` of its image, which no manager knows of. */
 import { plainPath } from "../../../shared/domain/api-access.ts";
-import { followLinks } from "../../../shared/node/host-root.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
+import { reach } from "../../paths/look-driver.ts";
 import { findWhileWritten } from "./changed-files-driver.ts";
 
 /** Many images declare a volume that stays empty, so only one with a file is worth a warning. */
@@ -18,7 +18,7 @@ export async function imageVolumeWarnings(
   const warnings: string[] = [];
   for (const { target, hostPath } of await volumes.mountedBy(taskId, signal)) {
     if (targets.includes(plainPath(target))) continue;
-    const folder = volumes.root + (await followLinks(volumes.root, hostPath));
+    const folder = await reach(volumes.root, hostPath, signal);
     const firstFile = [folder, "-xdev", "-type", "f", "-print", "-quit"];
     if ((await findWhileWritten(firstFile, signal)) === "") continue;
     warnings.push(

@@ -13,13 +13,13 @@ import {
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
+import { explainKill } from "../../programs/killed.ts";
 import { outputOf } from "../../programs/run-driver.ts";
 import { startProgram } from "../../programs/start-driver.ts";
 import { killGroup } from "../../runtime/process/task-folder-driver.ts";
 import {
   complaintIn,
   explain,
-  explainKill,
   isRetry,
   type Listing,
   parseListing,
@@ -138,7 +138,7 @@ export class Restic {
       detached: true,
       env: { ...env, PATH: process.env["PATH"], PWD: cwd, RESTIC_PROGRESS_FPS: "2" },
       stdio: ["ignore", "pipe", "pipe"],
-      hasNormalPriority: true,
+      runsAs: "bulk",
       isOwned: true,
     });
     const complaints: string[] = [];
@@ -175,7 +175,7 @@ export class Restic {
     signal.throwIfAborted();
     if (!isEnding && (code === 0 || (code !== null && accepts?.(code, complaints)))) return;
     if (!isEnding && child.signalCode !== null)
-      throw new ResticError(explainKill(child.signalCode));
+      throw new ResticError(explainKill("restic", child.signalCode));
     if (complaints.length === 0) complaints.push(`it exited with code ${code}, and gave no reason`);
     const hidden = complaints.map((text) => withoutSecrets(text, this.#access));
     const trouble = troubleIn(complaints);

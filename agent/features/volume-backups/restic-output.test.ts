@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
+import { explainKill } from "../../programs/killed.ts";
 import {
   complaintIn,
   explain,
-  explainKill,
   finishedTags,
   isVanishedFile,
   parseListing,
@@ -93,6 +93,8 @@ test("an error is explained without Go's stack, whether that comes in lines or i
 });
 
 test("a killed restic has a likely cause and a next step", () => {
-  expect(explainKill("SIGKILL")).toMatch(/killed with SIGKILL.*memory.*journalctl -k.*try again/);
-  expect(explainKill("SIGSEGV")).not.toContain("memory");
+  expect(explainKill("restic", "SIGKILL")).toMatch(
+    /killed with SIGKILL.*memory.*journalctl -k.*try again/,
+  );
+  expect(explainKill("restic", "SIGSEGV")).not.toContain("memory");
 });

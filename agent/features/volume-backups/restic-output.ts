@@ -173,15 +173,6 @@ export function explain(complaints: readonly string[]): string {
   return `restic: ${lines.replace(/\s*Is there a repository at.*/s, "").replaceAll("\n", "; ")}`;
 }
 
-/** Words a signal that Skep did not send. */
-export function explainKill(signal: string): string {
-  const cause =
-    signal === "SIGKILL"
-      ? "The kernel does that when memory runs out: look for restic in `journalctl -k` on the node, and free some memory there"
-      : "Look in the node's journal for what sent it";
-  return `restic was killed with ${signal}. ${cause}, then try again`;
-}
-
 /** Returns a number that grows with the version, such as 14 for 0.14.0. */
 export function parseVersion(text: string): number {
   const [, major = 0, minor = 0] = /^restic (\d+)\.(\d+)/.exec(text) ?? [];

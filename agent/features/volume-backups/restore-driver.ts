@@ -2,6 +2,7 @@
 import { chmod, lstat, readdir, rename, rm, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { shortSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
+import { pathJob } from "../../paths/jobs-driver.ts";
 import { outputOf } from "../../programs/run-driver.ts";
 import { NO_SETTINGS } from "../../runtime/runtime-volumes.ts";
 import type { FillerOf } from "../../volumes/filler.ts";
@@ -26,7 +27,7 @@ export function snapshotFiller(host: ResticHost): FillerOf<"snapshot"> {
 
     async fill({ from: { snapshot }, order, staging, onProgress }, signal) {
       const restic = await Restic.open(host, snapshot.access);
-      for (const path of await pathsIn(staging.path)) await rm(path, { recursive: true });
+      await clear(staging.path);
       const target = join(staging.path, `.skep-restore-${order.transferId}`);
       let done = -1;
       const onLine = (line: string): boolean => {
@@ -41,37 +42,41 @@ export function snapshotFiller(host: ResticHost): FillerOf<"snapshot"> {
       // Without a lock, read-only keys are enough, and a dead home's lock is no obstacle.
       const args = ["restore", "--json", "--no-lock", ...sparse, "--target", target, snapshot.id];
       await restic.run(args, { patienceMs, onLine }, signal);
-      await unwrap(target, staging.path, signal);
+      // Without the signal, so that no later step of the transfer begins beside this one.
+      await unwrap([target, staging.path]);
       return { bytes: snapshot.bytes, settings: NO_SETTINGS };
     },
   };
 }
 
 /** A file's name is any bytes. */
-async function pathsIn(folder: string): Promise<readonly Buffer[]> {
-  const names = await readdir(folder, "buffer");
-  return names.map((name) => below(folder, name));
-}
+const clear = pathJob("clear a staging area", async (folder: string) => {
+  for (const name of await readdir(folder, "buffer"))
+    await rm(below(folder, name), { recursive: true });
+});
 
 function below(folder: string, name: Buffer): Buffer {
   return Buffer.concat([Buffer.from(`${folder}/`), name]);
 }
 
 /** A snapshot holds the volume's folder. The staging area takes its content and its attributes. */
-async function unwrap(target: string, staging: string, signal: AbortSignal): Promise<void> {
-  const [name = "", ...others] = await readdir(target);
-  const folder = join(target, name);
-  const stats = await lstat(folder);
-  if (name === "" || others.length > 0 || !stats.isDirectory()) {
-    throw new ResticError("the snapshot does not hold the folder of a volume");
-  }
-  await chmod(folder, stats.mode | 0o700);
-  for (const entry of await readdir(folder, "buffer")) {
-    await rename(below(folder, entry), below(staging, entry));
-  }
-  // Node.js can't copy extended attributes and ACLs.
-  await outputOf(["cp", "--archive", "--no-target-directory", "--", folder, staging], { signal });
-  await rm(target, { recursive: true });
-  await chmod(staging, stats.mode);
-  await utimes(staging, stats.atime, stats.mtime);
-}
+const unwrap = pathJob(
+  "unwrap a snapshot",
+  async ([target, staging]: readonly [string, string], signal) => {
+    const [name = "", ...others] = await readdir(target);
+    const folder = join(target, name);
+    const stats = await lstat(folder);
+    if (name === "" || others.length > 0 || !stats.isDirectory()) {
+      throw new ResticError("the snapshot does not hold the folder of a volume");
+    }
+    await chmod(folder, stats.mode | 0o700);
+    for (const entry of await readdir(folder, "buffer")) {
+      await rename(below(folder, entry), below(staging, entry));
+    }
+    // Node.js can't copy extended attributes and ACLs.
+    await outputOf(["cp", "--archive", "--no-target-directory", "--", folder, staging], { signal });
+    await rm(target, { recursive: true });
+    await chmod(staging, stats.mode);
+    await utimes(staging, stats.atime, stats.mtime);
+  },
+);

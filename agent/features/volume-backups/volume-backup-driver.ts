@@ -1,5 +1,4 @@
 /** The steps of one volume's backup in its repository. */
-import { realpath } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { isAtOrIn, parseFolderName, titleOf } from "../../../shared/domain/folders.ts";
 import type { SizeDrop } from "../../../shared/domain/objects.ts";
@@ -15,8 +14,9 @@ import {
   withWrittenDumps,
 } from "../../../shared/features/volume-backups/dumps.ts";
 import type { MeasuredSnapshot } from "../../../shared/features/volume-backups/size-drop.ts";
-import { followLinks, hostRoot } from "../../../shared/node/host-root.ts";
+import { hostRoot } from "../../../shared/node/host-root.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { reach, realPathOf } from "../../paths/look-driver.ts";
 import type { Runtime } from "../../runtime/runtime.ts";
 import { folderIdOf } from "../../volumes/folder-driver.ts";
 import { refusal, VolumeStore } from "../../volumes/volume-store-driver.ts";
@@ -86,7 +86,7 @@ export class VolumeBackup {
       throw refusal(`the repository is inside ${titleOf(volume.name)}. Choose another place`);
     }
     const backup = new VolumeBackup(host, volume, await Restic.open(host, volume.access), folder);
-    backup.#folderId = await folderIdOf(path);
+    backup.#folderId = await folderIdOf(path, signal);
     await backup.#openRepository(signal);
     if (volume.hasBackup && backup.#parent === undefined) {
       backup.warnings.push(
@@ -169,7 +169,7 @@ export class VolumeBackup {
     if (made === undefined) throw new ResticError("restic named no snapshot");
     const { name, series } = this.#volume;
     const { path } = await findFolder(this.#host, this.#volume, signal);
-    if (path !== this.path || (await folderIdOf(path)) !== this.#folderId) {
+    if (path !== this.path || (await folderIdOf(path, signal)) !== this.#folderId) {
       throw refusal(`${titleOf(name)} was replaced during its backup`);
     }
     const sizes = { series, bytes, files, dumps: await this.#measureDumps(made, signal) };
@@ -265,8 +265,8 @@ async function findFolder(
       const fault = found === MISSING ? "is gone" : "is not the one that had the data";
       throw refusal(`${boundPath ? `folder ${path} of ` : ""}${titleOf(name)} ${fault}`);
     }
-    path = root + (await followLinks(root, path));
+    path = await reach(root, path, signal);
   }
   // restic would store a link instead of the folder that it leads to.
-  return { path: root === "" ? await realpath(path) : path, boundPath };
+  return { path: root === "" ? await realPathOf(path, signal) : path, boundPath };
 }

@@ -4,7 +4,9 @@ import { setMaxListeners } from "node:events";
 import { uptime } from "node:os";
 import type { ContainerHook } from "../../../shared/domain/spec.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
+import { LeasedSlots } from "../../../shared/node/leased-slots.ts";
 import { Slots } from "../../../shared/node/slots.ts";
+import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
@@ -75,6 +77,8 @@ export interface DockerRuntimeOptions {
 
 /** More concurrent calls only compete for the disk. */
 const MAX_CALLS = 8;
+/** A call that takes longer may hang on one container's mount, so the other containers don't wait for it. */
+const HUNG_CALL_MS = 5_000;
 /** Beyond the grace period. */
 const STOP_SLACK_MS = 60_000;
 const STOP_SIGNAL_SINCE = "1.42";
@@ -94,7 +98,7 @@ export class DockerRuntime implements Runtime {
   readonly #checks: HealthChecks;
   readonly #puller: ImagePuller;
   readonly #life: EngineLife;
-  readonly #slots = new Slots(MAX_CALLS);
+  readonly #slots: LeasedSlots;
   readonly #networks: NodeLocalNetworks;
   readonly #files: ContainerFiles;
   readonly #logOptions: LogOptions;
@@ -112,6 +116,7 @@ export class DockerRuntime implements Runtime {
 
   constructor(options: DockerRuntimeOptions) {
     this.#options = options;
+    this.#slots = new LeasedSlots(options.clock, MAX_CALLS, HUNG_CALL_MS);
     this.#client = new EngineClient(options.engine);
     const isLocal = parseEngineAddress(options.engine).kind === "unix";
     this.folderIdentity = isLocal
@@ -188,7 +193,7 @@ export class DockerRuntime implements Runtime {
       ...(await this.#files.place(runnable, signal)),
       ...(logDriver !== undefined && { logDriver }),
     });
-    return this.#slots.run(signal, async () => {
+    return this.#inTurn(signal, async () => {
       await runnable.beforeCreate?.();
       // Can't be aborted: the engine would create the container anyway.
       const { containerId, isNew } = await this.#containers.createOrAdopt(
@@ -225,6 +230,10 @@ export class DockerRuntime implements Runtime {
     }
   }
 
+  #inTurn<Result>(signal: AbortSignal, call: () => Promise<Result>): Promise<Result> {
+    return this.#slots.run(call, signal);
+  }
+
   async #withFolders(runnable: RunnableTask, signal: AbortSignal): Promise<RunnableTask> {
     if (this.folderIdentity === undefined) return runnable;
     const engineMakes = speaks(await this.#client.version(signal), CREATE_MOUNTPOINT_SINCE);
@@ -240,7 +249,7 @@ export class DockerRuntime implements Runtime {
     if (before.state !== "created") return before;
     if (before.isUnusable) throw new PartRemoved(before.error || noContainer(taskId).message);
     requireBoundFiles(container);
-    return this.#slots.run(signal, async () => {
+    return this.#inTurn(signal, async () => {
       this.#starting.add(taskId);
       try {
         await this.#client.call("POST", `/containers/${before.containerId}/start`, {}, signal);
@@ -330,7 +339,7 @@ export class DockerRuntime implements Runtime {
     const containerId = await this.#containers.find(taskId, signal);
     if (containerId !== undefined) {
       const { clock } = this.#options;
-      await this.#slots.run(signal, () =>
+      await this.#inTurn(signal, () =>
         deleteContainer(this.#client, clock, { containerId, keepsVolumes }, signal),
       );
     }
@@ -339,10 +348,22 @@ export class DockerRuntime implements Runtime {
     await this.#options.files.remove(taskId);
   }
 
-  async list(nodeId: NodeId, signal: AbortSignal): Promise<readonly Observed[]> {
+  async list(
+    nodeId: NodeId,
+    signal: AbortSignal,
+    onSilent?: (taskId: TaskId) => void,
+  ): Promise<readonly Observed[]> {
     const tasks = await this.#containers.list(nodeId, signal);
     await this.#options.files.keepOnly(new Set([...tasks, ...this.#preparing]));
-    return askOfEach(tasks, signal, (taskId) => this.inspect(taskId, signal));
+    return askOfEach(tasks, signal, (taskId) =>
+      bounded(this.#options.clock, HUNG_CALL_MS, signal, (bound) =>
+        this.inspect(taskId, bound).catch((error: unknown) => {
+          if (signal.aborted || !bound.aborted) throw error;
+          onSilent?.(taskId);
+          return undefined;
+        }),
+      ),
+    );
   }
 
   async pull(

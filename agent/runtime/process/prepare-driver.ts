@@ -2,7 +2,9 @@
 import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, statSync } from "node:fs";
 import { access, constants, mkdir, readFile, realpath } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
+import { isBind } from "../../../shared/domain/api-access.ts";
 import type { ContainerSpec } from "../../../shared/domain/spec.ts";
+import { pathJob } from "../../paths/jobs-driver.ts";
 import { taskTemplate } from "../docker/container-plan.ts";
 import type { TaskFiles } from "../files-driver.ts";
 import { ensureFolders } from "../folders-driver.ts";
@@ -31,19 +33,20 @@ export async function prepareLaunch(
   const spec = taskTemplate(runnable).ContainerSpec ?? {};
   const volumeFolder = join(dataRoot, "process-volumes");
   const volumes = namedVolumes(spec, volumeFolder);
-  const program = await programOf(spec);
+  const { program, root } = await findProgram({ spec, dataRoot }, signal);
+  const missing = await missingSources(spec, signal);
   const facts = {
     ...{ isRoot, cgroups, volumeFolder, files: [] },
     accounts: { passwd: await textOf("/etc/passwd"), group: await textOf("/etc/group") },
     uidMap: await textOf("/proc/self/uid_map"),
-    hostFiles: await hostFiles(program, dataRoot),
+    hostFiles: root,
   };
   const users = await volumeUsers(volumes, dirname(folder));
   // INVARIANT: no `await` until the volumes exist, because two replicas may share a new one.
   const context = { ...facts, volumeOwner: volumeOwner(volumes, facts.uidMap) };
   // A refused task must leave no files behind.
   const first = processPlan(runnable, context);
-  ensureSources(first, volumeFolder, (uid) => isOwnId(uid, facts.uidMap) && !spec.User);
+  ensureSources(first, volumeFolder, missing, (uid) => isOwnId(uid, facts.uidMap) && !spec.User);
   claimVolumes(first, Boolean(spec.User), users);
   await finishClaims(users, signal);
   // First, because the agent deletes files of tasks without a folder.
@@ -54,8 +57,40 @@ export async function prepareLaunch(
     configs: ownedFiles(runnable.configs, spec, first.user),
   });
   const launch = processPlan(runnable, { ...context, files: placed });
-  const hint = await failureHint(launch, program, [OWN_SETTINGS, dataRoot]);
+  const hint = await findHint({ launch, program, dataRoot }, signal);
   return hint === undefined ? launch : { ...launch, failureHint: hint };
+}
+
+const findProgram = pathJob(
+  "find a task's program",
+  async ({ spec, dataRoot }: { readonly spec: ContainerSpec; readonly dataRoot: string }) => {
+    const program = await programOf(spec);
+    return { program, root: await hostFiles(program, dataRoot) };
+  },
+);
+
+const findHint = pathJob(
+  "find unseen files",
+  (task: { readonly launch: Launch; readonly program: string; readonly dataRoot: string }) =>
+    failureHint(task.launch, task.program, [OWN_SETTINGS, task.dataRoot]),
+);
+
+const exists = pathJob("exists", (path: string) =>
+  access(path).then(
+    () => true,
+    () => false,
+  ),
+);
+
+async function missingSources(
+  spec: ContainerSpec,
+  signal: AbortSignal,
+): Promise<ReadonlySet<string>> {
+  const missing = new Set<string>();
+  for (const { Source = "" } of (spec.Mounts ?? []).filter(isBind)) {
+    if (!(await exists(Source, signal))) missing.add(resolve(Source));
+  }
+  return missing;
 }
 
 function namedVolumes(spec: ContainerSpec, folder: string): readonly string[] {
@@ -71,12 +106,13 @@ function volumeOwner(volumes: readonly string[], uidMap: string): number | null 
 function ensureSources(
   { mounts, user }: Launch,
   volumeFolder: string,
+  missing: ReadonlySet<string>,
   isAnothers: (uid: number) => boolean,
 ): void {
   for (const { type, source } of mounts) {
     if (type === "tmpfs") continue;
     if (source.startsWith(`${volumeFolder}/`)) ensureVolume(source, volumeFolder, user, isAnothers);
-    else if (!existsSync(source)) {
+    else if (missing.has(resolve(source))) {
       throw new TaskRejected(
         `invalid mount config for type "bind": bind source path does not exist: ${source}`,
       );

@@ -33,7 +33,7 @@ export function runProbe(
       detached: true,
       env: launchEnv(launch, env),
       stdio: ["ignore", "pipe", "pipe"],
-      hasNormalPriority: true,
+      runsAs: "task",
       isOwned: true,
     });
     let output = "";

@@ -102,7 +102,7 @@ export class ShimLink {
         cwd: root,
         env: { PATH: DEFAULT_PATH },
         stdio: ["ignore", log, log],
-        hasNormalPriority: true,
+        runsAs: "task",
         isOwned: true,
       });
       shim.on("error", () => {});

@@ -1,10 +1,11 @@
 /** Lists a volume from inside a sandbox, where a task's links can't lead the walk astray. */
 import { createHash } from "node:crypto";
-import { readFile, realpath } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import { mountInside } from "../../../../shared/domain/mount-table.ts";
 import { hostRoot } from "../../../../shared/node/host-root.ts";
 import { show } from "../../../../shared/util/document.ts";
+import { realPathOf } from "../../../paths/look-driver.ts";
 import { refusal, type VolumeFolder } from "../../../volumes/volume-store-driver.ts";
 import { type ChangeFinder, LIST_COMMAND } from "./changes.ts";
 import { RecordReader } from "./record-stream-driver.ts";
@@ -61,7 +62,7 @@ export async function requireNoMount({
   // In a container, the path has no links, and leads through the host's first process.
   const [pid, folder] = sandbox.host.isInContainer
     ? ["1", volume.path.slice(hostRoot().length)]
-    : ["self", await realpath(volume.path)];
+    : ["self", await realPathOf(volume.path)];
   const point = mountInside(await readFile(`/proc/${pid}/mountinfo`, "utf8"), folder);
   if (point === undefined) return;
   throw refusal(

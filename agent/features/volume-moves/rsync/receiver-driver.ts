@@ -16,11 +16,13 @@ import {
 import type { RsyncPorts } from "./ports.ts";
 import { BrokenStream, nextEvent, RecordReader, writeText } from "./record-stream-driver.ts";
 import {
+  AFTER_KILL_PAUSE_MS,
   isAboutAbsentFile,
   isAboutLiveChange,
   judge,
   OUTDATE_COMMAND,
   parseProgress,
+  RSYNC_KILLED,
   receiverCommand,
   type Verdict,
 } from "./rsync-command.ts";
@@ -73,6 +75,9 @@ export class Receiver implements Filler<unknown> {
         }
         const { volume } = job.order;
         this.#ports.logger.warn({ volume, err: verdict.why }, "rsync failed, and runs again");
+        if (verdict.why !== RSYNC_KILLED) continue;
+        job.onProgress({ message: verdict.why });
+        await sleep(this.#ports.clock, failures * AFTER_KILL_PAUSE_MS, signal);
       } catch (error) {
         signal.throwIfAborted();
         if (!(error instanceof BrokenStream)) throw error;

@@ -2,6 +2,7 @@
  * Says how rsync runs at both ends, and what its outcome means. The target runs the client, which
  * also prints the source's errors. Each node writes its own arguments, and takes none from the other.
  */
+import { explainKill } from "../../../programs/killed.ts";
 import { VOLUME } from "./sandbox-command.ts";
 
 export interface Outcome {
@@ -10,6 +11,8 @@ export interface Outcome {
   readonly errors: readonly string[];
   /** Counts the lines that are left out of `errors`. */
   readonly harmless: number;
+  /** A SIGKILL that skepd did not send has ended the program. */
+  readonly isKilled?: true;
 }
 
 /** Both ends must agree on these. */
@@ -115,12 +118,24 @@ export type Verdict =
   /** `again`: the next attempt may succeed. */
   | { readonly kind: "again" | "failed"; readonly why: string };
 
+/** rsync is several processes, and this is the code of one whose child was killed. */
+const CHILD_KILLED = 16;
 const PARTIAL = 23;
 const VANISHED = 24;
 const SUMMARY = /^rsync (error|warning): /;
 const DISK_FULL = /No space left on device|Disk quota exceeded/;
 
-export function judge({ code, errors, harmless }: Outcome, isLast: boolean): Verdict {
+export const RSYNC_KILLED: string = explainKill("rsync", "SIGKILL");
+/** The memory that was lacking is seldom free a moment later. */
+export const AFTER_KILL_PAUSE_MS = 5_000;
+
+export function wasKilled({ code, isKilled }: Outcome): boolean {
+  return isKilled === true || code === CHILD_KILLED;
+}
+
+export function judge(outcome: Outcome, isLast: boolean): Verdict {
+  const { code, errors, harmless } = outcome;
+  if (wasKilled(outcome)) return { kind: "again", why: RSYNC_KILLED };
   if (code === 0) return { kind: "copied" };
   const causes = errors.filter((line) => !SUMMARY.test(line));
   const full = causes.find((line) => DISK_FULL.test(line));

@@ -41,13 +41,12 @@ export interface SandboxPlan extends SandboxHost {
 /**
  * The new root hides /sys, which every system has and where no volume or program lies. The bind is
  * not recursive, so it leaves out what is mounted inside the volume. A shell opens /dev/null for a
- * command in the background. The other node can make rsync take any amount of memory, so the kernel
- * is told to kill it before any task.
+ * command in the background. The last shell stays, because some versions of `unshare` don't pass
+ * on that their child was killed.
  */
 const SET_UP = `set -euf
 folder=$1 flags=$2 files=$3 programs=$4 capabilities=$5
 shift 5
-echo 1000 >/proc/self/oom_score_adj
 mount -t tmpfs -o mode=755,nosuid,nodev skep /sys
 mkdir /sys${VOLUME} /sys/dev
 : >/sys/dev/null
@@ -58,7 +57,7 @@ mount -o remount,bind,ro,nosuid,nodev /sys
 chroot=$(command -v chroot)
 export PATH="$programs" LD_LIBRARY_PATH="$programs"
 exec "$chroot" /sys setpriv --no-new-privs --inh-caps=-all --bounding-set="$capabilities" \\
-  sh -c 'cd ${VOLUME} && exec "$@"' sh "$@"`;
+  sh -c 'cd ${VOLUME} && "$@"; exit $?' sh "$@"`;
 
 /** Prints the path of each program and library, or `missing NAME`. */
 const LIST_FILES = `for name in ${OUTER_PROGRAMS.join(" ")}; do

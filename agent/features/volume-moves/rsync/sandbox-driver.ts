@@ -25,6 +25,8 @@ export interface Confined {
 }
 
 const SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+/** A shell ends with this code after a SIGKILL has ended its command. */
+const KILLED = 128 + 9;
 const MAX_ERROR_LINES = 20;
 const MAX_LINE_LENGTH = 10_000;
 
@@ -86,14 +88,16 @@ export class Sandbox {
       // A signal to its own process group would otherwise reach skepd.
       detached: true,
       stdio: ["pipe", "pipe", "pipe", "pipe"],
-      hasNormalPriority: true,
+      runsAs: "bulk",
       isOwned: true,
     });
     const socket = child.stdio[3] as Duplex;
     // A program that ends early breaks its pipes. Its outcome says why.
     for (const pipe of [child.stdin, socket]) pipe.on("error", () => {});
+    let wasEnded = false;
     const kill = (): void => {
       if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
+      wasEnded = true;
       // `unshare` ends after the namespace's first process, and that one after all others.
       const [first] = childrenOf(child.pid);
       sendSignal(first ?? child.pid, "SIGKILL");
@@ -108,7 +112,9 @@ export class Sandbox {
       child.once("close", (code) => {
         signal.removeEventListener("abort", kill);
         errors.add("\n");
-        resolve({ code: code ?? -1, errors: errors.lines, harmless: errors.harmless });
+        const isKilled = !wasEnded && (code === KILLED || child.signalCode === "SIGKILL");
+        const outcome = { code: code ?? -1, errors: errors.lines, harmless: errors.harmless };
+        resolve({ ...outcome, ...(isKilled && { isKilled }) });
       }),
     );
     if (signal.aborted) kill();

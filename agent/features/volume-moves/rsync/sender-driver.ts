@@ -1,12 +1,11 @@
 /** The source's side of one transfer: it answers the target's requests (messages.ts). */
 import { randomUUID } from "node:crypto";
-import { statfs } from "node:fs/promises";
 import type { Duplex } from "node:stream";
 import type { TransferOrder } from "../../../../shared/features/volume-moves/transfer-topic.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import { backoffMs } from "../../../../shared/util/backoff.ts";
 import type { Progress } from "../../../volumes/filler.ts";
-import { flush } from "../../../volumes/folder-driver.ts";
+import { fileSystemOf, flush } from "../../../volumes/folder-driver.ts";
 import { refusal, type VolumeFolder } from "../../../volumes/volume-store-driver.ts";
 import { type Baseline, ChangeFinder, keepsChangeTimes } from "./changes.ts";
 import { ClockSteps, MARGIN_MS } from "./clock-steps.ts";
@@ -14,7 +13,13 @@ import { listVolume, requireNoMount, requireNoTrusted } from "./listing-driver.t
 import { encodeMessage, parseRequest, portableOptions, type Request } from "./messages.ts";
 import type { RsyncPorts } from "./ports.ts";
 import { BrokenStream, nextEvent, RecordReader, writeText } from "./record-stream-driver.ts";
-import { type CopyMode, senderCommand } from "./rsync-command.ts";
+import {
+  AFTER_KILL_PAUSE_MS,
+  type CopyMode,
+  RSYNC_KILLED,
+  senderCommand,
+  wasKilled,
+} from "./rsync-command.ts";
 import { Sandbox } from "./sandbox-driver.ts";
 
 type SourceOrder = TransferOrder<"measure" | "send">;
@@ -31,6 +36,8 @@ interface SentPlan {
 const RETRY = { firstMs: 20, mostMs: 1_000 };
 const WATCH_CLOCK_MS = 250;
 const MAX_LAST_PASSES = 3;
+/** The target gives up one failure later, and would not know the cause. */
+const MAX_KILLS = 2;
 
 export class Sender {
   readonly #ports: RsyncPorts;
@@ -39,6 +46,7 @@ export class Sender {
   readonly #steps = new ClockSteps();
   #sandbox: Sandbox | undefined;
   #spoiledLastPasses = 0;
+  #kills = 0;
 
   constructor(ports: RsyncPorts) {
     this.#ports = ports;
@@ -102,9 +110,14 @@ export class Sender {
       rsync.stdout.pipe(stream);
       void nextEvent(stream, []).then(rsync.kill);
       // The target judges the pass, since its rsync hears this one's errors.
-      const { code, errors } = await rsync.ended;
+      const outcome = await rsync.ended;
+      const { code, errors } = outcome;
       if (code !== 0) this.#ports.logger.debug({ code, errors }, "the sending rsync ended");
       stream.unpipe().resume();
+      if (wasKilled(outcome)) {
+        if (++this.#kills === MAX_KILLS) throw refusal(RSYNC_KILLED);
+        await sleep(this.#ports.clock, AFTER_KILL_PAUSE_MS, signal);
+      }
     }
     await nextEvent(stream, []);
   }
@@ -132,7 +145,8 @@ export class Sender {
     // The time comes first. A page that became dirty between a flush and a later time could be
     // written again and again without a new change time.
     const sinceMs = this.#ports.clock.now() - MARGIN_MS;
-    const isBaseline = !request.isLast && keepsChangeTimes((await statfs(volume.path)).type);
+    const isBaseline =
+      !request.isLast && keepsChangeTimes((await fileSystemOf(volume.path, signal)).type);
     if (isBaseline) await flush(volume.path, signal);
     const onChanged = request.isEmpty
       ? undefined

@@ -1,0 +1,73 @@
+/**
+ * Lets a task wait for the paths that it mounts. An engine that meets a dead mount holds the
+ * container's lock for ever, and says nothing.
+ */
+import { isBind } from "../../shared/domain/api-access.ts";
+import { boundFolderOf } from "../../shared/domain/local-volumes.ts";
+import type { ContainerSpec } from "../../shared/domain/spec.ts";
+import { duringAll } from "../../shared/node/abort-with.ts";
+import { sleep } from "../../shared/node/sleep.ts";
+import type { Clock } from "../../shared/util/clock.ts";
+import { awaitAnswer } from "../paths/look-driver.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+
+interface MountHost {
+  readonly runtime: Pick<Runtime, "name" | "folderIdentity">;
+  readonly clock: Clock;
+}
+
+type OnWait = (reason: string | undefined) => void;
+
+/** An engine's call that takes this much longer than it should probably hangs. */
+const SLOW_CALL_MS = 15_000;
+
+export function hostPathsOf({ runtime }: MountHost, container: ContainerSpec): readonly string[] {
+  const sources = (container.Mounts ?? []).map((mount) => {
+    const driver = mount.VolumeOptions?.DriverConfig;
+    return isBind(mount) ? mount.Source : boundFolderOf(driver?.Name, driver?.Options);
+  });
+  const program = runtime.name === "process" ? [container.Dir, container.Command?.[0]] : [];
+  return [...new Set([...sources, ...program])].flatMap((path) =>
+    path?.startsWith("/") ? path : [],
+  );
+}
+
+/** Resolves when each path has answered, or the signal has aborted. */
+export async function awaitMounts(
+  host: MountHost,
+  paths: readonly string[],
+  onWait: OnWait,
+  signal: AbortSignal,
+): Promise<void> {
+  const { runtime, clock } = host;
+  for (const path of paths) {
+    const look = runtime.folderIdentity?.(path, signal);
+    if (look !== undefined) await awaitAnswer(clock, path, look, onWait);
+  }
+}
+
+/**
+ * Says why the engine's call is slow. A mount may die after it has answered, and only the engine
+ * reaches the server of a volume that it mounts itself.
+ */
+export function explainSlowCall<Result>(
+  host: MountHost,
+  container: ContainerSpec,
+  call: { readonly verb: string; readonly usualMs: number; readonly done: Promise<Result> },
+  onWait: OnWait,
+): Promise<Result> {
+  const sources = (container.Mounts ?? []).flatMap(({ Source }) => Source || []);
+  if (sources.length === 0) return call.done;
+  const reason = `waits for the engine to ${call.verb} its container. Check that these mounts answer: ${sources.join(", ")}`;
+  return duringAll([], async (during) => {
+    const explain = async (): Promise<void> => {
+      await sleep(host.clock, call.usualMs + SLOW_CALL_MS, during);
+      if (during.aborted) return;
+      onWait(reason);
+      const name = (text = reason): void => (during.aborted ? undefined : onWait(text));
+      await awaitMounts(host, hostPathsOf(host, container), name, during);
+    };
+    void explain();
+    return await call.done;
+  });
+}
