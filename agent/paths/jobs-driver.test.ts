@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import { closeSync, constants, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { buildSync } from "esbuild";
@@ -43,6 +44,7 @@ test("answers for one path while more paths hang than a helper has threads", asy
   const jobs = helpers();
   const first = await jobs.call("pid", 0, never);
   const end = new AbortController();
+  setMaxListeners(0, end.signal);
   const hung = (await deadPaths(140)).map((path) => jobs.call("read", path, end.signal));
   const file = join(tempFolder(), "file");
   writeFileSync(file, "fine");
@@ -58,6 +60,7 @@ test("lets equal calls take turns, and answers when the path does", async () => 
   const [path] = await deadPaths(1);
   const first = jobs.call("read", path, never);
   const end = new AbortController();
+  setMaxListeners(0, end.signal);
   const others = Promise.allSettled(
     Array.from({ length: 200 }, () => jobs.call("read", path, end.signal)),
   );

@@ -5,6 +5,7 @@
  * lookups, and a process can't end while the kernel holds one of them. The helper has many threads,
  * and nobody waits for its end.
  */
+import { setMaxListeners } from "node:events";
 import { IS_BUILT, packageFile } from "../../shared/node/package-file.ts";
 import { Slots } from "../../shared/node/slots.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
@@ -137,6 +138,7 @@ export function pathJob<Input, Output>(
   JOBS.set(name, work);
   return async (input, signal = new AbortController().signal) => {
     signal.throwIfAborted();
+    setMaxListeners(0, signal);
     if (helpers === undefined) return untilAborted(work(input, signal), signal);
     return (await helpers.call(name, input, signal)) as Output;
   };

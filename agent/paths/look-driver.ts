@@ -28,7 +28,9 @@ export const realPathOf: PathJob<string, string> = pathJob("real path", (path: s
 );
 
 /** A disk that spins up, or an automount, takes a moment. */
-const SILENT_MS = 3_000;
+const HALF_SILENCE_MS = 1_500;
+
+const ping = pathJob("ping", async (_: undefined) => {});
 
 /**
  * Resolves when the look has ended, also with an error: that is an answer too, and whoever uses
@@ -42,12 +44,19 @@ export async function awaitAnswer(
   look: Promise<unknown>,
   onWait: (reason: string | undefined) => void,
 ): Promise<void> {
-  let isTold = false;
-  const timer = clock.after(SILENT_MS, () => {
+  let [isOver, isTold] = [false, false];
+  const tell = (): void => {
     isTold = true;
     onWait(silentPathText(path));
+  };
+  // On a busy machine the helper may take seconds to start, which is no fault of the path.
+  let timer = clock.after(HALF_SILENCE_MS, () => {
+    void Promise.allSettled([ping(undefined)]).then(() => {
+      if (!isOver) timer = clock.after(HALF_SILENCE_MS, tell);
+    });
   });
   await Promise.allSettled([look]);
+  isOver = true;
   timer.cancel();
   if (isTold) onWait(undefined);
 }

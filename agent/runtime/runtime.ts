@@ -182,11 +182,15 @@ export interface Runtime {
   inspect(taskId: TaskId, signal: AbortSignal): Promise<Observed | undefined>;
   /** Sends KILL after the grace period. Resolves after the exit. */
   stop(taskId: TaskId, stopSignal: string, graceMs: number, signal: AbortSignal): Promise<void>;
-  /** Runs a command in the container. Returns undefined if the container does not run. */
+  /**
+   * Runs a command in the container. Returns undefined if the container does not run.
+   * @param onActive is called every few seconds while the command reads or writes
+   */
   exec?(
     taskId: TaskId,
     command: ContainerHook,
     signal: AbortSignal,
+    onActive?: () => void,
   ): Promise<{ readonly exitCode: number; readonly output: string } | undefined>;
   /**
    * Prepares a pause of the task, which the caller carries out (pause/). Until the release, no probe

@@ -1,6 +1,7 @@
 /** The page, the CLI and a message say what is wrong. See test/features/problems/README.md. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { describeEngineDisks } from "../features/problems/engine-disks.ts";
+import { testHangs } from "../features/problems/hangs.ts";
 import { PICTURES } from "../features/problems/pictures.ts";
 import { takeTour } from "../features/problems/tour.ts";
 import { runTrial } from "../features/problems/trial.ts";
@@ -31,3 +32,4 @@ describe.skipIf(unavailable(...HOSTS_NEED, "chromium", "redis", "haproxy"))("tro
 });
 
 if (LONG) describeEngineDisks();
+if (LONG) describe.skipIf(unavailable(...HOSTS_NEED))("hangs:", testHangs);

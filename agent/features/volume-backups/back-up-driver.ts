@@ -7,6 +7,7 @@ import type {
   BackupStep,
   Snapshot,
 } from "../../../shared/features/volume-backups/backups-topic.ts";
+import { untilAborted } from "../../../shared/node/until-aborted.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
@@ -62,6 +63,11 @@ export async function backUp(job: BackupJob, signal: AbortSignal): Promise<Backu
   return { state: "done", snapshots, drops, pausedMs, ...warning };
 }
 
+function tooLong(): ClusterError {
+  const message = `the command of skep.backup.command has not ended within ${COMMAND_LIMIT_MS / 3_600_000} hours`;
+  return new ClusterError("DEADLINE_EXCEEDED", message);
+}
+
 /** Resolves with warnings. */
 async function runCommand(
   { host, order, onProgress }: BackupJob,
@@ -76,9 +82,13 @@ async function runCommand(
     return task?.serviceId === serviceId && task.slot === slot;
   });
   const exec = (Cmd: readonly string[]) =>
-    bounded(clock, COMMAND_LIMIT_MS, signal, async (limit) =>
-      id === undefined ? undefined : runtime.exec?.(id, { Cmd }, limit),
-    );
+    bounded(clock, COMMAND_LIMIT_MS, signal, async (limit) => {
+      const running = id && runtime.exec?.(id, { Cmd }, limit, host.onActive);
+      // A command that hangs in the kernel does not end when it is killed.
+      return running
+        ? untilAborted(running, limit, () => (signal.aborted ? signal.reason : tooLong()))
+        : undefined;
+    });
   const isChecked = probe === undefined || (await exec(probe))?.exitCode === 0;
   const outcome = await exec(argv);
   signal.throwIfAborted();

@@ -16,6 +16,7 @@ import { carryOutOrders, type Work } from "../../session/orders-loop.ts";
 import { backUp } from "./back-up-driver.ts";
 import type { Pauser } from "./pause-driver.ts";
 import { Restic, ResticError, type ResticHost } from "./restic-driver.ts";
+import { StallWatch } from "./stall-driver.ts";
 
 /** Each restic takes all cores and much memory, and all schedules tend to name the same hour. */
 const ORDERS_AT_ONCE = 2;
@@ -24,14 +25,27 @@ const MAX_MESSAGE_LENGTH = 2_000;
 /** Returns a function that resolves when all tasks run again and all programs have ended. */
 export function followBackups(host: CapabilityNode, pauser: Pauser): () => Promise<void> {
   const slots = { "back-up": new Slots(ORDERS_AT_ONCE), list: new Slots(ORDERS_AT_ONCE) };
+  const carryOut = (
+    order: BackupOrder | ListOrder,
+    { onProgress, onActive, onWait }: StallWatch,
+    signal: AbortSignal,
+  ): Promise<BackupReport> => {
+    const watched = { ...host, onActive, onWait };
+    return order.action === "list"
+      ? list(watched, order, signal)
+      : backUp({ host: watched, pauser, order, onProgress }, signal);
+  };
   const work: Work<BackupOrder | ListOrder, BackupReport> = async (order, signal, onProgress) => {
     onProgress({ state: "queued" });
     try {
-      return await slots[order.action].run(signal, () =>
-        order.action === "list"
-          ? list(host, order, signal)
-          : backUp({ host, pauser, order, onProgress }, signal),
-      );
+      const { done } = await slots[order.action].run(signal, async () => {
+        const watch = new StallWatch(host.clock, order, onProgress);
+        const done = carryOut(order, watch, signal).finally(() => watch.close());
+        // Work that stalls goes on without its slot.
+        await Promise.race([done, watch.stalled]);
+        return { done };
+      });
+      return await done;
     } catch (error) {
       return { state: "failed", message: messageOf(error).slice(0, MAX_MESSAGE_LENGTH) };
     }

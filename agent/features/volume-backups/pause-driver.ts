@@ -1,5 +1,5 @@
 /**
- * Pauses the tasks that may write some volumes, one pause at a time.
+ * Pauses the tasks that may write some volumes. Only pauses that share a task wait for each other.
  *
  * INVARIANT: no task stays paused. The guard (../../runtime/pause/main.ts) resumes the tasks when skepd
  * dies or the time is up, skepd does when the guard dies, and the next skepd does when both have.
@@ -11,7 +11,7 @@ import { abortWith, duringAll } from "../../../shared/node/abort-with.ts";
 import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
-import { Slots } from "../../../shared/node/slots.ts";
+import { SerialQueue } from "../../../shared/node/slots.ts";
 import { untilAborted } from "../../../shared/node/until-aborted.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
@@ -36,6 +36,11 @@ export interface PauseRequest {
   readonly work: (signal: AbortSignal) => Promise<void>;
 }
 
+interface Pause {
+  readonly volumes: readonly string[];
+  readonly ended: Promise<void>;
+}
+
 const GUARD = "dist/agent/runtime/pause/main.js";
 const THAW_RETRY_MS = 1_000;
 
@@ -43,9 +48,11 @@ export class Pauser {
   readonly #host: PauseHost;
   /** Lists the paused tasks for the next skepd. */
   readonly #file: string;
-  readonly #turn = new Slots(1);
+  readonly #listed = new Set<PauseTarget>();
+  readonly #fileWrites = new SerialQueue();
+  #recovered: Promise<unknown> = Promise.resolve();
   readonly #starting = new Map<TaskId, Promise<unknown>>();
-  #present: { readonly volumes: readonly string[]; readonly ended: Promise<void> } | undefined;
+  readonly #present = new Set<Pause>();
 
   constructor(host: PauseHost) {
     this.#host = host;
@@ -54,15 +61,18 @@ export class Pauser {
 
   /** Resumes what an earlier skepd and its guard have left paused. */
   recover(): Promise<void> {
-    return this.#turn.run(this.#host.signal, async () => {
-      const text = await readFileIfAny(this.#file);
-      if (text !== undefined) await this.#thaw(JSON.parse(text));
+    const recovered = readFileIfAny(this.#file).then(async (text) => {
+      if (text === undefined) return;
+      await this.#thaw(JSON.parse(text));
+      await this.#writeList();
     });
+    this.#recovered = Promise.allSettled([recovered]);
+    return recovered;
   }
 
   /** Delays the start of a task that would write a volume during its pause. */
   async start<T>(id: TaskId, start: () => Promise<T>): Promise<T> {
-    while (this.#present && this.#writes(id, this.#present.volumes)) await this.#present.ended;
+    for (let pause = this.#pauseOf(id); pause; pause = this.#pauseOf(id)) await pause.ended;
     const started = start();
     this.#starting.set(id, started);
     return started.finally(() => this.#starting.delete(id));
@@ -72,41 +82,61 @@ export class Pauser {
    * Resolves with the length of the pause. Rejects unless the tasks were paused during all of the
    * work.
    */
-  pause(request: PauseRequest, signal: AbortSignal): Promise<number> {
-    return this.#turn.run(signal, async () => {
-      const { volumes } = request;
-      let end = (): void => {};
-      const ended = new Promise<void>((resolve) => {
-        end = resolve;
-      });
-      this.#present = { volumes, ended };
-      const early = new AbortController();
-      const held: PausableTask[] = [];
-      try {
-        const starts = [...this.#starting].filter(([id]) => this.#writes(id, volumes));
-        await untilAborted(Promise.allSettled(starts.map(([, started]) => started)), signal);
-        for (const [id] of [...this.#host.worker.statuses()]) {
-          if (!this.#writes(id, volumes)) continue;
-          const resume = (): Promise<void> => {
-            early.abort(failure(`task ${id.slice(0, 12)} had to stop during the pause`));
-            return ended;
-          };
-          const task = await this.#host.runtime.beforePause?.(id, resume, signal);
-          if (task !== undefined) held.push(task);
-        }
-        if (held.length > 0) {
-          const targets = held.map(({ target }) => target);
-          const guard = (both: AbortSignal): Promise<number> => this.#guard(targets, request, both);
-          return await duringAll([signal, early.signal], guard);
-        }
-        await request.work(signal);
-        return 0;
-      } finally {
-        for (const task of held) task.release();
-        this.#present = undefined;
-        end();
-      }
+  async pause(request: PauseRequest, signal: AbortSignal): Promise<number> {
+    const { volumes } = request;
+    await untilAborted(this.#recovered, signal);
+    for (let rival = this.#rivalOf(volumes); rival; rival = this.#rivalOf(volumes)) {
+      await untilAborted(rival.ended, signal);
+    }
+    let end = (): void => {};
+    const ended = new Promise<void>((resolve) => {
+      end = resolve;
     });
+    const pause = { volumes, ended };
+    this.#present.add(pause);
+    const early = new AbortController();
+    const held: PausableTask[] = [];
+    try {
+      const starts = [...this.#starting].filter(([id]) => this.#writes(id, volumes));
+      await untilAborted(Promise.allSettled(starts.map(([, started]) => started)), signal);
+      for (const [id] of [...this.#host.worker.statuses()]) {
+        if (!this.#writes(id, volumes)) continue;
+        const resume = (): Promise<void> => {
+          early.abort(failure(`task ${id.slice(0, 12)} had to stop during the pause`));
+          return ended;
+        };
+        const task = await this.#host.runtime.beforePause?.(id, resume, signal);
+        if (task !== undefined) held.push(task);
+      }
+      if (held.length > 0) {
+        const targets = held.map(({ target }) => target);
+        const guard = (both: AbortSignal): Promise<number> => this.#guard(targets, request, both);
+        return await duringAll([signal, early.signal], guard);
+      }
+      await request.work(signal);
+      return 0;
+    } finally {
+      for (const task of held) task.release();
+      this.#present.delete(pause);
+      end();
+    }
+  }
+
+  #pauseOf(id: TaskId): Pause | undefined {
+    return [...this.#present].find(({ volumes }) => this.#writes(id, volumes));
+  }
+
+  #rivalOf(volumes: readonly string[]): Pause | undefined {
+    const writers = [...this.#host.worker.statuses()].filter(([id]) => this.#writes(id, volumes));
+    return writers.map(([id]) => this.#pauseOf(id)).find(Boolean);
+  }
+
+  #writeList(): Promise<void> {
+    return this.#fileWrites.run(() =>
+      this.#listed.size === 0
+        ? rm(this.#file, { force: true })
+        : writeFileAtomic(this.#file, JSON.stringify([...this.#listed]), 0o600),
+    );
   }
 
   async #guard(
@@ -116,7 +146,14 @@ export class Pauser {
   ): Promise<number> {
     const { clock } = this.#host;
     const json = JSON.stringify(targets);
-    await writeFileAtomic(this.#file, json, 0o600);
+    const unlist = (): void => {
+      for (const target of targets) this.#listed.delete(target);
+    };
+    for (const target of targets) this.#listed.add(target);
+    await this.#writeList().catch((error: unknown) => {
+      unlist();
+      throw error;
+    });
     // In a session of its own, the guard gets no signal that is meant for skepd's group.
     const guard = startProgram([process.execPath, packageFile(GUARD), String(limitMs), json], {
       detached: true,
@@ -153,6 +190,8 @@ export class Pauser {
       guard.stdin.end();
       code = await exit;
       await this.#thaw(code === GUARD_EXIT.asked || code === GUARD_EXIT.timeUp ? [] : targets);
+      unlist();
+      await this.#writeList();
     }
     if (code !== GUARD_EXIT.asked) throw errorOf(code);
     return Math.max(1, clock.now() - beganMs);
@@ -164,14 +203,13 @@ export class Pauser {
     for (let tries = 0; ; tries++) {
       try {
         await Promise.all(targets.map(thaw));
-        break;
+        return;
       } catch (error) {
         if (tries === 0) logger.warn({ error: messageOf(error) }, "cannot resume a task yet");
         await sleep(clock, THAW_RETRY_MS, signal);
         signal.throwIfAborted();
       }
     }
-    await rm(this.#file, { force: true });
   }
 
   #writes(id: TaskId, volumes: readonly string[]): boolean {

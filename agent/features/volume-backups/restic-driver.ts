@@ -11,10 +11,13 @@ import {
   withoutSecrets,
 } from "../../../shared/features/volume-backups/repository.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
+import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
+import { awaitAnswer, lookAt } from "../../paths/look-driver.ts";
+import { watchActivity } from "../../programs/activity-driver.ts";
 import { explainKill } from "../../programs/killed.ts";
-import { outputOf } from "../../programs/run-driver.ts";
+import { AFTER_KILL_MS, outputOf } from "../../programs/run-driver.ts";
 import { startProgram } from "../../programs/start-driver.ts";
 import { killGroup } from "../../runtime/process/task-folder-driver.ts";
 import {
@@ -32,6 +35,10 @@ import { SecretFiles } from "./secret-files-driver.ts";
 export interface ResticHost {
   readonly config: { readonly dataRoot: string };
   readonly clock: Clock;
+  /** Hears of each sign that the work advances. */
+  readonly onActive?: () => void;
+  /** Hears of a repository's folder that does not answer, and then undefined when it does. */
+  readonly onWait?: (reason: string | undefined) => void;
 }
 
 export interface ResticCall {
@@ -112,8 +119,9 @@ export class Restic {
     return lines;
   }
 
-  /** Settles only after restic has ended. */
+  /** Settles only after restic has ended, or was killed and hangs in the kernel. */
   async run(args: readonly string[], call: ResticCall, signal: AbortSignal): Promise<void> {
+    await this.#awaitFolder(signal);
     const files = new SecretFiles();
     try {
       const { flags, env } = await files.offer(this.#access);
@@ -125,13 +133,28 @@ export class Restic {
     }
   }
 
+  /** restic would hang on a dead mount without a word, and might never end. */
+  async #awaitFolder(signal: AbortSignal): Promise<void> {
+    const { clock, onWait = () => {} } = this.#host;
+    const { location } = this.#access;
+    if (!location.startsWith("/")) return;
+    const root = hostRoot();
+    const path = location.slice(root.length);
+    await bounded(clock, SHORT_CALL.patienceMs, signal, async (bound) => {
+      await awaitAnswer(clock, path, lookAt({ root, path }, bound), onWait);
+      signal.throwIfAborted();
+      if (bound.aborted)
+        throw new ResticError(`the repository ${path} does not answer. Check its mount`);
+    });
+  }
+
   async #spawn(
     args: readonly string[],
     env: Readonly<Record<string, string>>,
     { cwd = "/", patienceMs, onLine, accepts, maxRetries = Infinity }: ResticCall,
     signal: AbortSignal,
   ): Promise<void> {
-    const { clock } = this.#host;
+    const { clock, onActive } = this.#host;
     // The kernel ends restic when skepd dies.
     const child = startProgram(["setpriv", "--pdeathsig", "KILL", "restic", ...args], {
       cwd,
@@ -143,13 +166,21 @@ export class Restic {
     });
     const complaints: string[] = [];
     let isEnding = false;
+    let abandon = (): void => {};
+    const closed = new Promise<number | null>((resolve) => {
+      child.once("close", resolve);
+      abandon = () => resolve(null);
+    });
     let timer = clock.after(patienceMs, giveUp);
     function end(): void {
       if (isEnding) return;
       isEnding = true;
       child.kill("SIGINT");
       timer.cancel();
-      timer = clock.after(KILL_AFTER_MS, () => killGroup(child.pid));
+      timer = clock.after(KILL_AFTER_MS, () => {
+        killGroup(child.pid);
+        timer = clock.after(AFTER_KILL_MS, abandon);
+      });
     }
     function giveUp(): void {
       complaints.push(`it made no progress for ${patienceMs / 60_000} minutes`);
@@ -157,6 +188,7 @@ export class Restic {
     }
     createInterface(child.stdout).on("line", (line) => {
       if (onLine?.(line) === false || isEnding) return;
+      onActive?.();
       timer.cancel();
       timer = clock.after(patienceMs, giveUp);
     });
@@ -169,7 +201,10 @@ export class Restic {
     // An ssh that outlives restic would keep the pipes open.
     child.once("exit", () => killGroup(child.pid));
     signal.addEventListener("abort", end, { once: true });
-    const code = await new Promise<number | null>((resolve) => child.once("close", resolve));
+    const code = await watchActivity(
+      { clock, pidOf: async () => child.pid ?? 0, onActive },
+      closed,
+    );
     signal.removeEventListener("abort", end);
     timer.cancel();
     signal.throwIfAborted();

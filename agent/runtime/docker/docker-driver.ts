@@ -274,9 +274,12 @@ export class DockerRuntime implements Runtime {
     taskId: TaskId,
     hook: ContainerHook,
     signal: AbortSignal,
+    onActive?: () => void,
   ): Promise<ProbeOutcome | undefined> {
     const containerId = await this.#containers.find(taskId, signal);
-    return containerId === undefined ? undefined : execIn(this.#client, containerId, hook, signal);
+    return containerId === undefined
+      ? undefined
+      : execIn(this.#client, containerId, hook, signal, { clock: this.#options.clock, onActive });
   }
 
   async #containerOf(taskId: TaskId, signal: AbortSignal): Promise<EngineContainer | undefined> {

@@ -2,6 +2,7 @@
 import type { ContainerHook } from "../../../shared/domain/spec.ts";
 import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
+import { type ActivityWatch, watchActivity } from "../../programs/activity-driver.ts";
 
 const HEADER_BYTES = 8;
 const KEPT_BYTES = 500;
@@ -12,6 +13,7 @@ export async function execIn(
   containerId: string,
   { Cmd, User, Privileged, WorkingDir, Env }: ContainerHook,
   signal: AbortSignal,
+  watch: Omit<ActivityWatch, "pidOf">,
 ): Promise<ProbeOutcome | undefined> {
   const body = { Cmd, User, Privileged, WorkingDir, Env, AttachStdout: true, AttachStderr: true };
   try {
@@ -21,15 +23,22 @@ export async function execIn(
       { body },
       signal,
     );
-    const output = await tailOf(
-      await client.stream("POST", `/exec/${Id}/start`, { body: {}, timeoutMs: 0 }, signal),
-    );
-    const { ExitCode } = await client.call<{ readonly ExitCode: number }>(
-      "GET",
-      `/exec/${Id}/json`,
-      {},
+    const inspect = (): Promise<{ readonly ExitCode: number; readonly Pid?: number }> =>
+      client.call("GET", `/exec/${Id}/json`, {}, signal);
+    // The watch asks again later.
+    const pidOf = (): Promise<number> =>
+      inspect().then(
+        ({ Pid = 0 }) => Pid,
+        () => 0,
+      );
+    const frames = await client.stream(
+      "POST",
+      `/exec/${Id}/start`,
+      { body: {}, timeoutMs: 0 },
       signal,
     );
+    const output = await watchActivity({ ...watch, pidOf }, tailOf(frames, watch.onActive));
+    const { ExitCode } = await inspect();
     return { exitCode: ExitCode, output };
   } catch (error) {
     if (error instanceof EngineError && [404, 409].includes(error.status)) return undefined;
@@ -38,10 +47,14 @@ export async function execIn(
 }
 
 /** The engine sends frames, each with its length in a header. */
-async function tailOf(frames: AsyncIterable<Buffer>): Promise<string> {
+async function tailOf(
+  frames: AsyncIterable<Buffer>,
+  onOutput: (() => void) | undefined,
+): Promise<string> {
   let unread = Buffer.alloc(0);
   let tail = Buffer.alloc(0);
   for await (const part of frames) {
+    onOutput?.();
     unread = Buffer.concat([unread, part]);
     while (unread.length >= HEADER_BYTES) {
       const end = HEADER_BYTES + unread.readUInt32BE(4);

@@ -27,7 +27,7 @@ async function thawPatiently(target: PauseTarget): Promise<void> {
 /** Waits for all, also after one has failed. Returns false if one has. */
 async function forAll(
   targets: readonly PauseTarget[],
-  act: (target: PauseTarget) => Promise<void>,
+  act: (target: PauseTarget, index: number) => Promise<void>,
 ): Promise<boolean> {
   const results = await Promise.allSettled(targets.map(act));
   const failure = results.find((result) => result.status === "rejected");
@@ -45,12 +45,19 @@ async function guard(limitMs: number, targets: readonly PauseTarget[]): Promise<
     }
     setTimeout(() => resolve(GUARD_EXIT.timeUp), limitMs);
   });
-  let code: number = GUARD_EXIT.failed;
-  if (await forAll(targets, freeze)) {
+  const freezes = targets.map(freeze);
+  const paused = forAll(targets, async (_target, index) => freezes[index]).then((areFrozen) => {
+    if (!areFrozen) return GUARD_EXIT.failed;
     process.stdout.write("paused\n");
-    code = await ended;
-  }
-  return (await forAll(targets, thawPatiently)) ? code : GUARD_EXIT.failed;
+    return ended;
+  });
+  // A task that hangs on a mount can't be frozen. The others must not stay paused for it.
+  const code = await Promise.race([ended, paused]);
+  const areThawed = await forAll(targets, async (target, index) => {
+    await Promise.allSettled([freezes[index]]);
+    await thawPatiently(target);
+  });
+  return areThawed ? code : GUARD_EXIT.failed;
 }
 
 const [limitMs = "", targets = ""] = process.argv.slice(2);

@@ -21,6 +21,7 @@ export function runProbe(
   { launch, started, place, env }: RunningTask,
   signal: AbortSignal,
   argv: readonly string[] = launch.health?.argv ?? [],
+  onStart?: (pid: number) => void,
 ): Promise<ProbeOutcome> {
   const init = launch.namespaces ? namespaceInit(started.pid) : null;
   if (launch.namespaces && (init === null || !isSetUp(place.folder))) {
@@ -36,6 +37,7 @@ export function runProbe(
       runsAs: "task",
       isOwned: true,
     });
+    onStart?.(child.pid ?? 0);
     let output = "";
     const collect = (part: Buffer): void => {
       if (output.length < MAX_OUTPUT_BYTES) output += part.toString("utf8");

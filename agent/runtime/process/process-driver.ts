@@ -13,6 +13,7 @@ import { ClusterError } from "../../../shared/util/errors.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
+import { watchActivity } from "../../programs/activity-driver.ts";
 import { isAnyPortTaken } from "../../sockets/listening-driver.ts";
 import type { TaskFiles } from "../files-driver.ts";
 import { identityOfFolder } from "../folders-driver.ts";
@@ -210,9 +211,15 @@ export class ProcessRuntime implements Runtime {
     taskId: TaskId,
     { Cmd = [] }: ContainerHook,
     signal: AbortSignal,
+    onActive?: () => void,
   ): Promise<ProbeOutcome | undefined> {
     const task = await this.running(taskId);
-    return task && runProbe(task, signal, Cmd);
+    if (task === undefined) return undefined;
+    let pid = 0;
+    const done = runProbe(task, signal, Cmd, (started) => {
+      pid = started;
+    });
+    return watchActivity({ clock: this.#options.clock, pidOf: async () => pid, onActive }, done);
   }
 
   async beforePause(taskId: TaskId, resume: Resume): Promise<PausableTask | undefined> {

@@ -102,11 +102,12 @@ async function follow(context: CliContext, name: string, run: string): Promise<B
       const progress = await askPatiently(context, "the backup goes on: see `skep volume ls`", () =>
         context.api().call<BackupProgress>(PATH, { query: { name, run }, signal }),
       );
-      const { State, DoneBytes = 0, TotalBytes = 0 } = progress;
+      const { State, DoneBytes = 0, TotalBytes = 0, Message } = progress;
       if (State === "done" || State === "failed") return progress;
       const amount =
         TotalBytes > 0 ? `: ${formatBytes(DoneBytes)} of ${formatBytes(TotalBytes)}` : "";
-      show(State, `${STEPS[State]}${amount}`);
+      const stall = Message === undefined ? "" : `; ${escapedLine(Message)}`;
+      show(State + stall, `${STEPS[State]}${amount}${stall}`);
     }
   } catch (error) {
     if (!signal.aborted) throw error;

@@ -1,7 +1,8 @@
-/** Finds volumes whose backups fail, don't run or have shrunk. */
+/** Finds volumes whose backups fail, hang, don't run or have shrunk. */
 
 import { parseFolderName } from "../../../shared/domain/folders.ts";
 import type { VolumeBackup } from "../../../shared/domain/objects.ts";
+import { silentPathIn } from "../../../shared/domain/silent-path.ts";
 import { acceptCommand } from "../../../shared/features/volume-backups/backup-words.ts";
 import { dropText } from "../../../shared/features/volume-backups/size-drop.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
@@ -11,16 +12,26 @@ import { reportsCopies } from "../../volumes/copies.ts";
 import { binds } from "../../volumes/home.ts";
 import { overdueMs } from "../volume-backups/due.ts";
 import { type ShadowedFolder, shadowedFolders } from "../volume-backups/left-out.ts";
+import type { BackupsView } from "../volume-backups/listings.ts";
 import type { CopiesView } from "../volume-copies/copies-loop.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { gistOf, hashOf, namesOf, printedIn, reasonText, sentence } from "./wording.ts";
 
 const OVERDUE_MS = 3_600_000;
+/** These count from the node's report. */
+const STALL_MS = 150_000;
+const SILENT_PATH_MS = 20_000;
 
-export function backupFindings(scene: Scene, copies?: CopiesView): readonly Finding[] {
+export function backupFindings(
+  scene: Scene,
+  copies?: CopiesView,
+  backups?: BackupsView,
+): readonly Finding[] {
   const records = [...scene.tx.all("volumeBackup")];
+  const stalls = stallFindings(scene, records, backups);
   return [
-    ...failureFindings(scene),
+    ...stalls,
+    ...failureFindings(scene, new Set(stalls.flatMap(({ aliases = [] }) => aliases))),
     ...records.flatMap((record) => dropFinding(scene, record) ?? []),
     ...records.flatMap((record) => lapseFinding(scene, record, copies) ?? []),
     ...shadowedFolders(scene.tx).map((folder) => shadowFinding(scene, folder)),
@@ -115,9 +126,43 @@ function lastBackupOf({ id, last, drop }: VolumeBackup): { readonly text: string
   return { text: `The last good backup of ${id} is from ${formatMinute(takenMs)}` };
 }
 
-function failureFindings({ tx, now }: Scene): readonly Finding[] {
+/** The node goes on with such a backup, because it may only be slow. */
+function stallFindings(
+  scene: Scene,
+  records: readonly VolumeBackup[],
+  backups: BackupsView | undefined,
+): readonly Finding[] {
+  return [...groupBy(records, ({ run }) => run?.id).values()].flatMap(
+    (ofRun): Finding | never[] => {
+      const { id, run } = ofRun[0] as VolumeBackup;
+      const { state, message } = (run && backups?.reportOf(run.nodeId, run.id)) ?? {};
+      const node = run && scene.tx.get("node", run.nodeId);
+      if (!run || !node || message === undefined || state === "done" || state === "failed")
+        return [];
+      const graceMs = silentPathIn(message) === undefined ? STALL_MS : SILENT_PATH_MS;
+      if (!scene.hasLasted("failed-backup", `backup ${id}`, graceMs)) return [];
+      const subject = nodeSubject(node);
+      return {
+        ...aboutVolume(scene, "backup-stall", id),
+        aliases: ofRun.map((record) => `backup ${record.id}`),
+        title: `The backup of ${namesOf(ofRun.map((record) => record.id))} makes no progress`,
+        cause: `On ${subject.name}: ${reasonText(message)}`,
+        startedMs: run.startedMs,
+        consequences: ofRun.map(lastBackupOf),
+        next: {
+          text: "Fix the cause, and the backup goes on. Or cancel it.",
+          command: `skep volume backup --cancel ${shellWord(id)}`,
+        },
+        nodes: [subject],
+      };
+    },
+  );
+}
+
+/** @param stalled the aliases of the volumes whose present run has a problem */
+function failureFindings({ tx, now }: Scene, stalled: ReadonlySet<string>): readonly Finding[] {
   const failing = [...tx.all("volumeBackup")].filter((record) => {
-    if (record.schedule === "") return false;
+    if (record.schedule === "" || stalled.has(`backup ${record.id}`)) return false;
     if ((record.outcome?.failures ?? 0) > 0) return true;
     // The problem of a lost node says that its volumes are out of reach.
     const home = tx.get("volumeHome", record.id);

@@ -11,7 +11,9 @@ import type { ViewReader } from "../../topics/duty-views.ts";
 import { recordsOf } from "../../volumes/records.ts";
 import { certificatesOf } from "../sites/certificates/status.ts";
 import { EDGE_REPORTS } from "../sites/edge-reports.ts";
+import { BACKUPS_VIEW } from "../volume-backups/listings.ts";
 import { COPIES_VIEW } from "../volume-copies/copies-loop.ts";
+import { MOVES } from "../volume-moves/moves-loop.ts";
 import { backupFindings } from "./backups.ts";
 import {
   clusterCertificateFindings,
@@ -36,6 +38,7 @@ import {
   type Troubled,
 } from "./service-findings.ts";
 import { TaskTally } from "./service-tasks.ts";
+import { stalledMoveFindings } from "./stalled-moves.ts";
 import type { Verdicts } from "./verdicts.ts";
 
 /** What the store does not know. */
@@ -192,7 +195,8 @@ export class Judge {
       ...siteCertificateFindings(scene, sites),
       ...clusterCertificateFindings(scene, nodes, validityOf),
       ...disputeFindings(scene),
-      ...backupFindings(scene, views.read(COPIES_VIEW)),
+      ...backupFindings(scene, views.read(COPIES_VIEW), views.read(BACKUPS_VIEW)),
+      ...stalledMoveFindings(scene, views.read(MOVES)),
       ...receiverFindings(scene),
       ...versionFindings(scene, nodes),
     ];

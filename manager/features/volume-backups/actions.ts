@@ -136,11 +136,16 @@ export const followBackup: ClusterAction = (document) => {
     const { run, outcome, last } = record ?? {};
     if (run?.id === Run) {
       const report = views.read(BACKUPS_VIEW)?.reportOf(run.nodeId, run.id);
-      const { state = "queued", doneBytes = 0, totalBytes = 0 } = report ?? {};
+      const { state = "queued", doneBytes = 0, totalBytes = 0, message } = report ?? {};
       // The outcome counts only once it is stored.
       const State = state === "done" || state === "failed" ? "pruning" : state;
       return {
-        answer: { State, DoneBytes: doneBytes, TotalBytes: totalBytes } satisfies BackupProgress,
+        answer: {
+          State,
+          DoneBytes: doneBytes,
+          TotalBytes: totalBytes,
+          ...(State === state && message && { Message: message }),
+        } satisfies BackupProgress,
       };
     }
     if (record === undefined || outcome === undefined) {

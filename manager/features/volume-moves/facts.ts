@@ -35,6 +35,8 @@ export interface MoveFacts extends MoveInput {
   readonly needs: readonly Addressed<TaskNeed>[];
   /** True if the nodes have done all that the step asks of them. */
   readonly isDone: boolean;
+  /** True while a node has an order about the data that it has not done. */
+  readonly isNodesTurn: boolean;
   /** The first order that has failed, or why none can be given. */
   readonly failure: string | undefined;
   /** What a node says about an order that it has not done. */
@@ -84,6 +86,7 @@ export function factsOf(input: MoveInput, reports: MoveReports): MoveFacts {
     transfers,
     needs,
     isDone,
+    isNodesTurn: !isCopied,
     failure: failures[0],
     waitsFor: waits[0],
     bytesDone: filled.reduce((sum, bytes) => sum + bytes, 0),

@@ -30,6 +30,7 @@ export interface Progress {
   readonly versionIndex: number;
   readonly bytesDone: number;
   readonly waitsFor: string | undefined;
+  readonly isNodesTurn: boolean;
   /** When the version or the bytes last changed. */
   readonly sinceMs: Instant;
 }
@@ -124,13 +125,13 @@ export class MovesLoop implements MovesView {
     const times = measured.map(({ until }) => until);
     this.#progress = new Map();
     for (const facts of all) {
-      const { move, bytesDone, progressMs: sinceMs } = facts;
+      const { move, bytesDone, isNodesTurn, progressMs: sinceMs } = facts;
       const verdict = advance(facts);
       if (verdict.kind !== "wait") due.push(move.id);
       else if (verdict.until !== undefined) times.push(verdict.until);
       const waitsFor = verdict.kind === "wait" ? verdict.reason : undefined;
       const { versionIndex } = move.meta;
-      this.#progress.set(move.id, { versionIndex, bytesDone, waitsFor, sinceMs });
+      this.#progress.set(move.id, { versionIndex, bytesDone, waitsFor, isNodesTurn, sinceMs });
     }
     return { due, wakeAt: times.length === 0 ? null : Math.min(...times) };
   }

@@ -94,7 +94,7 @@ export type BackupStep = (typeof STEPS)[number];
 
 export interface BackupReport {
   readonly state: BackupStep | "done" | "failed";
-  /** The error of a failure, or a warning about a success. */
+  /** The error of a failure, a warning about a success, or why a step makes no progress. */
   readonly message?: string;
   readonly doneBytes?: number;
   readonly totalBytes?: number;

@@ -1,0 +1,94 @@
+/** Adds to the reports of an order why it makes no progress. It never ends the work. */
+import { parseFolderName } from "../../../shared/domain/folders.ts";
+import type {
+  BackupOrder,
+  BackupReport,
+  ListOrder,
+} from "../../../shared/features/volume-backups/backups-topic.ts";
+import { hostRoot } from "../../../shared/node/host-root.ts";
+import type { Clock, Timer } from "../../../shared/util/clock.ts";
+import { awaitAnswer, lookAt } from "../../paths/look-driver.ts";
+
+const STALL_MS = 30_000;
+
+function stallText({ state }: BackupReport): string {
+  if (state === "command") return "the command of skep.backup.command neither reads nor writes";
+  const what = state === "paused" ? "its pause" : state === "pruning" ? "pruning" : state;
+  return `nothing is read or written during ${what}. Check the repository's storage, the volume's disk and the engine`;
+}
+
+function localPathsOf(order: BackupOrder | ListOrder): readonly string[] {
+  const places =
+    order.action === "list"
+      ? [order.access.location]
+      : order.volumes.flatMap(({ name, access }) => [parseFolderName(name)?.path, access.location]);
+  return places.flatMap((path) => (path?.startsWith("/") ? path : []));
+}
+
+export class StallWatch {
+  /** Resolves when the work stalls for the first time. */
+  readonly stalled: Promise<void>;
+  readonly #clock: Clock;
+  readonly #paths: readonly string[];
+  readonly #send: (report: BackupReport) => void;
+  #onStall: () => void = () => {};
+  #report: BackupReport = { state: "opening" };
+  #reason: string | undefined;
+  #timer: Timer | undefined;
+  /** Aborts at the end of a stall. */
+  #search: AbortController | undefined;
+
+  constructor(clock: Clock, order: BackupOrder | ListOrder, send: (report: BackupReport) => void) {
+    this.#clock = clock;
+    this.#paths = localPathsOf(order);
+    this.#send = send;
+    this.stalled = new Promise((resolve) => {
+      this.#onStall = resolve;
+    });
+    this.onActive();
+  }
+
+  /** restic repeats its status also while it hangs, so only a change is progress. */
+  readonly onProgress = (report: BackupReport): void => {
+    const isNew = JSON.stringify(report) !== JSON.stringify(this.#report);
+    this.#report = report;
+    if (isNew) this.onActive();
+    this.#tell(this.#reason);
+  };
+
+  readonly onActive = (): void => {
+    this.close();
+    this.#timer = this.#clock.after(STALL_MS, () => void this.#explain());
+    if (this.#reason !== undefined) this.#tell(undefined);
+  };
+
+  readonly onWait = (reason: string | undefined): void => {
+    this.close();
+    if (reason === undefined) this.onActive();
+    else this.#tell(reason);
+  };
+
+  close(): void {
+    this.#timer?.cancel();
+    this.#search?.abort();
+    this.#search = undefined;
+  }
+
+  async #explain(): Promise<void> {
+    this.#search = new AbortController();
+    const { signal } = this.#search;
+    const tell = (reason: string = stallText(this.#report)): void => {
+      if (!signal.aborted) this.#tell(reason);
+    };
+    tell();
+    for (const path of this.#paths) {
+      await awaitAnswer(this.#clock, path, lookAt({ root: hostRoot(), path }, signal), tell);
+    }
+  }
+
+  #tell(reason: string | undefined): void {
+    this.#reason = reason;
+    if (reason !== undefined) this.#onStall();
+    this.#send({ ...this.#report, ...(reason !== undefined && { message: reason }) });
+  }
+}
