@@ -17,6 +17,8 @@ function findingOf({ tx, now }: Scene, move: VolumeMove, moves?: MovesView): Fin
   const progress = moves?.progressOf(move);
   if (!isUnderWay(move) || !progress?.isNodesTurn || now - progress.sinceMs < STALL_MS)
     return undefined;
+  // The tasks that wait for such a move are the problem (stalled.ts).
+  if (STOPPED.includes(move.step)) return undefined;
   const isRestore = move.volumes.some(({ snapshot }) => snapshot !== undefined);
   const ids = new Set(isRestore ? [move.targetId] : [move.sourceId, move.targetId]);
   const nodes = [...ids].flatMap((id) => tx.get("node", id) ?? []);
@@ -29,12 +31,12 @@ function findingOf({ tx, now }: Scene, move: VolumeMove, moves?: MovesView): Fin
     key: `stalled-move ${move.id}`,
     aliases: [`stalled-move ${move.id}`],
     kind: "waiting-volume",
-    severity: STOPPED.includes(move.step) ? "critical" : "warning",
+    severity: "warning",
     title: `The ${what} makes no progress`,
     cause: sentence(progress.waitsFor ?? `no data have been copied during the step "${move.step}"`),
     startedMs: progress.sinceMs,
     evidence: {},
-    consequences: STOPPED.includes(move.step) ? [{ text: "The volume's tasks stay stopped" }] : [],
+    consequences: [],
     next: {
       text: `Check the disks of ${hosts}${isRestore ? ", and the repository's storage" : ""}. Or give the ${what} up.`,
       command: `skep volume move --cancel ${shellWord(names[0] ?? "")}`,

@@ -47,7 +47,7 @@ test("a backup that waits for a dead mount is a problem within a minute", async 
 
 test.each([
   ["a pass that stands still", "copying", {}, "ready", ["warning"]],
-  ["the same while the tasks are stopped", "finishing", {}, "ready", ["critical"]],
+  ["a move whose stopped tasks report it", "finishing", {}, "ready", []],
   ["a pass that has just advanced", "copying", { sinceMs: 500_000 }, "ready", []],
   ["a move that waits for a pull or a backup", "copying", { isNodesTurn: false }, "ready", []],
   ["a move whose node is down", "copying", {}, "down", []],
