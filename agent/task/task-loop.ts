@@ -37,6 +37,8 @@ const LONG_START_MS = 60_000;
 /** The same for attempts that a clean-up command spoils. One prune can spoil several. */
 const MAX_REMOVALS = 10;
 const AFTER_REMOVAL: Backoff = { firstMs: 100, mostMs: 1_000 };
+/** A task that has not started ends after this time without its engine, which may hang. */
+const UNSTARTED_STOP_MS = 3_000;
 const RETRY: Backoff = { firstMs: 250, mostMs: 10_000 };
 
 export class TaskLoop {
@@ -60,6 +62,9 @@ export class TaskLoop {
   readonly #untilClosed = new AbortController();
   #retry: Timer | undefined;
   #slowStart: Timer | undefined;
+  #unstartedStop: Timer | undefined;
+  /** True if no earlier agent can have started the task, so that its status tells whether it has. */
+  isNew = false;
 
   constructor(host: TaskHost, id: TaskId, status: TaskStatus, desired: DesiredState) {
     this.#host = host;
@@ -186,6 +191,16 @@ export class TaskLoop {
       this.#cancelRetry();
     }
     this.pump();
+    if (!this.#endsUnstarted) return;
+    this.#unstartedStop ??= this.#host.clock.after(UNSTARTED_STOP_MS, () => {
+      if (this.#endsUnstarted) this.#become({ state: "shutdown", message: "shutdown" });
+    });
+  }
+
+  /** The managers may hold another task back until they know that this one will never run. */
+  get #endsUnstarted(): boolean {
+    const isUnstarted = this.isNew && compareTaskStates(this.#status.state, "starting") < 0;
+    return isUnstarted && this.#ends && !this.#gone;
   }
 
   pump(): void {
@@ -344,6 +359,7 @@ export class TaskLoop {
 
   /** Keeps the container. */
   close(): void {
+    this.#unstartedStop?.cancel();
     this.#slowStart?.cancel();
     this.#cancelRetry();
     this.#operation?.abort.abort(this.#host.stopped.reason);

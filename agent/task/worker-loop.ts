@@ -99,6 +99,8 @@ export class TaskWorker {
   #leaving = false;
   #hasHeardManagers = false;
   #logDefaults: LogDefaults = { logLimit: DEFAULT_LOG_LIMIT };
+  /** The tasks that had a container when this agent started, if the engine has told. */
+  #inherited: ReadonlySet<TaskId> | undefined;
 
   constructor(options: TaskWorkerOptions) {
     this.#options = options;
@@ -214,6 +216,7 @@ export class TaskWorker {
     this.#stop.signal.addEventListener("abort", () => watch.close(), { once: true });
     const saved = await db?.load();
     const listed = await this.#list();
+    this.#inherited = listed && new Set(listed.keys());
     if (signal.aborted || saved === undefined) return;
     this.#restore(saved, listed);
   }
@@ -301,6 +304,7 @@ export class TaskWorker {
 
   #open(id: TaskId, status: TaskStatus, desired: Parameters<TaskLoop["assign"]>[0]): TaskLoop {
     const loop = new TaskLoop(this.#host, id, status, desired);
+    loop.isNew = this.#inherited?.has(id) === false;
     this.#loops.set(id, loop);
     return loop;
   }

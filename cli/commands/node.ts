@@ -1,5 +1,7 @@
 /** `skep node` manages the cluster's machines. */
+
 import type { Command } from "commander";
+import { sicknessIn } from "../../shared/domain/node-sickness.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import type { CliContext, ListOptions } from "../context.ts";
 import { gather } from "../context.ts";
@@ -100,11 +102,10 @@ function registerUpdates(node: Command, context: CliContext): void {
 function nodeRow(node: ApiNode, isSelf: boolean, { format, quiet }: ListOptions): OutputRow {
   // Scripts need the bare id.
   const forPeople = format === undefined && quiet !== true;
-  const isCutOff = node.Status.Message?.includes("advertise_addr: ") === true;
   return {
     ID: isSelf && forPeople ? `${node.ID} *` : node.ID,
     Hostname: node.Description?.Hostname ?? "",
-    Status: `${capital(node.Status.State)}${isCutOff && forPeople ? " (no address)" : ""}`,
+    Status: `${capital(node.Status.State)}${forPeople ? troubleOf(node) : ""}`,
     Availability: capital(node.Spec.Availability ?? ""),
     ManagerStatus: managerStatus(node),
     EngineVersion: node.Description?.Engine?.EngineVersion ?? "",
@@ -112,6 +113,12 @@ function nodeRow(node: ApiNode, isSelf: boolean, { format, quiet }: ListOptions)
     Level: node.FeatureLevel ?? "",
     Self: isSelf,
   };
+}
+
+function troubleOf({ Status: { Message = "" } }: ApiNode): string {
+  const sickness = sicknessIn(Message);
+  if (sickness !== undefined) return sickness === "disk" ? " (disk full)" : " (engine silent)";
+  return Message.includes("advertise_addr: ") ? " (no address)" : "";
 }
 
 function managerStatus(node: ApiNode): string {

@@ -1,6 +1,7 @@
 /** Collects changes of nodes until they are written, so that a flapping node is written once. */
 
 import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
+import { sicknessOf, withSickness } from "../../shared/domain/node-sickness.ts";
 import type { Node, NodeDescription, NodeState, Task } from "../../shared/domain/objects.ts";
 import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
 import type { Instant } from "../../shared/util/clock.ts";
@@ -135,7 +136,7 @@ function messageOf(
   moves: boolean,
 ): string {
   const ready = (moves ? state?.state : status.state) === "ready";
-  if (ready && contested !== undefined) return contested;
+  if (ready && contested !== undefined) return withSickness(contested, sicknessOf({ status }));
   const told = moves || state?.refused === true;
   return told ? (state?.message ?? "") : status.message;
 }

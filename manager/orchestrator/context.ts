@@ -41,6 +41,8 @@ export interface PlanContext extends FailoverContext {
   readonly stuckHomeOf?: (service: Service) => VolumeHome | undefined;
   /** True if some task of the cluster is about to give up what it holds. */
   readonly isRoomComing?: () => boolean;
+  /** True if a well node would take a task that waits on a sick one. A yes reserves the room. */
+  readonly hasRefuge?: (task: Task) => boolean;
 }
 
 /** Checks one slot again, or the whole service without a key. */

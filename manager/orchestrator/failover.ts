@@ -63,7 +63,7 @@ function failoverMsOf(spec: ServiceSpec, node: Node | undefined): number {
   return isPatient && absence === "silent" ? PATIENT_MS : 0;
 }
 
-function writesData({ TaskTemplate: template }: ServiceSpec): boolean {
+export function writesData({ TaskTemplate: template }: ServiceSpec): boolean {
   const mounts = template?.ContainerSpec?.Mounts ?? [];
   return mounts.some(({ Type, ReadOnly }) => Type !== "tmpfs" && ReadOnly !== true);
 }

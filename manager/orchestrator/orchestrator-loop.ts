@@ -7,6 +7,7 @@ import type { Task } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
+import type { Refuges } from "../scheduler/refuges.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { CHANGES_A_WRITE, type ReadTx, SMALL_WRITE } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";
@@ -27,6 +28,8 @@ const MAX_LATE_MS = 20_000;
 
 export interface OrchestratorLoopOptions extends DutyOptions {
   readonly rng: Rng;
+  /** Asks the scheduler. Without it, no task leaves a sick node. */
+  readonly refuges?: () => Refuges;
 }
 
 interface Round {
@@ -40,6 +43,8 @@ export class OrchestratorLoop {
   #view: OrchestratorView = new OrchestratorView();
   #leadingSince: Instant = 0;
   #shares: ReadonlyMap<ServiceId, number> = new Map();
+  /** Made when a round first needs it. */
+  #refuges: Refuges | undefined;
   #wake: () => void = () => {};
 
   constructor(options: OrchestratorLoopOptions) {
@@ -73,6 +78,7 @@ export class OrchestratorLoop {
 
   #plan(tx: ReadTx, clockWentBack: boolean): Round {
     const now = this.#options.clock.now();
+    this.#refuges = undefined;
     // Time that the leader has skipped is no time that a task has waited.
     const hasSkipped = now > (this.#wakeups.next ?? now) + MAX_LATE_MS;
     this.#leadingSince = hasSkipped ? now : Math.min(this.#leadingSince, now);
@@ -163,6 +169,10 @@ export class OrchestratorLoop {
       isRoomComing: () => {
         isRoomComing ??= this.#view.isRoomComing();
         return isRoomComing;
+      },
+      hasRefuge: (task) => {
+        this.#refuges ??= this.#options.refuges?.();
+        return this.#refuges?.admit(task) === true;
       },
       maxSlots: this.#shares.get(id),
       now: clock.now(),

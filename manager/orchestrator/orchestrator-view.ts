@@ -1,5 +1,7 @@
 /** The orchestrators' view of the store. No I/O, no clock. */
+
 import { awaitsCompletion, dependenciesOf } from "../../shared/domain/after-labels.ts";
+import { sicknessOf } from "../../shared/domain/node-sickness.ts";
 import type { Cluster, Node, Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { Change, ReadTx } from "../store/types.ts";
@@ -167,6 +169,7 @@ function mattersAlike(before: Node, after: Node): boolean {
   return (
     before.status.state === after.status.state &&
     before.status.addr === after.status.addr &&
+    sicknessOf(before) === sicknessOf(after) &&
     before.role === after.role &&
     before.membership === after.membership &&
     deepEqual(before.spec, after.spec) &&

@@ -3,6 +3,7 @@
  * tasks on the nodes that its new constraints exclude, and the tasks of a job's earlier run. They run
  * on until tasks of the new spec are prepared in other slots. If those can't be, the update fails.
  */
+
 import { mustStop } from "../../shared/domain/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { DesiredState } from "../../shared/domain/task-state.ts";
@@ -10,6 +11,7 @@ import { isTerminal } from "../../shared/domain/task-state.ts";
 import type { Plan } from "./context.ts";
 import { desire, removals } from "./orchestrator-actions.ts";
 import { isJob, isLost, isPaused, updateRulesOf } from "./policy.ts";
+import { mayLeave } from "./slot-sick.ts";
 import { maybeReject, REFUSAL_MS } from "./slot-successor.ts";
 import { becauseOf, failUpdate } from "./update-status.ts";
 
@@ -53,7 +55,10 @@ export function planOutgoing(plan: Plan, service: Service, outgoing: Outgoing): 
     return outgoing.tasks.length > 0;
   }
   const { nodes } = plan.context;
-  const lost = incoming.filter(({ nodeId }) => nodeId !== "" && isLost(nodes.get(nodeId)));
+  const lost = incoming.filter(
+    (task) =>
+      (task.nodeId !== "" && isLost(nodes.get(task.nodeId))) || mayLeave(plan, service, task),
+  );
   const failed = incoming.find(({ status }) => isTerminal(status.state));
   if (isPaused(service)) plan.act(...removals(incoming));
   else if (failed !== undefined) fail(plan, service, becauseOf(failed));

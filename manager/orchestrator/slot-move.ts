@@ -2,6 +2,7 @@
  * A move of a running replica: a new task of the same slot starts on another node, and the old one
  * stops once the new one runs. `replaces` ties them, so that a new leader goes on.
  */
+
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { succeeds } from "../../shared/domain/successor.ts";
 import { slotName } from "../../shared/domain/task-name.ts";
@@ -11,6 +12,7 @@ import { desire } from "./orchestrator-actions.ts";
 import { isLost, shouldRestart } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 import { runsUntilReplaced } from "./slot-drain.ts";
+import { waitsOnSickNode } from "./slot-sick.ts";
 
 /** Time for a large image. */
 const MOVE_TIMEOUT_MS = 600_000;
@@ -38,7 +40,8 @@ export function planMove(plan: Plan, service: Service, slot: Slot): boolean {
   const endsAt = Math.min(next.meta.createdMs, now) + MOVE_TIMEOUT_MS;
   const failure = failureOf(next, now >= endsAt);
   // The next plan moves the task elsewhere, if that is still worth it.
-  if (isLost(nodes.get(next.nodeId))) plan.act(desire(next, "remove"));
+  if (isLost(nodes.get(next.nodeId)) || waitsOnSickNode(plan, next))
+    plan.act(desire(next, "remove"));
   else if (next.status.state === "running") plan.act(desire(old, "shutdown"));
   else if (failure !== undefined) giveUp(plan, service, next, failure);
   else if (

@@ -35,13 +35,14 @@ import { endStandIns, hasDoneTheWork } from "./slot-done.ts";
 import { hasSuccessor, planHandover, planSurplus, runsUntilReplaced } from "./slot-drain.ts";
 import { planGap } from "./slot-gap.ts";
 import { planMove } from "./slot-move.ts";
+import { maybeLeave, standsInFor, wouldRunTwice } from "./slot-sick.ts";
 import { excludesPredecessor, holderFor, maybeRefuse, planTakeover } from "./slot-successor.ts";
 
 const MAX_STOP_WAIT_MS = 60_000;
 
 export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): void {
   if (planMove(plan, service, slot)) return;
-  const { nodes, now } = plan.context;
+  const { nodes } = plan.context;
   // The next plan sees what is left.
   if (planSurplus(plan, slot, goal)) return;
   for (const task of slot.tasks) {
@@ -62,15 +63,25 @@ export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): 
       planHandover(plan, service, slot, task);
     } else if (isTerminal(task.status.state) || isStranded) {
       planRestart(plan, service, slot, task, isStranded, goal);
-    } else if (!maybeRefuse(plan, service, slot, task) && task.desiredState === "ready") {
-      const holder = holderFor(task, slot.tasks);
-      const startsAt =
-        holder === undefined ? startOf(plan, service, task, slot) : endOfDelay(task, now);
-      if (startsAt > now) plan.wake(startsAt, slot.key);
-      else if (holder === undefined) plan.act(desire(task, goal));
-      else planTakeover(plan, service, task, holder);
-    }
+    } else planStart(plan, service, slot, task, goal);
   }
+}
+
+/** For a task that has not ended, and whose node may keep it. */
+function planStart(plan: Plan, service: Service, slot: Slot, task: Task, goal: Goal): void {
+  if (wouldRunTwice(plan, service, slot, task)) {
+    plan.act(desire(task, "remove"));
+    return;
+  }
+  if (maybeLeave(plan, service, task, goal) || maybeRefuse(plan, service, slot, task)) return;
+  if (task.desiredState !== "ready") return;
+  const { now } = plan.context;
+  const holder = holderFor(task, slot.tasks);
+  const startsAt =
+    holder === undefined ? startOf(plan, service, task, slot) : endOfDelay(task, now);
+  if (startsAt > now) plan.wake(startsAt, slot.key);
+  else if (holder === undefined) plan.act(desire(task, goal));
+  else planTakeover(plan, service, task, holder);
 }
 
 /** Writes the stop and the replacement together. */
@@ -143,11 +154,13 @@ function startOf(plan: Plan, service: Service, task: Task, slot: Slot): Instant 
   if (now < startAfter) return startAfter;
   const blockedUntil = plan.blockedUntil(slot.key);
   if (now < blockedUntil) return blockedUntil;
-  const isStopping = slot.tasks.some((other) => !isWanted(other) && mustStop(other, nodes));
+  const stopping = slot.tasks.filter((other) => !isWanted(other) && mustStop(other, nodes));
+  const isStopping = stopping.length > 0;
   if (!isStopping && blockedUntil === AT_ONCE) return now;
   // It may yet land beside the earlier task. Its placement leads to another plan.
   if (!isOnNode(task)) return NEVER;
   if (!isStopping) return now;
+  if (stopping.some((old) => standsInFor(task, old))) return NEVER;
   if (excludesPredecessor(plan, service, task, slot)) return NEVER;
   return Math.max(startAfter, Math.min(task.meta.updatedMs, now)) + MAX_STOP_WAIT_MS;
 }

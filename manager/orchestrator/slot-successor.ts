@@ -23,6 +23,7 @@ import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
 import { changeTask, desire } from "./orchestrator-actions.ts";
 import { isPaused } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
+import { sickObstacle } from "./slot-sick.ts";
 
 /** A script may still be labelling a node, or an agent restarting. */
 export const REFUSAL_MS = 20_000;
@@ -54,7 +55,7 @@ export function planTakeover(plan: Plan, service: Service, next: Task, old: Task
   const mustGo = plan.view.isDirty(old, nodes) || plan.isGivenUp(service, old);
   // After a rollback it is the new task that goes.
   if (!mustGo || plan.view.isDirty(next, nodes)) return;
-  const isPrepared = next.status.state === "ready";
+  const isPrepared = next.status.state === "ready" && sickObstacle(plan, next, old) === undefined;
   if (isPrepared && nodes.get(next.nodeId)?.status.state === "ready") {
     plan.act(desire(old, "shutdown"));
   }
@@ -87,18 +88,31 @@ function obstacleOf({ status: { state, err = "" } }: Task): string | undefined {
  */
 export function maybeRefuse(plan: Plan, service: Service, slot: Slot, next: Task): boolean {
   const { nodes } = plan.context;
-  const old = obstacleOf(next) === undefined ? undefined : lastWorking(plan, slot.key);
+  const holder = holderFor(next, slot.tasks);
+  const err = obstacleOf(next) ?? (holder && sickObstacle(plan, next, holder));
+  const old = err === undefined ? undefined : lastWorking(plan, slot.key);
   if (old === undefined || plan.view.isDirty(next, nodes)) return false;
   const node = nodes.get(old.nodeId);
   // The old task's node may be what the new task waits for. Its return leads to another plan.
   if (node?.status.state !== "ready") return false;
   if (labelOf(service.spec, UPDATE_TIMEOUT_LABEL) !== undefined && !isPaused(service)) return false;
-  return maybeReject(plan, next, Math.max(next.meta.createdMs, node.meta.updatedMs), REFUSAL_MS);
+  return maybeReject(
+    plan,
+    next,
+    Math.max(next.meta.createdMs, node.meta.updatedMs),
+    REFUSAL_MS,
+    err,
+  );
 }
 
 /** Rejects a task that has met an obstacle for `waitMs`, and returns whether it did. */
-export function maybeReject(plan: Plan, next: Task, sinceMs: Instant, waitMs: number): boolean {
-  const err = obstacleOf(next);
+export function maybeReject(
+  plan: Plan,
+  next: Task,
+  sinceMs: Instant,
+  waitMs: number,
+  err: string | undefined = obstacleOf(next),
+): boolean {
   if (err === undefined) return false;
   const { now, leadingSince, isRoomComing } = plan.context;
   const key = plan.view.slotKey(next);

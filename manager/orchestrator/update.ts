@@ -30,6 +30,7 @@ import {
   updateRulesOf,
 } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
+import { standInOf } from "./slot-sick.ts";
 import { CANNOT_START, isAtWork, REFUSAL_MS } from "./slot-successor.ts";
 import { newUpdateRun, type UpdateRun } from "./update-run.ts";
 import { becauseOf, failUpdate, finished, putService, withStatus } from "./update-status.ts";
@@ -86,6 +87,7 @@ export function planUpdate(
   }
   const rules = updateRulesOf(service, plan.context.waitsForVolumes);
   const input: Input = { plan, service, rules, run: view.update };
+  followStandIns(input, touched);
   if (maybeFail(input, touched)) return;
   settleInFlight(input, touched);
   if (maybeTimeOut(input, touched)) return;
@@ -141,6 +143,19 @@ function hasEndedWell({ context }: Plan, service: Service, run: UpdateRun, task:
   const { spec } = service;
   if (task.status.state !== "complete" || restartRulesOf(spec).condition === "any") return false;
   return (isInStack(spec) && !run.relieving.has(task.id)) || context.isAwaited?.(service) === true;
+}
+
+/** The update waits for the stand-in of a task that has left a sick node, and judges only that one. */
+function followStandIns({ plan, run }: Input, touched: readonly string[]): void {
+  for (const key of touched) {
+    const slot = plan.view.slots.get(key);
+    const task = slot?.tasks.find(({ id }) => id === run.inFlight.get(key));
+    const standIn = slot && task && standInOf(plan, slot, task);
+    if (task === undefined || standIn === undefined || run.failed.has(task.id)) continue;
+    run.inFlight.set(key, standIn.id);
+    if (run.made.delete(task.id)) run.made.set(standIn.id, null);
+    if (run.relieving.delete(task.id)) run.relieving.add(standIn.id);
+  }
 }
 
 /** Returns whether failures end the update. */

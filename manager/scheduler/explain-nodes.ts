@@ -1,6 +1,7 @@
 /** Says of each node why a task could run there or not, and in which order they are taken. */
 
 import { titleOf } from "../../shared/domain/folders.ts";
+import { SICKNESSES, sicknessOf } from "../../shared/domain/node-sickness.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { NodeAnswer } from "../../shared/domain/plan-report.ts";
 import type { Instant } from "../../shared/util/clock.ts";
@@ -43,10 +44,12 @@ function answersFor(view: SchedulerView, task: Task, now: Instant): readonly Nod
         : (refusalOf(input, node) ?? (writer && "an earlier task may still write its volume"));
     const failures = faulty?.get(node.slot) ?? 0;
     const spread = branches(node);
+    const sickness = sicknessOf(node.node);
     return {
       node,
       order: [
         Number(away !== undefined),
+        Number(node.isSick),
         ...spread.map(({ tasks }) => tasks),
         failures,
         ours(node),
@@ -59,6 +62,7 @@ function answersFor(view: SchedulerView, task: Task, now: Instant): readonly Nod
         ServiceTasks: ours(node),
         Tasks: node.activeTasks,
         ...(failures > 0 && { Failures: failures }),
+        ...(sickness !== undefined && { Sickness: SICKNESSES[sickness] }),
         ...(spread.length > 0 && { Spread: spread.map(({ text }) => text) }),
       },
     };

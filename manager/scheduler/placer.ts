@@ -62,10 +62,16 @@ interface Batch {
   readonly records: Iterable<TaskRecord>;
   readonly limit: number;
   readonly now: Instant;
+  /** False leaves sick nodes to the tasks whose data are there. */
+  readonly orSick: boolean;
 }
 
 interface NodeSource {
   next(): SchedulerNode | undefined;
+}
+
+function wellAnd(test: NodeTest | undefined): NodeTest {
+  return (node) => !node.isSick && (test?.(node) ?? true);
 }
 
 function assigned(
@@ -117,19 +123,27 @@ export class Placer {
     this.#volumesRevision = volumes.revision;
   }
 
+  /** Sick nodes get only the tasks that no other node can take. */
   place(group: PendingGroup, limit: number, now: Instant): GroupResult {
-    const result = this.#placeInFreeRoom(group, limit, now);
+    const well = this.#place(group, limit, now, false);
+    if (!well.exhausted || this.#view.sickNodes.size === 0) return well;
+    const rest = this.#place(group, limit - well.placements.length, now, true);
+    return { ...rest, placements: [...well.placements, ...rest.placements] };
+  }
+
+  #place(group: PendingGroup, limit: number, now: Instant, orSick: boolean): GroupResult {
+    const result = this.#placeInFreeRoom(group, limit, now, orSick);
     if (!result.exhausted || !this.#view.startsFirst(group.service.id)) return result;
     const placements = [...result.placements];
     for (const { task } of [...group.tasks.values()]) {
       if (placements.length === limit) return { placements, exhausted: false };
-      const placement = this.#placeInPlace(task, now);
+      const placement = this.#placeInPlace(task, now, orSick);
       if (placement !== undefined) placements.push(placement);
     }
     return { ...result, placements, exhausted: group.tasks.size > 0 };
   }
 
-  #placeInPlace(task: Task, now: Instant): TaskPlacement | undefined {
+  #placeInPlace(task: Task, now: Instant, orSick: boolean): TaskPlacement | undefined {
     const view = this.#view;
     const requirements = view.requirementsOf(task);
     if (requirements === undefined || !view.startsFirst(task.serviceId)) return undefined;
@@ -137,7 +151,7 @@ export class Placer {
       return undefined;
     this.#vacancies ??= new Vacancies(view);
     const vacancy = this.#vacancies.find(task, requirements);
-    if (vacancy === undefined) return undefined;
+    if (vacancy === undefined || (vacancy.node.isSick && !orSick)) return undefined;
     const { node, old } = vacancy;
     const generic = choose(node.freeGeneric, requirements.class.room.generic);
     // The desired state may go back here, because no node has seen the task.
@@ -158,12 +172,12 @@ export class Placer {
     return claims.length === 0 ? placement : { ...placement, claims };
   }
 
-  #placeInFreeRoom(group: PendingGroup, limit: number, now: Instant): GroupResult {
+  #placeInFreeRoom(group: PendingGroup, limit: number, now: Instant, orSick: boolean): GroupResult {
     if (group.service.waitsFor !== undefined) return { placements: [], exhausted: true };
     const requirements = this.#view.requirementsOfGroup(group);
     // Tried again when the spec arrives.
     if (requirements === undefined) return { placements: [], exhausted: false };
-    const batch = { group, requirements, records: group.tasks.values(), limit, now };
+    const batch = { group, requirements, records: group.tasks.values(), limit, now, orSick };
     return group.hasSuccessors ? this.#placeSuccessors(batch) : this.#placeBatch(batch);
   }
 
@@ -199,7 +213,7 @@ export class Placer {
     const { group, requirements, records, limit, now } = batch;
     if (this.#view.volumes.follows(group.service.id)) return this.#placeWithVolumes(batch);
     const placements: TaskPlacement[] = [];
-    const candidates = this.#candidates(group, requirements, now);
+    const candidates = this.#candidates(batch);
     for (const record of records) {
       if (placements.length === limit) return { placements, exhausted: false };
       const node = candidates.next();
@@ -224,7 +238,8 @@ export class Placer {
   }
 
   /** Decides task by task, because each slot may have a home of its own. */
-  #placeWithVolumes({ group, requirements, records, limit, now }: Batch): GroupResult {
+  #placeWithVolumes(batch: Batch): GroupResult {
+    const { group, requirements, records, limit, now } = batch;
     const view = this.#view;
     const placements: TaskPlacement[] = [];
     // The orchestrator is about to remove them. Until then they must not make a volume elsewhere.
@@ -249,7 +264,7 @@ export class Placer {
         choice.kind === "node" ? choice.node : this.#best(group, requirements, choice.tests, now);
       if (node !== undefined) candidates = undefined;
       else {
-        candidates ??= this.#candidates(group, requirements, now);
+        candidates ??= this.#candidates(batch);
         node = candidates.next();
       }
       if (node === undefined) continue;
@@ -267,14 +282,14 @@ export class Placer {
     return { placements, exhausted: group.tasks.size > 0, ...(retryAt && { retryAt }) };
   }
 
-  /** The best node that passes the first of the tests that any node passes. */
+  /** The best node that passes the first of the tests that any node passes; a well one if it can. */
   #best(
     group: PendingGroup,
     requirements: Requirements,
     tests: readonly NodeTest[],
     now: Instant,
   ): SchedulerNode | undefined {
-    for (const test of tests) {
+    for (const test of tests.flatMap((one) => [wellAnd(one), one])) {
       const pool = new Pool(this.#view, requirements.class, test);
       pool.sync();
       const load = this.#loadOf(group, requirements, now);
@@ -301,7 +316,7 @@ export class Placer {
       holdReason(this.#view.volumes, task, task.nodeId) ??
       (rejection && explain(new Map([[rejection, 1]])));
     if (whyNot !== undefined) {
-      const inPlace = ours > 0 ? this.#placeInPlace(task, now) : undefined;
+      const inPlace = ours > 0 ? this.#placeInPlace(task, now, true) : undefined;
       if (inPlace !== undefined) return inPlace;
       const change = explanation(task, whyNot, now);
       if (change !== undefined) this.#view.putTask(change.after, now);
@@ -347,25 +362,27 @@ export class Placer {
     };
   }
 
-  #candidates(group: PendingGroup, requirements: Requirements, now: Instant): NodeSource {
+  #candidates({ group, requirements, now, orSick }: Batch): NodeSource {
     const { class: demands, spreads } = requirements;
     const { nodes } = this.#view;
     const load = this.#loadOf(group, requirements, now);
-    if (spreads.length === 0) return new Candidates(this.#pool(demands), load, nodes);
+    if (spreads.length === 0) return new Candidates(this.#pool(demands, orSick), load, nodes);
     const spreadKey = JSON.stringify(spreads);
     const index = this.#spreadIndex(spreadKey, spreads);
     return spreadCandidates(index, load, nodes, (branch) =>
-      this.#pool(demands, `${spreadKey} ${branch}`, (node) => {
+      this.#pool(demands, orSick, `${spreadKey} ${branch}`, (node) => {
         const current = this.#spreadIndex(spreadKey, spreads);
         return current.keyOf(node.slot) === branch;
       }),
     );
   }
 
-  #pool(demands: RequirementClass, branch = "", accepts?: (node: SchedulerNode) => boolean): Pool {
-    const key = branch === "" ? demands.key : `${demands.key} ${branch}`;
+  #pool(demands: RequirementClass, orSick: boolean, branch = "", accepts?: NodeTest): Pool {
+    const ofWell = branch === "" ? demands.key : `${demands.key} ${branch}`;
+    const key = orSick ? `sick ${ofWell}` : ofWell;
     if (this.#last?.key !== key) {
-      const pool = this.#pools.get(key) ?? new Pool(this.#view, demands, accepts);
+      const pool =
+        this.#pools.get(key) ?? new Pool(this.#view, demands, orSick ? accepts : wellAnd(accepts));
       // The most recently used is last.
       this.#pools.delete(key);
       this.#pools.set(key, pool);

@@ -157,6 +157,7 @@ function spreadOf(
   });
   const faulty = view.failures.faulty(specRevisionId(service.id, service.specVersion), now);
   const takes = ({ node, counts }: Place): boolean =>
+    !node.isSick &&
     !faulty?.has(node.slot) &&
     rejectionOf(demands, node, counts.at(-1)?.tasks, maxReplicas) === undefined;
   return { places, takes };
@@ -166,7 +167,11 @@ function bestMove({
   places,
   takes,
 }: Spread): { readonly from: Place; readonly to: Place } | undefined {
-  const givers = extremes(places, 1, ({ node, tasks }) => node.ready && tasks.length > 0);
+  const givers = extremes(
+    places,
+    1,
+    ({ node, tasks }) => node.ready && !node.isSick && tasks.length > 0,
+  );
   const takers = [...extremes(places, -1, takes)];
   let best: { readonly from: Place; readonly to: Place } | undefined;
   let most: readonly number[] = [];

@@ -14,6 +14,7 @@ import { commitClaims } from "../volumes/claim.ts";
 import { isHeldByMove } from "../volumes/moving.ts";
 import { type Decision, explanation, Placer } from "./placer.ts";
 import type { PendingGroup } from "./records.ts";
+import { Refuges } from "./refuges.ts";
 import { SchedulerView } from "./scheduler-view.ts";
 
 /** More would only lengthen the log's queue. */
@@ -105,6 +106,11 @@ export class SchedulerLoop {
       passes: this.#passes,
       pendingGroups: this.#view.pending.size,
     };
+  }
+
+  /** The answers hold for one write. */
+  refuges(): Refuges {
+    return new Refuges(this.#view);
   }
 
   #load(tx: ReadTx): void {

@@ -1,4 +1,5 @@
 /** A node's free resources. */
+import { sicknessOf } from "../../shared/domain/node-sickness.ts";
 import type { GenericResource, Node } from "../../shared/domain/objects.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { GenericStock } from "./generic-resources.ts";
@@ -15,6 +16,7 @@ export class SchedulerNode {
   readonly rank: number;
   node: Node;
   ready = false;
+  isSick = false;
   /** Without tasks that should stop. */
   activeTasks = 0;
   freeNanoCpus = 0;
@@ -36,6 +38,7 @@ export class SchedulerNode {
   describe(node: Node): void {
     this.node = node;
     this.ready = node.status.state === "ready" && (node.spec.Availability ?? "active") === "active";
+    this.isSick = sicknessOf(node) !== undefined;
     const total = node.description?.resources;
     this.freeNanoCpus = (total?.nanoCpus ?? 0) - this.#reservedNanoCpus;
     this.freeMemoryBytes = (total?.memoryBytes ?? 0) - this.#reservedMemoryBytes;

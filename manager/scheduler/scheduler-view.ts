@@ -5,6 +5,7 @@
  * (uses its node's resources). New and ended tasks are not kept.
  */
 
+import { sicknessOf } from "../../shared/domain/node-sickness.ts";
 import type { Network, Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTerminal, isWanted, TASK_STATES } from "../../shared/domain/task-state.ts";
@@ -39,6 +40,7 @@ export class SchedulerView {
   readonly freshPreassigned: Set<TaskId> = new Set();
   readonly failures: FailureHistory = new FailureHistory();
   readonly volumes: VolumeView = new VolumeView();
+  readonly sickNodes: Set<NodeId> = new Set();
   /** Rises with each change of a node. */
   topology = 0;
   readonly #nodes: (SchedulerNode | undefined)[] = [];
@@ -178,6 +180,8 @@ export class SchedulerView {
 
   putNode(node: Node): void {
     this.topology++;
+    if (sicknessOf(node) === undefined) this.sickNodes.delete(node.id);
+    else this.sickNodes.add(node.id);
     const known = this.#byId.get(node.id);
     if (known !== undefined) {
       known.describe(node);
@@ -204,6 +208,7 @@ export class SchedulerView {
       this.#unresolved++;
     }
     this.#byId.delete(id);
+    this.sickNodes.delete(id);
     this.#nodes[state.slot] = undefined;
     this.#ranked = undefined;
     this.#freeSlots.push(state.slot);

@@ -100,6 +100,13 @@ export function bondsOf({ view, task, requirements, needs }: VolumeTask): Bonds 
   return { homes: [...own, ...followed], waits: waits || follows };
 }
 
+/** True if a home, or a service that shares its data, has a say in where the task runs. */
+export function isTiedToData(input: VolumeTask): boolean {
+  if (input.needs.length > 0 || bondsOf(input).homes.length > 0) return true;
+  const sharers = sharersOf(input);
+  return sharers.services.length > 0 || preferredNodes(input, sharers).length > 0;
+}
+
 /** For a task that seeks its folder: false for the nodes that rejected it since it last ran. */
 function mayHaveFolders({ view, task, needs }: VolumeTask): NodeTest | undefined {
   const sought = needs.find(({ seeks }) => seeks);

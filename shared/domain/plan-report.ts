@@ -38,6 +38,8 @@ export interface NodeAnswer {
   readonly Tasks: number;
   /** Of the same spec in the last minutes, if there are so many that the node comes last. */
   readonly Failures?: number;
+  /** Like "its disk is full". The node gets the task only if no other node can take it. */
+  readonly Sickness?: string;
   /** Like `node.labels.rack=a: 2 tasks of the service`, outermost first. */
   readonly Spread?: readonly string[];
 }

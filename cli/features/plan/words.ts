@@ -261,9 +261,10 @@ function nodesTable(nodes: readonly NodeAnswer[], taken: string): string {
   const shown = nodes.filter(({ Node }, at) => at < MAX_NODES || Node === taken);
   const rows = shown.map((node) => {
     const at = nodes.indexOf(node);
-    const { Refusal, Failures, Spread = [] } = node;
+    const { Refusal, Failures, Sickness, Spread = [] } = node;
     const order = at === 0 ? "first choice" : `choice ${at + 1}`;
     const notes = [...Spread, ...(Failures === undefined ? [] : [`${Failures} failures lately`])];
+    if (Sickness !== undefined) notes.unshift(`only if no other node can, because ${Sickness}`);
     return {
       ...node,
       Node: node.Node === taken ? `${node.Node} *` : node.Node,

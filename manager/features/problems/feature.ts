@@ -12,12 +12,15 @@ import {
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { conform, object, string } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
 import { gauge, type MetricFamily } from "../../../shared/util/metrics.ts";
 import type { ClusterAction } from "../../api/action.ts";
 import { asking } from "../../api/ask-leader.ts";
 import type { ActingPorts, ManagerFeature } from "../../api/feature.ts";
 import { json } from "../../api/route.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
+import type { Symptoms } from "./sickness.ts";
+import { followSickness } from "./sickness-loop.ts";
 import { PROBLEMS_VIEW, type ProblemKeeper } from "./source.ts";
 
 export const COPY_PROBLEMS = "copy-problems";
@@ -44,18 +47,26 @@ const listDisks: ClusterAction =
   };
 
 /** A node's last report stands while it has no session. */
-function followNodes({ topics, views }: ActingPorts, signal: AbortSignal): void {
+function followNodes(ports: ActingPorts, signal: AbortSignal): void {
+  const { topics, views } = ports;
   const keeper = views.read(PROBLEMS_VIEW);
   if (keeper === undefined) return;
   const topic = topics.open(DISKS_TOPIC, (nodeId) => {
     const disks = [...(topic.reportsOf(nodeId)?.values() ?? [])];
     if (disks.length > 0) keeper.noteDisks(nodeId, disks);
+    examine(nodeId);
   });
   const engines = topics.open(SILENT_ENGINE_TOPIC, (nodeId) => {
     const reports = engines.reportsOf(nodeId);
     if (reports?.size === 0) keeper.silentEngines.delete(nodeId);
     else if (reports !== undefined) keeper.silentEngines.add(nodeId);
+    examine(nodeId);
   });
+  const symptomsOf = (nodeId: NodeId): Symptoms | undefined => {
+    const disks = topic.reportsOf(nodeId)?.values();
+    return disks && { disks: [...disks], isEngineSilent: keeper.silentEngines.has(nodeId) };
+  };
+  const examine = followSickness(ports, symptomsOf, signal);
   signal.addEventListener("abort", () => {
     keeper.disks.clear();
     keeper.silentEngines.clear();

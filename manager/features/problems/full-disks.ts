@@ -12,11 +12,11 @@ import type { NodeId } from "../../../shared/util/ids.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
+import { avoidanceOf, FULL_PERCENT, SICK_AFTER_MS } from "./sickness.ts";
 import { spaceUse } from "./space-use.ts";
 
 const FILLING_PERCENT = 90;
-const FULL_PERCENT = 98;
-const DISK_MS = 4_000;
+const DISK_MS = SICK_AFTER_MS.disk;
 
 /** Each node has one finding, about its fullest disk. */
 export function diskFindings(
@@ -54,7 +54,7 @@ function diskFinding({ now, tx }: Scene, node: Node, disk: NodeDisk): Finding {
     cause: `The file system with ${owner} (${disk.path}) ${how}.${use ? ` ${use.text}` : ""}`,
     startedMs: now - DISK_MS,
     evidence: {},
-    consequences: [],
+    consequences: avoidanceOf([node]),
     next: use?.next ?? {
       text: `On ${name}, see what takes the room, and remove it or enlarge the disk.`,
       command: `du -x ${lacksInodes ? "--inodes" : "-h"} -d 2 -- ${shellWord(disk.path)}`,

@@ -2,6 +2,7 @@
 
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
+import { isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
 import { EDGE_LABEL } from "../../../shared/features/sites/edge-nodes.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
@@ -11,10 +12,10 @@ import { sitesIn } from "../../store/sites.ts";
 import type { EdgeReports } from "../sites/edge-reports.ts";
 import { statusOfEdge } from "../sites/edges.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
+import { avoidanceOf, SICK_AFTER_MS } from "./sickness.ts";
 import { counted, gistOf, hashOf, namesOf, sentence } from "./wording.ts";
 
-/** An engine may restart while its containers run. */
-const ENGINE_MS = 15_000;
+const ENGINE_MS = SICK_AFTER_MS.engine;
 const EDGE_MS = 10_000;
 const VERSIONS_MS = 60_000;
 const MAX_VERSION = 40;
@@ -40,6 +41,8 @@ export function engineFindings(scene: Scene, silent: ReadonlySet<NodeId>): reado
     evidence: {},
     consequences: [
       { text: "Tasks there may run on, but none starts or stops, and none is watched" },
+      ...avoidanceOf(nodes),
+      ...delayedUpdates(scene, nodes),
     ],
     next: {
       text: `On ${names}, see what happened to the engine, and start it again.`,
@@ -49,6 +52,22 @@ export function engineFindings(scene: Scene, silent: ReadonlySet<NodeId>): reado
     nodes: nodes.map(nodeSubject),
   };
   return [finding];
+}
+
+/** An update waits for these nodes to stop its old tasks, or to start its new ones. */
+function delayedUpdates({ tx }: Scene, nodes: readonly Node[]): Finding["consequences"] {
+  const waiting = nodes
+    .flatMap(({ id }) => tx.by("task", "node", id))
+    .filter((task) => isOnNode(task) && (!isWanted(task) || task.status.state !== "running"));
+  const names = [...new Set(waiting.map(({ serviceId }) => serviceId))]
+    .flatMap((id) => tx.get("service", id) ?? [])
+    .filter(({ updateStatus }) =>
+      ["updating", "rollback_started"].includes(updateStatus?.state ?? ""),
+    )
+    .map((service) => serviceSubject(service).name);
+  return names.length === 0
+    ? []
+    : [{ text: `The update of ${namesOf(names)} waits for the engine` }];
 }
 
 /** An edge that is down belongs to that node's problem. */

@@ -3,6 +3,7 @@
 import { labelOf } from "../../../shared/domain/label-values.ts";
 import { hasFixedAddress } from "../../../shared/domain/network/fixed-addresses.ts";
 import { isUnreachable } from "../../../shared/domain/node-absence.ts";
+import { sicknessOf } from "../../../shared/domain/node-sickness.ts";
 import type { ChosenMove, Node, Rebalance, Service, Task } from "../../../shared/domain/objects.ts";
 import { succeeds, takesPlaceOf } from "../../../shared/domain/successor.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
@@ -32,6 +33,7 @@ export function newRebalance(now: Instant, moves?: readonly ChosenMove[]): Rebal
 }
 
 export function takesTasks(node: Node | undefined): boolean {
+  if (sicknessOf(node) !== undefined) return false;
   return node?.status.state === "ready" && (node.spec.Availability ?? "active") === "active";
 }
 

@@ -110,7 +110,7 @@ export function chooseTarget(
     .map((one) => {
       const all = one.activeTasks + arrivals(one.node).length;
       const order = [...branches(one).map(({ tasks }) => tasks), ours(one), all];
-      return { node: one.node, order: [Number(!one.ready), ...order] };
+      return { node: one.node, order: [Number(!one.ready), Number(one.isSick), ...order] };
     })
     .sort((a, b) => a.order.map((value, at) => value - (b.order[at] ?? 0)).find(Boolean) ?? 0);
   let refusal: string | undefined;

@@ -1,0 +1,51 @@
+/** Decides from a node's reports whether it is sick (shared/domain/node-sickness.ts). */
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { type Sickness, sicknessOf } from "../../../shared/domain/node-sickness.ts";
+import type { Node } from "../../../shared/domain/objects.ts";
+import { fullnessOf, type NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
+import type { Problem } from "../../../shared/features/problems/problem.ts";
+import { namesOf } from "./wording.ts";
+
+/** How long a symptom must last. An engine may restart while its containers run. */
+export const SICK_AFTER_MS: Readonly<Record<Sickness, number>> = { engine: 15_000, disk: 4_000 };
+export const FULL_PERCENT = 98;
+/** A full disk must get emptier than this, so that its node does not come and go. */
+const USABLE_PERCENT = 95;
+
+/** Returns the path of the disk that holds skepd's data, if that has no room at all. */
+export function exhaustedPathOf(disks: readonly NodeDisk[]): string | undefined {
+  const disk = disks.find(({ use }) => use === "skepd") ?? disks[0];
+  return disk && fullnessOf(disk) === 100 ? disk.path : undefined;
+}
+
+export interface Symptoms {
+  readonly isEngineSilent: boolean;
+  /** Empty until a node that has just started has measured them. */
+  readonly disks: readonly NodeDisk[];
+}
+
+/**
+ * Returns the node's sickness. A stored one goes on without a new wait, also under a new leader.
+ * @param heldMs notes that a symptom is there, and returns for how long it has been
+ */
+export function diagnose(
+  node: Node,
+  { isEngineSilent, disks }: Symptoms,
+  heldMs: (symptom: Sickness) => number,
+): Sickness | undefined {
+  const stored = sicknessOf(node);
+  const limit = stored === "disk" ? USABLE_PERCENT : FULL_PERCENT;
+  const has = { engine: isEngineSilent, disk: disks.some((disk) => fullnessOf(disk) >= limit) };
+  const lasting = (["engine", "disk"] as const).filter(
+    (kind) => has[kind] && (heldMs(kind) >= SICK_AFTER_MS[kind] || kind === stored),
+  );
+  return lasting[0];
+}
+
+/** What a problem of these nodes means for the placement of tasks. */
+export function avoidanceOf(nodes: readonly Node[]): Problem["consequences"] {
+  const sick = nodes.filter((node) => sicknessOf(node) !== undefined);
+  if (sick.length === 0) return [];
+  const names = namesOf(sick.map(hostnameOf));
+  return [{ text: `New tasks go to ${names} only if no other node can take them` }];
+}

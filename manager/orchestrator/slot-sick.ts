@@ -1,0 +1,107 @@
+/**
+ * Gives a task that has not started on a sick node a stand-in, if a well node can take that.
+ *
+ * | the task | its stand-in |
+ * |---|---|
+ * | is held, so its node may not start it | is held in the same way |
+ * | was told to run, and may run twice for a moment | starts at once |
+ * | was told to run, and is a job's, runs once, or has data or a fixed address | waits until the node reports the task's end |
+ *
+ * The last row is needed because the engine may wake up and start the task before its node hears of
+ * the stop. The node needs no engine to report the end of a task that it has not started.
+ */
+
+import { hostnameOf } from "../../shared/domain/hostname.ts";
+import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
+import { isUnreachable } from "../../shared/domain/node-absence.ts";
+import { SICKNESSES, sicknessOf } from "../../shared/domain/node-sickness.ts";
+import type { Service, Task } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
+import { pinnedNodeOf } from "../../shared/features/migration/stage.ts";
+import { hasRun } from "../volumes/home.ts";
+import type { Goal, Plan } from "./context.ts";
+import { neverFailsOver, writesData } from "./failover.ts";
+import { desire } from "./orchestrator-actions.ts";
+import { isPerNode, restartRulesOf, shouldRestart } from "./policy.ts";
+import type { Slot } from "./service-view.ts";
+
+/** No change of the slot tells that another node has got room. */
+const LOOK_AGAIN_MS = 5_000;
+
+export function waitsOnSickNode({ context }: Plan, task: Task): boolean {
+  return (
+    isOnNode(task) && !hasRun(task) && sicknessOf(context.nodes.get(task.nodeId)) !== undefined
+  );
+}
+
+/** True if the task waits on a sick node, may leave it, and has a place on a well one. */
+export function mayLeave(plan: Plan, service: Service, task: Task): boolean {
+  if (!waitsOnSickNode(plan, task) || isPerNode(plan.view.mode)) return false;
+  if (neverFailsOver(service.spec) || pinnedNodeOf(service, task.slot) !== undefined) return false;
+  if (plan.context.hasRefuge?.(task) === true) return true;
+  plan.wake(plan.context.now + LOOK_AGAIN_MS, plan.view.slotKey(task));
+  return false;
+}
+
+/** @returns whether the task gets a stand-in */
+export function maybeLeave(plan: Plan, service: Service, task: Task, goal: Goal): boolean {
+  if (!mayLeave(plan, service, task)) return false;
+  const { specVersion, startAfterMs, replaces } = task;
+  const { now } = plan.context;
+  const spec = plan.view.specOf(specVersion);
+  if (spec === undefined) return false;
+  const standIn = (heldUntil?: number): Task =>
+    plan.newTask({ ...service, spec, specVersion }, plan.view.slotKey(task), goal, heldUntil);
+  const isHeld = task.desiredState === "ready";
+  const awaitsEnd = !isHeld && mustRunAlone(spec);
+  let after: Task;
+  if (isHeld) after = { ...standIn(startAfterMs ?? now), ...(replaces && { replaces }) };
+  else after = awaitsEnd ? { ...standIn(now), replaces: task.id } : standIn();
+  // With REMOVE, the task is no part of the slot's history, and uses up no restart.
+  const stop = desire(task, awaitsEnd ? "shutdown" : "remove");
+  plan.act(stop, { table: "task", kind: "create", after });
+  return true;
+}
+
+function mustRunAlone(spec: ServiceSpec): boolean {
+  // A job's condition is never "any".
+  return restartRulesOf(spec).condition !== "any" || writesData(spec) || hasFixedAddress(spec);
+}
+
+/** True if `next` is to do the very work of `old`, which it names. An update's task is not. */
+export function standsInFor(next: Task, old: Task): boolean {
+  return (
+    next.replaces === old.id &&
+    next.specVersion === old.specVersion &&
+    next.jobIteration === old.jobIteration &&
+    old.desiredState === "shutdown"
+  );
+}
+
+/** True for a held stand-in whose work may not be repeated, and may have begun on the sick node. */
+export function wouldRunTwice(plan: Plan, service: Service, slot: Slot, next: Task): boolean {
+  if (next.desiredState !== "ready" || next.replaces === undefined) return false;
+  const old = slot.tasks.find((task) => standsInFor(next, task));
+  if (old === undefined) return false;
+  const isUnknown = isOnNode(old) && isUnreachable(plan.context.nodes.get(old.nodeId));
+  if (!hasRun(old) && !isUnknown) return false;
+  const rules = plan.view.restartRules(service, old);
+  return service.schedule !== undefined || !shouldRestart(old, slot.tasks, rules);
+}
+
+/** Returns the task that has taken the place of one that has just left a sick node. */
+export function standInOf({ context }: Plan, slot: Slot, task: Task): Task | undefined {
+  if (isWanted(task) || hasRun(task)) return undefined;
+  if (sicknessOf(context.nodes.get(task.nodeId)) === undefined) return undefined;
+  return slot.tasks.findLast((other) => isWanted(other) && other.specVersion === task.specVersion);
+}
+
+/** Says why `old` must not stop for its successor. Nodes with the same sickness are no worse off. */
+export function sickObstacle({ context }: Plan, next: Task, old: Task): string | undefined {
+  const node = context.nodes.get(next.nodeId);
+  const sickness = sicknessOf(node);
+  if (node === undefined || sickness === undefined) return undefined;
+  if (sickness === sicknessOf(context.nodes.get(old.nodeId))) return undefined;
+  return `${hostnameOf(node)} may be unable to run the task, because ${SICKNESSES[sickness]}`;
+}
