@@ -43,6 +43,8 @@ export interface LeaderControl {
 
 export interface ControlPorts extends WritePorts, ReachTaskPorts {
   readonly leader: LeaderControl;
+  /** Names the full disks that keep this manager from writing, if there are any. */
+  readonly fullDisks?: () => string | undefined;
   readonly usage: (request: UsageRequest, signal: AbortSignal) => Promise<Uint8Array>;
   readonly liveUsage: (request: LiveUsageRequest, signal: AbortSignal) => Promise<Uint8Array>;
 }
@@ -188,7 +190,8 @@ export class Control implements LeaderRequests {
       };
     };
     const found = look() ?? (await waitFor(look, subscribe, withTimeout(signal, LEADER_WAIT_MS)));
-    if (found === undefined) throw new ClusterError("UNAVAILABLE", NO_LEADER);
-    return found;
+    if (found !== undefined) return found;
+    const full = this.#ports.fullDisks?.();
+    throw new ClusterError("UNAVAILABLE", full ? `${NO_LEADER} Also, ${full}.` : NO_LEADER);
   }
 }

@@ -8,6 +8,7 @@ import { ContentStore, imagesIn } from "../../shared/node/images/content-store.t
 import { processMemory } from "../../shared/node/process-memory.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { parseJson } from "../../shared/util/document.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import type { ManagerFeature } from "../api/feature.ts";
@@ -18,6 +19,7 @@ import { Consistency } from "../consistency/consistency-loop.ts";
 import { managersOverGrpc } from "../consistency/consistency-server.ts";
 import { createLeaderControl } from "../control/adapters/leader-control.ts";
 import { Control } from "../control/control-server.ts";
+import { fullDisksText, storeForClients } from "../control/full-disk-driver.ts";
 import type { FreshSecrets } from "../control/swarm-writes.ts";
 import { Dispatcher } from "../dispatcher/dispatcher-server.ts";
 import { readOverGrpc } from "../dispatcher/log-broker/leader-logs-driver.ts";
@@ -25,6 +27,7 @@ import { LogBroker } from "../dispatcher/log-broker/log-broker-server.ts";
 import { PlanThreads } from "../features/plan/plans-driver.ts";
 import { COPY_PROBLEMS } from "../features/problems/feature.ts";
 import { ProblemsLoop } from "../features/problems/problems-loop.ts";
+import { exhaustedPathOf } from "../features/problems/sickness.ts";
 import { type LedgerCopy, PROBLEMS_VIEW } from "../features/problems/source.ts";
 import { EDGE_REPORTS } from "../features/sites/edge-reports.ts";
 import { transferEnds } from "../features/volume-moves/transfers.ts";
@@ -168,7 +171,7 @@ function openProblems(
 }
 
 function openControl(
-  { identity, consensus, clock, onStop }: ManagerBase,
+  { start, identity, consensus, clock, onStop }: ManagerBase,
   common: CommonPorts,
   telemetry: Telemetry,
   dispatcher: Dispatcher,
@@ -178,8 +181,16 @@ function openControl(
     () => consensus.status().term,
   );
   onStop(() => leader.close());
+  const fullPathOf = (nodeId: NodeId): string | undefined => {
+    if (nodeId !== identity.nodeId)
+      return exhaustedPathOf(common.views.read(PROBLEMS_VIEW)?.disks.get(nodeId) ?? []);
+    return consensus.details().diskFull ? start.stateDir : undefined;
+  };
+  const disks = { ...common, fullPathOf };
   return new Control({
     ...common,
+    store: storeForClients(disks),
+    fullDisks: () => fullDisksText(disks),
     leader,
     freshSecrets,
     prepareRotation: (ca, wanted) => prepareRotation(ca, wanted, clock.now()),

@@ -110,6 +110,12 @@ export class RaftStore implements Store, StateMachine {
     });
   }
 
+  dryRun<R>(write: (tx: WriteTx) => R): { readonly result: R; readonly hasChanges: boolean } {
+    const entry = new EntryDraft();
+    const result = this.#overlay(entry).run(write, MAX_ENTRY_BYTES);
+    return { result, hasChanges: entry.actions > 0 };
+  }
+
   watch<R>(
     snapshot: (tx: ReadTx) => R,
     onBatch: (batch: ChangeBatch) => void,
@@ -200,10 +206,7 @@ export class RaftStore implements Store, StateMachine {
       return;
     }
     const entry = new EntryDraft();
-    const nextVersion = (): number => --this.#pendingVersion;
-    const leader = (): NodeId | undefined => consensus.status().leader?.nodeId;
-    const now = this.#clock.now();
-    const overlay = new OverlayTx(this.#state, entry, now, nextVersion, leader, this.#features);
+    const overlay = this.#overlay(entry);
     const done: { readonly job: Job; readonly result: unknown }[] = [];
     let at = 0;
     for (; at < jobs.length && entry.actions < maxActions && !isFull(entry); at++) {
@@ -219,6 +222,13 @@ export class RaftStore implements Store, StateMachine {
     }
     this.#queue.wrote(turn, at, entry.actions);
     await this.#propose(consensus, entry, overlay.level, done);
+  }
+
+  #overlay(entry: EntryDraft): OverlayTx {
+    const nextVersion = (): number => --this.#pendingVersion;
+    const leader = (): NodeId | undefined => this.#consensus?.status().leader?.nodeId;
+    const now = this.#clock.now();
+    return new OverlayTx(this.#state, entry, now, nextVersion, leader, this.#features);
   }
 
   async #propose(

@@ -169,6 +169,8 @@ export interface Store {
    * @param overtakes for a small write that somebody waits for: it may run before earlier closures
    */
   update<R>(write: (tx: WriteTx) => R, signal?: AbortSignal, overtakes?: boolean): Promise<R>;
+  /** Runs `write` on the applied state at once, and discards its changes. */
+  dryRun<R>(write: (tx: WriteTx) => R): { readonly result: R; readonly hasChanges: boolean };
   /**
    * Reads a snapshot, then reports every later change exactly once. `onBatch` runs synchronously
    * for each entry, so it must be quick and must not throw.

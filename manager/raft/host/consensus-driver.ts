@@ -27,8 +27,8 @@ export async function startConsensusThread(
   worker.postMessage(threadOptions(options));
   const post = (messages: readonly ToLoop[]): void =>
     worker.postMessage(messages, messages.flatMap(ownBuffers));
-  const { machine, logger } = options;
-  const host = new HostConsensus({ machine, logger, post: lazyApplied(post) });
+  const { machine, logger, stateDir } = options;
+  const host = new HostConsensus({ machine, logger, stateDir, post: lazyApplied(post) });
   const refused = new Promise<never>((_, reject) => {
     const receive = (message: FromThread): void => {
       if (message.kind === "log") logger[message.level](message.fields, message.message);

@@ -50,6 +50,8 @@ export interface HostConsensusOptions {
   /** Sends a message to the loop. */
   readonly post: (message: ToLoop) => void;
   readonly logger: Logger;
+  /** For the message about a full disk. */
+  readonly stateDir?: string;
 }
 
 export class HostConsensus extends WatchedConsensus implements Consensus {
@@ -231,6 +233,7 @@ export class HostConsensus extends WatchedConsensus implements Consensus {
     status: ({ status }) => this.#onStatus(status),
     details: ({ details }) => {
       this.#details = details;
+      this.#answerReads();
     },
     committed: (message) => this.#onCommitted(message),
     refused: ({ ids, error }) => {
@@ -283,9 +286,15 @@ export class HostConsensus extends WatchedConsensus implements Consensus {
   #answerReads(): void {
     if (this.#reads.length === 0) return;
     const due = this.#reads.filter((read) => read.index <= this.#applied);
-    if (due.length === 0) return;
     this.#reads = this.#reads.filter((read) => read.index > this.#applied);
     for (const read of due) this.#resolve(read.id, this.#applied);
+    if (!this.#details.diskFull) return;
+    // The entries that the others wait for are applied only when they are on the disk.
+    const { stateDir = "the raft log" } = this.#options;
+    const message = `the disk of this manager is full (${stateDir}), so its state is out of date. Make room there, or ask another manager`;
+    for (const { id } of this.#reads.splice(0)) {
+      this.#waiter(id)?.reject(new ClusterError("RESOURCE_EXHAUSTED", message));
+    }
   }
 
   #onLead(term: number): void {

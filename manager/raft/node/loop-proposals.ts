@@ -40,7 +40,10 @@ export class ProposalDriver {
       return { code: "ABORTED", message: "this manager is not the leader" };
     }
     if (this.#loop.diskFull) {
-      return { code: "RESOURCE_EXHAUSTED", message: "no space left for the raft log" };
+      return {
+        code: "RESOURCE_EXHAUSTED",
+        message: "the leading manager's disk is full: no space left for the raft log",
+      };
     }
     const largest = Math.max(...packed.lengths);
     if (largest <= MAX_PROPOSAL_BYTES) return undefined;

@@ -270,6 +270,22 @@ describe("a full disk", () => {
     expect(leader.machine.lines).toEqual(next.machine.lines);
   });
 
+  test("a follower says why it can't answer a read, and answers once space is free", async () => {
+    const cluster = await clusterOf(3);
+    const leader = await cluster.leader();
+    await cluster.converged();
+    const follower = cluster.managers.find((one) => one !== leader);
+    follower.disk.setFreeBytes(0);
+    await cluster.clock.settle(cluster.propose(leader, "x".repeat(2 << 20)), 2000, "a commit");
+    const read = follower.consensus.readBarrier().catch((error) => error.message);
+    expect(await cluster.clock.settle(read, 1000, "an answer")).toMatch(
+      /disk of this manager is full/,
+    );
+    follower.disk.setFreeBytes(1 << 30);
+    await cluster.converged();
+    await cluster.clock.settle(follower.consensus.readBarrier(), 1000, "an answer");
+  });
+
   test("a manager stops although its last record finds no space", async () => {
     const cluster = await clusterOf(1);
     const leader = await cluster.leader();

@@ -328,7 +328,8 @@ export class RaftLoop {
 
   #onDiskFull(full: boolean): void {
     this.#loop.diskFull = full;
-    const { logger } = this.#loop;
+    const { logger, counters, emit } = this.#loop;
+    emit({ kind: "details", details: counters.details(this.#loop) });
     if (!full) {
       logger.info({}, "there is room for the raft log again");
       return;

@@ -63,6 +63,10 @@ export class MeteredStore implements Store {
     }
   }
 
+  dryRun<R>(write: (tx: WriteTx) => R): { readonly result: R; readonly hasChanges: boolean } {
+    return this.#store.dryRun(write);
+  }
+
   freeze(): FrozenTx {
     return this.#store.freeze();
   }
