@@ -3,6 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { describeEngineDisks } from "../features/problems/engine-disks.ts";
 import { testHangs } from "../features/problems/hangs.ts";
 import { PICTURES } from "../features/problems/pictures.ts";
+import { sickHostsTests } from "../features/problems/sick-hosts.ts";
 import { takeTour } from "../features/problems/tour.ts";
 import { runTrial } from "../features/problems/trial.ts";
 import { TROUBLES } from "../features/problems/troubles.ts";
@@ -33,3 +34,4 @@ describe.skipIf(unavailable(...HOSTS_NEED, "chromium", "redis", "haproxy"))("tro
 
 if (LONG) describeEngineDisks();
 if (LONG) describe.skipIf(unavailable(...HOSTS_NEED))("hangs:", testHangs);
+if (LONG) describe.skipIf(unavailable(...HOSTS_NEED))("sick nodes:", sickHostsTests);

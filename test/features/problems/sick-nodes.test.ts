@@ -291,7 +291,9 @@ describe("an update", () => {
   test.each(["stop-first", "start-first"])(
     "completes beside an engine that hangs: %s",
     async (Order) => {
-      const { cluster, hang, service } = await withWebOnB({ UpdateConfig: { Order, Parallelism: 1 } });
+      const { cluster, hang, service } = await withWebOnB({
+        UpdateConfig: { Order, Parallelism: 1 },
+      });
       hang("a");
       await cluster.restart("web");
       for (let seconds = 0; seconds < 40; seconds++) {
