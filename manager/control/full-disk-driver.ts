@@ -1,6 +1,6 @@
 /**
- * Answers clients while a full disk holds the log up. The store writes one entry at a time, and that
- * entry waits for room, so a client would wait for its whole timeout and not learn why.
+ * Answers clients while a full disk holds the log up. The store writes one entry at a time, and
+ * that entry waits for room, so a client would wait for its whole timeout and not learn why.
  *
  * The leader's duties keep waiting: they must see the outcome of one write before they plan the next.
  */

@@ -18,7 +18,7 @@ interface Guest {
 /**
  * Counts the room that its earlier answers have promised, so make a new one for each write.
  *
- * INVARIANT: it says yes only where the placer chooses a well node, or the task would move for ever.
+ * INVARIANT: a yes means that the placer chooses a well node, or the task would move for ever.
  */
 export class Refuges {
   readonly #view: SchedulerView;
