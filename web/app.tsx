@@ -1,4 +1,5 @@
 /** Draws the frame of the page: the navigation, the current view and the timeline strip. */
+import { computed } from "@preact/signals";
 import type { ComponentType, JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { routeOf } from "./address.ts";
@@ -8,7 +9,7 @@ import { LoginForm } from "./login.tsx";
 import { Notices } from "./notices.tsx";
 import { Empty } from "./parts/empty.tsx";
 import type { IconName } from "./parts/icon.tsx";
-import { clusterName, isStale, problems } from "./problems.ts";
+import { clusterName, isStale, problems, verdict } from "./problems.ts";
 import { type Destination, SideBar } from "./side-bar.tsx";
 import { MapView } from "./views/map.tsx";
 import { OverviewView } from "./views/overview.tsx";
@@ -111,15 +112,22 @@ export function App(): JSX.Element {
   );
 }
 
+const titlePrefix = computed(() => {
+  const { kind, text } = verdict.value;
+  const count = problems.value.length;
+  if (count > 0) return `(${count}) `;
+  return kind === "ok" || kind === "unknown" ? "" : `${text} · `;
+});
+
 function Shown({ view, name }: { readonly view: View | undefined; readonly name: string }) {
   const [Loaded, setLoaded] = useState<ComponentType<ViewProps>>();
   const [problem, setProblem] = useState<string>();
-  const count = problems.value.length;
+  const prefix = titlePrefix.value;
   const cluster = clusterName.value;
   useEffect(() => {
     const title = [name, view?.title, cluster, "Skep"].filter(Boolean).join(" · ");
-    document.title = count === 0 ? title : `(${count}) ${title}`;
-  }, [name, view, cluster, count]);
+    document.title = prefix + title;
+  }, [name, view, cluster, prefix]);
   useEffect(() => {
     document.getElementById("view")?.scrollTo(0, 0);
   }, [view, name]);

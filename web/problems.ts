@@ -1,9 +1,11 @@
-/** The cluster's problems at the shown moment, as signals. The managers decide what a problem is. */
+/** The problems and the verdicts at the shown moment, as signals. The managers decide what a problem is. */
 import { computed, type ReadonlySignal } from "@preact/signals";
 import { type Problem, SEVERITIES } from "../shared/features/problems/problem.ts";
 import { moment } from "./address-client.ts";
-import { connection, hasLeader, past, problemList } from "./cluster.ts";
-import { lastedAt, type Verdict, verdictOf } from "./verdict.ts";
+import { connection, hasLeader, nodes, past, problemList, services, shownAt } from "./cluster.ts";
+import type { ServiceRow } from "./service-state.ts";
+import { rowOf } from "./standings.ts";
+import { type ClusterVerdict, clusterVerdict, lastedAt } from "./verdict.ts";
 import { fetchedFromMs, timeline, timelineProblems } from "./views/timeline/timeline-client.ts";
 import { isRecorded } from "./views/timeline/window.ts";
 
@@ -27,19 +29,34 @@ export const isStale: ReadonlySignal<boolean> = computed(
 /** The critical problems come first. */
 export const problems: ReadonlySignal<readonly Problem[]> = computed(() => known.value ?? []);
 
-export const verdict: ReadonlySignal<Verdict> = computed(() => {
+/** It follows the tasks only once a second, because rows and numbers that flicker can't be read. */
+export const serviceRows: ReadonlySignal<readonly ServiceRow[]> = computed(() => {
+  shownAt.value;
+  services.ids.value; // A new service shows at once.
+  const all = problems.value;
+  return services.peekAll().map((service) => rowOf(service, all));
+});
+
+function verdictWith(hasLeader: boolean): ClusterVerdict {
+  const services = serviceRows.value.map(({ verdict }) => verdict);
+  return clusterVerdict({ problems: known.value, hasLeader, services, nodes: nodes.all.value });
+}
+
+export const verdict: ReadonlySignal<ClusterVerdict> = computed(() => {
   if (moment.value !== undefined) {
     // A record from before an upgrade has no problems, so the past is never "all is well".
-    const then = verdictOf(known.value, true);
+    const then = verdictWith(true);
     return then.kind === "ok" ? { ...then, text: "No problem recorded" } : then;
   }
   const { kind } = connection.value;
   // A manager that has just started, or has just been elected, may not have found them all yet.
-  const isChecking =
-    problemList.value === undefined || (problemList.value.settling && problems.value.length === 0);
+  const isSettling = problemList.value?.settling === true && problems.value.length === 0;
+  // The list may arrive a frame before the objects are shown.
+  const isEmpty = nodes.ids.value.length === 0 && problems.value.length === 0;
+  const isChecking = problemList.value === undefined || isSettling || isEmpty;
   if (kind === "open" && isChecking && hasLeader.value)
     return { kind: "unknown", text: "Checking…" };
-  if (kind === "open") return verdictOf(known.value, hasLeader.value);
+  if (kind === "open") return verdictWith(hasLeader.value);
   return { kind: "unknown", text: kind === "lost" ? "No connection" : "Connecting…" };
 });
 

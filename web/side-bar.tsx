@@ -67,7 +67,9 @@ function VerdictLink(): JSX.Element {
   return (
     <a class="verdict" href={link("/")} data-verdict={kind} data-tone={tone}>
       <Icon name={tone} />
-      <span aria-live="polite">{text}</span>
+      <span class="clip" aria-live="polite" title={text}>
+        {text}
+      </span>
     </a>
   );
 }

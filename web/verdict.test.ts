@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { liveProblem } from "./testing.ts";
-import { lastedAt, pathOf, verdictOf } from "./verdict.ts";
+import { liveNode, liveProblem } from "./testing.ts";
+import { clusterVerdict, lastedAt, pathOf } from "./verdict.ts";
 
 const warning = liveProblem({ severity: "warning" });
 
@@ -13,7 +13,19 @@ test.each([
   ["critical", "No leader", [warning], false],
   ["critical", "1 problem", [liveProblem()], false],
 ] as const)("the verdict is %s: %s", (kind, text, problems, hasLeader) => {
-  expect(verdictOf(problems, hasLeader)).toEqual({ kind, text });
+  expect(clusterVerdict({ problems, hasLeader, services: [], nodes: [] })).toEqual({ kind, text });
+});
+
+test.each([
+  ["busy", "web is starting", { state: "starting", isOk: false }, {}],
+  ["unsure", "web is down", { state: "down", isOk: false }, {}],
+  ["unsure", "A node is not answering", {}, { state: "disconnected" }],
+  ["unsure", "A node is not answering", {}, { reachability: "unreachable" }],
+  ["ok", "All is well", {}, { state: "down", availability: "drain" }],
+])("without a problem the verdict is %s: %s", (kind, text, service, node) => {
+  const services = [{ name: "web", state: "well", isOk: true, ...service }];
+  const facts = { problems: [], hasLeader: true, services, nodes: [liveNode(node)] };
+  expect(clusterVerdict(facts)).toEqual({ kind, text });
 });
 
 test("a problem lasts from its start until just before its end", () => {

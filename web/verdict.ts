@@ -1,18 +1,22 @@
-/** Sums the problems up in a few words, and says where the page tells more about each. */
+/** Sums the cluster up in a few words, and says where the page tells more about each problem. */
 
+import { type Headline, headlineOf, type Verdict } from "../shared/domain/verdict/verdict.ts";
+import type { LiveNode } from "../shared/features/live/protocol.ts";
 import type { Problem, ProblemKind, Severity } from "../shared/features/problems/problem.ts";
 import type { Instant } from "../shared/util/clock.ts";
 import { formatCount } from "./format.ts";
 import type { Tone } from "./service-state.ts";
 
-export interface Verdict {
+export interface ClusterVerdict {
   /** "unknown" means that the page cannot tell. It must never look like "ok". */
-  readonly kind: "ok" | Severity | "unknown";
+  readonly kind: Headline["kind"] | Severity | "unknown";
   readonly text: string;
 }
 
-export const VERDICT_TONES: Readonly<Record<Verdict["kind"], Tone>> = {
+export const VERDICT_TONES: Readonly<Record<ClusterVerdict["kind"], Tone>> = {
   ok: "good",
+  busy: "busy",
+  unsure: "warning",
   warning: "warning",
   critical: "critical",
   unknown: "idle",
@@ -24,14 +28,31 @@ function severityOf(problems: readonly Problem[]): Severity | undefined {
   return problems.some(({ severity }) => severity === "critical") ? "critical" : "warning";
 }
 
-/** @param problems undefined if the manager has not sent its list */
-export function verdictOf(problems: readonly Problem[] | undefined, hasLeader: boolean): Verdict {
+export interface ClusterFacts {
+  /** Undefined if the manager has not sent its list. */
+  readonly problems: readonly Problem[] | undefined;
+  readonly hasLeader: boolean;
+  readonly services: readonly Verdict[];
+  readonly nodes: readonly LiveNode[];
+}
+
+export function clusterVerdict(facts: ClusterFacts): ClusterVerdict {
+  const { problems, hasLeader, services, nodes } = facts;
   const severity = severityOf(problems ?? []);
   // The manager reports a missing leader before it calls that a problem.
   if (!hasLeader && severity !== "critical") return { kind: "critical", text: "No leader" };
   if (problems === undefined) return { kind: "unknown", text: "State unknown" };
-  if (severity === undefined) return { kind: "ok", text: "All is well" };
-  return { kind: severity, text: formatCount(problems.length, "problem") };
+  if (severity !== undefined)
+    return { kind: severity, text: formatCount(problems.length, "problem") };
+  const headline = headlineOf(services);
+  if (headline.kind !== "ok" || !nodes.some(isSilent)) return headline;
+  return { kind: "unsure", text: "A node is not answering" };
+}
+
+/** The list waits some seconds before it calls such a node a problem. */
+function isSilent({ state, availability, reachability }: LiveNode): boolean {
+  const isExpected = availability === "drain" || state === "down";
+  return !isExpected && (state !== "ready" || reachability === "unreachable");
 }
 
 export function lastedAt({ startedMs, endedMs }: Problem, at: Instant): boolean {

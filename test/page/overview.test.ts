@@ -48,6 +48,31 @@ describe.skipIf(unavailable("chromium"))("the overview", () => {
     }
   });
 
+  test("while a service starts, the headline says so and the first screen says why", async () => {
+    const [{ id }] = server.cluster.tasks.values();
+    server.tell(server.cluster.change(id, { state: "starting" }));
+    await page.getByRole("heading", { name: "shop_web is starting" }).waitFor();
+    await region("Services to watch")
+      .getByText(/^shop_web is starting \(2 of 3 replicas\): its task starts on /)
+      .waitFor();
+    expect(await page.locator("[data-verdict]").getAttribute("data-verdict")).toBe("busy");
+    await expect.poll(() => page.title()).toMatch(/^shop_web is starting · Overview/);
+    expect(await seriousProblems(page)).toEqual([]);
+    server.tell(server.cluster.change(id, { state: "running" }));
+    await page.locator('[data-verdict="ok"]').waitFor();
+  });
+
+  test("the end of a long log line is in sight, also beside other problems", async () => {
+    const line = `FATAL ${"cannot create the pool; nested exception is ".repeat(12)}Access denied`;
+    server.stage("crash-loop", { evidence: { exitCode: 1, logLines: ["starting", line] } });
+    await page.getByText(line).waitFor();
+    server.stage("disk");
+    server.stage("waiting-tasks");
+    await page.getByRole("heading", { name: "3 problems" }).waitFor();
+    const hidden = await page.getByText(line).evaluate((e) => e.scrollHeight - e.clientHeight);
+    expect(hidden).toBe(0);
+  });
+
   test("of many problems it shows the first ten in short, and all on demand", async () => {
     for (let i = 0; i < 12; i++) server.stage("crash-loop");
     await page.getByRole("heading", { name: "12 problems" }).waitFor();

@@ -32,9 +32,9 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
   const region = (name: string) => page.getByRole("region", { name, exact: true });
   const row = (text: string) => page.getByRole("row").filter({ hasText: text }).first();
 
-  test("says that a service crashes although its task runs, and charts its requests", async () => {
+  test("shows a crashing service in red although its task runs, and charts its requests", async () => {
     await open("/services/shop_web");
-    await page.locator("[data-service-state=critical]").getByText("Crashing").waitFor();
+    await page.locator("[data-service-state=critical]").getByText("Degraded").waitFor();
     await region("Problems").getByText("FATAL cannot serve").waitFor();
     await region("Activity").getByText("Errors (5xx)").waitFor();
   });
@@ -53,7 +53,7 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
 
   test("compares any two versions of a stack, and keeps them in the address", async () => {
     await open("/stacks");
-    await row("Crashing").getByRole("link", { name: "shop", exact: true }).click();
+    await row("degraded").getByRole("link", { name: "shop", exact: true }).click();
     await region("Difference").locator("ins", { hasText: "debug" }).waitFor();
     await page.getByLabel("Compare").selectOption("1");
     await region("Difference").getByText("shop_export added").waitFor();

@@ -21,7 +21,7 @@ const MOST_IN_FULL = 2;
 /** With more than this, only the first ones show evidence, so that more of them are in sight. */
 const MOST_WITH_EVIDENCE = 4;
 const MOST_AT_FIRST = 10;
-const LOG_LINES = { full: 6, brief: 3 } as const;
+const LOG_LINES = { full: 10, brief: 3 } as const;
 const CONSEQUENCES = { full: 5, brief: 3 } as const;
 type Size = keyof typeof LOG_LINES;
 
@@ -136,9 +136,7 @@ function Output({ lines }: { readonly lines: readonly string[] }): JSX.Element {
   return (
     <pre class="output">
       {lines.map((line, i) => (
-        <span key={i} title={line}>
-          {line}
-        </span>
+        <span key={i}>{line}</span>
       ))}
     </pre>
   );

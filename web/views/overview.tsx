@@ -2,29 +2,29 @@
 import { computed } from "@preact/signals";
 import type { JSX } from "preact";
 import { formatShortBytes } from "../../shared/util/size.ts";
-import { nodes, services, shownAt, tasks, usageOf } from "../cluster.ts";
+import { nodes, tasks, usageOf } from "../cluster.ts";
 import { formatCount, formatShare } from "../format.ts";
 import { Stat, Stats } from "../parts/facts.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Meter } from "../parts/meter.tsx";
 import { ProblemCards } from "../parts/problem-card.tsx";
-import { isStale, problems, verdict } from "../problems.ts";
-import { type Tone, worstTone } from "../service-state.ts";
+import { isStale, problems, serviceRows, verdict } from "../problems.ts";
+import { type ServiceRow, type Tone, worstTone } from "../service-state.ts";
 import { VERDICT_TONES } from "../verdict.ts";
 import { NoCluster } from "./no-cluster.tsx";
 import { NodesCard } from "./overview/nodes-card.tsx";
 import { DeploysCard, SolvedCard } from "./overview/recent-cards.tsx";
 import { StacksCard } from "./overview/stacks-card.tsx";
 import { isTrouble, type Summary, summaryOf } from "./overview/summary.ts";
+import { UnwellCard } from "./overview/unwell-card.tsx";
 import { useWeek } from "./overview/week-client.ts";
 
 /** The summary follows the cluster only once a second, because flickering numbers are unreadable. */
 const summary = computed(() => {
-  shownAt.value;
   nodes.ids.value; // The first state shows at once.
   return summaryOf({
     nodes: nodes.peekAll(),
-    services: services.peekAll(),
+    services: serviceRows.value,
     tasks: tasks.peekAll(),
     problems: problems.value,
   });
@@ -38,6 +38,7 @@ export function OverviewView(): JSX.Element {
     <div class="view">
       <Headline summary={shown} />
       <ProblemCards problems={problems.value} />
+      <UnwellCard rows={shown.services} />
       <Totals summary={shown} />
       <div class="columns with-side">
         <div class="stack">
@@ -65,15 +66,17 @@ function Headline({ summary }: { readonly summary: Summary }): JSX.Element {
   );
 }
 
+const isWell = (row: ServiceRow): boolean => row.verdict.isOk && !isTrouble(row);
+
 function sentenceOf({ services, nodes }: Summary): string {
   if (isStale.value) return "The page cannot tell how the services are doing now.";
   const size = `${formatCount(services.length, "service")} on ${formatCount(nodes.length, "node")}`;
   if (problems.value.length === 0 || services.length === 0) return size;
-  const affected = services.filter(isTrouble).length;
+  const affected = services.filter((one) => !isWell(one)).length;
   if (affected === 0)
     return services.length === 1
-      ? "The service is healthy."
-      : `All ${formatCount(services.length, "service")} are healthy.`;
+      ? "The service is well."
+      : `All ${formatCount(services.length, "service")} are well.`;
   return `${affected} of ${formatCount(services.length, "service")} ${affected === 1 ? "is" : "are"} affected.`;
 }
 
@@ -95,8 +98,8 @@ function Totals({ summary }: { readonly summary: Summary }): JSX.Element {
   return (
     <Stats>
       <Count
-        name="Services healthy"
-        part={services.filter((one) => !isTrouble(one)).length}
+        name="Services well"
+        part={services.filter(isWell).length}
         whole={services.length}
         lack={worstTone(services.map(({ tone }) => tone))}
       />

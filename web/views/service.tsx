@@ -33,8 +33,8 @@ export function ServiceView({ name }: { readonly name: string }): JSX.Element {
 
 function ServiceList(): JSX.Element {
   const all = statesOf(() => true).services;
-  const found = all.filter(({ service: { name, stack, image }, word }) =>
-    isFound(name, stack, image, word),
+  const found = all.filter(({ service: { name, stack, image }, word, note }) =>
+    isFound(name, stack, image, word, note),
   );
   return (
     <div class="view">

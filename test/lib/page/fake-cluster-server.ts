@@ -127,9 +127,9 @@ export class FakePage {
   }
 
   /** Puts the cluster in trouble, and tells all open pages. */
-  stage(kind: Trouble): Problem {
+  stage(kind: Trouble, fields: Partial<Problem> = {}): Problem {
     const staged = TROUBLES[kind](this.cluster, Date.now());
-    const problem = { ...staged.problem, id: `${kind}-${this.#problems.length}`, kind };
+    const problem = { ...staged.problem, ...fields, id: `${kind}-${this.#problems.length}`, kind };
     this.#problems = [...this.#problems, problem];
     if (kind === "quorum") this.hasLeader = false;
     this.tell(staged.changes);

@@ -48,7 +48,7 @@ export function SolvedCard({ week }: { readonly week: Week }): JSX.Element {
             <Icon name="check" tone="idle" />
             <div class="grow">
               <a
-                class="solved"
+                class="entry-text"
                 href={formatAddress({ path: "/", params: { at: String(endedMs - 1) } })}
               >
                 {shortDigests(title)}

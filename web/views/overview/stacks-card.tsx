@@ -6,9 +6,10 @@ import { Badge } from "../../parts/badge.tsx";
 import { Card } from "../../parts/card.tsx";
 import { Empty } from "../../parts/empty.tsx";
 import { Icon } from "../../parts/icon.tsx";
+import { type ServiceRow, stateText } from "../../service-state.ts";
 import { portLink } from "../service/port-link.ts";
 import { placesOf, SiteLink } from "../sites/site-link.tsx";
-import { isTrouble, type ServiceRow, type StackRow } from "./summary.ts";
+import { isTrouble, type StackRow } from "./summary.ts";
 
 const MOST_STACKS = 5;
 const MOST_SERVICES = 12;
@@ -72,7 +73,7 @@ function Stack({ stack }: { readonly stack: StackRow }): JSX.Element {
 }
 
 function Service({ row }: { readonly row: ServiceRow }): JSX.Element {
-  const { service, tone, word, count } = row;
+  const { service, tone, verdict, count } = row;
   const { name, stack } = service;
   return (
     <a class="chip" data-tone={tone} href={link(`/services/${name}`)}>
@@ -81,7 +82,7 @@ function Service({ row }: { readonly row: ServiceRow }): JSX.Element {
         {name.startsWith(`${stack}_`) ? name.slice(`${stack}_`.length) : name}
       </span>
       <span class="chip-note">
-        {[word === "Running" ? isTrouble(row) && "Affected" : word, count]
+        {[verdict.state === "well" ? isTrouble(row) && "Affected" : stateText(row), count]
           .filter(Boolean)
           .join(", ")}
       </span>

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { serviceRow, standingOf } from "../../service-state.ts";
 import { liveNode, liveProblem, liveService, liveTask } from "../../testing.ts";
 import { latestDeploys, summaryOf } from "./summary.ts";
 
@@ -9,14 +10,22 @@ const services = [
   liveService({ id: "s3", name: "shop_web", stack: "shop" }),
 ];
 const tasks = services.map(({ id }) => liveTask({ id: `t-${id}`, service: id }));
-const calm = { nodes: [liveNode()], services, tasks, problems: [] };
+const nodeOf = () => liveNode();
+
+function summary(tasks, problems = []) {
+  const own = ({ id }) => tasks.filter(({ service }) => service === id);
+  const rows = services.map((one) =>
+    serviceRow(standingOf(one, own(one), nodeOf, false), nodeOf, problems),
+  );
+  return summaryOf({ nodes: [liveNode()], services: rows, tasks, problems });
+}
 
 test("healthy stacks are in the order of their names, before the services without a stack", () => {
-  const { stacks, nodes } = summaryOf(calm);
+  const { stacks, nodes } = summary(tasks);
   expect(stacks.map(({ name, word }) => `${name} ${word}`)).toEqual([
-    "mail Healthy",
-    "shop Healthy",
-    " Healthy",
+    "mail Well",
+    "shop Well",
+    " Well",
   ]);
   expect(nodes).toMatchObject([{ word: "Ready", tasks: 4 }]);
 });
@@ -25,9 +34,15 @@ test("a crashing service and its stack come first, also while its task runs", ()
   const problems = [
     liveProblem({ services: [{ id: "s3", name: "shop_web" }], evidence: { exitCode: 3 } }),
   ];
-  const [first] = summaryOf({ ...calm, problems }).stacks;
-  expect(first).toMatchObject({ name: "shop", word: "1 crashing", tone: "critical" });
+  const failed = liveTask({ id: "t0", service: "s3", state: "failed", desired: "shutdown" });
+  const [first] = summary([...tasks, failed], problems).stacks;
+  expect(first).toMatchObject({ name: "shop", word: "1 down", tone: "critical" });
   expect(first?.services.map(({ service }) => service.name)).toEqual(["shop_web", "shop_api"]);
+});
+
+test("a stack is starting while one of its services is", () => {
+  const { stacks } = summary(tasks.slice(0, -1));
+  expect(stacks[1]).toMatchObject({ name: "shop", word: "Starting", tone: "busy" });
 });
 
 test("the latest deploys are the events that brought a spec or removed a service", () => {

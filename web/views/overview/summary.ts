@@ -1,21 +1,13 @@
 /** Sums the cluster up for the overview: its stacks with their health, and its totals. */
 
-import type {
-  LiveNode,
-  LiveService,
-  LiveTask,
-  TimelineEvent,
-} from "../../../shared/features/live/protocol.ts";
+import { SERVICE_STATES } from "../../../shared/domain/verdict/verdict.ts";
+import type { LiveNode, LiveTask, TimelineEvent } from "../../../shared/features/live/protocol.ts";
 import type { Problem } from "../../../shared/features/problems/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { type NodeState, nodeState } from "../../node-state.ts";
-import { type ServiceState, serviceState, type Tone } from "../../service-state.ts";
+import { type ServiceRow, type Tone, worstTone } from "../../service-state.ts";
 import { markOf } from "../../task-marks.ts";
-
-export interface ServiceRow extends ServiceState {
-  readonly service: LiveService;
-}
 
 export interface StackRow {
   /** "" for the services that belong to no stack. */
@@ -41,7 +33,7 @@ export interface Summary {
 
 export interface ClusterView {
   readonly nodes: readonly LiveNode[];
-  readonly services: readonly LiveService[];
+  readonly services: readonly ServiceRow[];
   readonly tasks: readonly LiveTask[];
   readonly problems: readonly Problem[];
 }
@@ -62,14 +54,7 @@ function worstFirst<T extends { readonly tone: Tone }>(rows: T[], nameOf: (row: 
 }
 
 export function summaryOf({ nodes, services, tasks, problems }: ClusterView): Summary {
-  const own = groupBy(tasks, ({ service }) => service);
-  const rows = worstFirst(
-    services.map((service) => ({
-      service,
-      ...serviceState(service, own.get(service.id) ?? [], problems),
-    })),
-    ({ service }) => service.name,
-  );
+  const rows = worstFirst([...services], ({ service }) => service.name);
   const stacks = [...groupBy(rows, ({ service }) => service.stack ?? "")].map(stackRow);
   const running = groupBy(
     tasks.filter((task) => markOf(task) === "running"),
@@ -92,20 +77,21 @@ export function summaryOf({ nodes, services, tasks, problems }: ClusterView): Su
 
 /** A stack is as well as its worst service. It says "Down" if all services are, else "1 down". */
 function stackRow([name, services]: readonly [string, readonly ServiceRow[]]): StackRow {
-  const telling = services.find(isTrouble) ?? services.find(({ tone }) => tone === "busy");
-  if (telling !== undefined) {
-    const { word, tone } = telling;
-    const alike = services.filter((one) => one.word === word && one.tone === tone).length;
-    if (alike === services.length || tone === "busy") return { name, services, word, tone };
-    return {
-      name,
-      services,
-      tone,
-      word: `${alike} ${word === "Running" ? "affected" : word.toLowerCase()}`,
-    };
+  const tone = worstTone(services.map((one) => one.tone));
+  return { name, services, tone, word: stackWord(services, tone) };
+}
+
+function stackWord(services: readonly ServiceRow[], tone: Tone): string {
+  const toned = services.filter((one) => one.tone === tone);
+  const rank = ({ verdict }: ServiceRow): number => SERVICE_STATES.indexOf(verdict.state);
+  const [worst] = toned.filter(({ verdict }) => !verdict.isOk).sort((a, b) => rank(a) - rank(b));
+  if (worst === undefined) {
+    if (isTrouble({ tone })) return `${toned.length} affected`;
+    return (toned.find(({ verdict }) => verdict.state === "well") ?? toned[0])?.word ?? "";
   }
-  const runs = services.some(({ tone }) => tone === "good");
-  return { name, services, word: runs ? "Healthy" : "Idle", tone: runs ? "good" : "idle" };
+  const alike = services.filter(({ word, verdict }) => word === worst.word && !verdict.isOk).length;
+  if (alike === services.length || tone === "busy") return worst.word;
+  return `${alike} ${worst.verdict.state}`;
 }
 
 /**

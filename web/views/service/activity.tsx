@@ -10,7 +10,7 @@ import { address, link, moment, setParams } from "../../address-client.ts";
 import { shownAt, usageOf } from "../../cluster.ts";
 import { formatCores, formatMoment, formatWhen } from "../../format.ts";
 import { Card } from "../../parts/card.tsx";
-import type { ServiceState } from "../../service-state.ts";
+import type { ServiceRow } from "../../service-state.ts";
 import { useAnswer } from "../answer-client.ts";
 import { Unanswered } from "../lists.tsx";
 import {
@@ -40,7 +40,7 @@ const RECORD_MS = 60_000;
 
 interface ActivityProps {
   readonly service: LiveService;
-  readonly state: ServiceState;
+  readonly state: ServiceRow;
 }
 
 interface Charts {
@@ -140,7 +140,7 @@ interface Trend {
 function trendsOf(
   { activity, usage }: Charts,
   service: LiveService,
-  state: ServiceState,
+  state: ServiceRow,
 ): readonly Trend[] {
   const { timesMs, running, wanted } = activity;
   const target = { timesMs, values: wanted };

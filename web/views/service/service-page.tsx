@@ -1,5 +1,6 @@
 /** Shows one service: its state and the reason, its charts, tasks, spec and versions. */
 import type { JSX } from "preact";
+import { describeVerdict } from "../../../shared/domain/verdict/verdict.ts";
 import type { LiveService, LiveUpdate } from "../../../shared/features/live/protocol.ts";
 import { link, moment } from "../../address-client.ts";
 import { shownAt, taskName } from "../../cluster.ts";
@@ -10,7 +11,8 @@ import { Icon } from "../../parts/icon.tsx";
 import { PageHeader } from "../../parts/page-header.tsx";
 import { ProblemCards } from "../../parts/problem-card.tsx";
 import { problems } from "../../problems.ts";
-import { isJob, isScheduled, type ServiceState, serviceState } from "../../service-state.ts";
+import { isJob, isScheduled, type ServiceRow, stateText } from "../../service-state.ts";
+import { rowOf } from "../../standings.ts";
 import { Ago, stackPath } from "../lists.tsx";
 import { Runs } from "../schedules/runs.tsx";
 import { tasksOf } from "../service-tasks.ts";
@@ -31,13 +33,16 @@ import { Waiting } from "./waiting.tsx";
 export function ServicePage({ service }: { readonly service: LiveService }): JSX.Element {
   const tasks = tasksOf(service);
   const rows = slotRows(service, tasks, taskName);
-  const state = serviceState(service, tasks, problems.value);
+  const state = rowOf(service, problems.value);
   const failed = lastFailure(tasks, state, shownAt.value);
   const { update } = service;
   const isLive = moment.value === undefined;
   return (
     <div class="view service">
       <Header service={service} state={state} slots={rows.length} />
+      {state.verdict.reason !== "" && (
+        <p class="text">{shortDigests(describeVerdict(state.verdict))}</p>
+      )}
       <ProblemCards problems={state.problems} />
       {failed !== undefined && <LastFailure key={failed.id} task={failed} />}
       {update !== undefined && !isJob(service) && isRecent(update) && (
@@ -69,7 +74,7 @@ function isRecent(update: LiveUpdate): boolean {
 
 interface HeaderProps {
   readonly service: LiveService;
-  readonly state: ServiceState;
+  readonly state: ServiceRow;
   readonly slots: number;
 }
 
@@ -81,7 +86,7 @@ function Header({ service, state, slots }: HeaderProps): JSX.Element {
       parents={[["Services", "/services"], ...(stack ? [[stack, stackPath(stack)] as const] : [])]}
       state={
         <span class="row standing" data-service-state={state.tone}>
-          <Badge tone={state.tone}>{state.word}</Badge> {state.count}
+          <Badge tone={state.tone}>{stateText(state)}</Badge> {state.count}
         </span>
       }
       summary={

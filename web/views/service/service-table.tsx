@@ -2,26 +2,28 @@
 import type { JSX } from "preact";
 import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { formatShortBytes } from "../../../shared/util/size.ts";
-import { services, shownAt, tasks, usageOf } from "../../cluster.ts";
+import { shownAt, usageOf } from "../../cluster.ts";
 import { formatCores, shortDigests } from "../../format.ts";
 import { Badge } from "../../parts/badge.tsx";
 import { Table } from "../../parts/table.tsx";
-import { problems } from "../../problems.ts";
+import { serviceRows } from "../../problems.ts";
+import { type ServiceRow, stateText } from "../../service-state.ts";
 import { Ago, None, ServiceLink, useFirst } from "../lists.tsx";
-import { isTrouble, type ServiceRow, type Summary, summaryOf } from "../overview/summary.ts";
+import { isTrouble, type Summary, summaryOf } from "../overview/summary.ts";
 import { Addresses } from "./addresses.tsx";
 import { capitalized, shortImage } from "./change-words.ts";
 
 /** Redraws the caller once a second instead of on each change, because jumping rows can't be read. */
 export function statesOf(isWanted: (service: LiveService) => boolean): Summary {
-  shownAt.value;
-  services.ids.value;
-  return summaryOf({
-    nodes: [],
-    services: services.peekAll().filter(isWanted),
-    tasks: tasks.peekAll(),
-    problems: problems.value,
-  });
+  const services = serviceRows.value.filter(({ service }) => isWanted(service));
+  return summaryOf({ nodes: [], services, tasks: [], problems: [] });
+}
+
+/** A service that is well has no reason, but a problem such as a failed backup may name it. */
+function reasonOf(row: ServiceRow): string {
+  const { name, reason } = row.verdict;
+  if (reason === "") return (isTrouble(row) && row.problems[0]?.title) || "";
+  return reason.startsWith(name) ? reason : capitalized(reason);
 }
 
 export function ServiceTable({ rows }: { readonly rows: readonly ServiceRow[] }): JSX.Element {
@@ -41,7 +43,7 @@ export function ServiceTable({ rows }: { readonly rows: readonly ServiceRow[] })
         ]}
       >
         {shown.map((row) => (
-          <Row key={row.service.id} {...row} />
+          <Row key={row.service.id} state={row} />
         ))}
       </Table>
       {more}
@@ -49,13 +51,11 @@ export function ServiceTable({ rows }: { readonly rows: readonly ServiceRow[] })
   );
 }
 
-function Row({ service, ...state }: ServiceRow): JSX.Element {
-  const { id, name, image, nextRunMs, waitsFor } = service;
+function Row({ state }: { readonly state: ServiceRow }): JSX.Element {
+  const { service } = state;
+  const { id, name, image, nextRunMs } = service;
   const [cpu, bytes] = usageOf("services", id) ?? [];
-  const [problem] = isTrouble(state) ? state.problems : [];
-  // The title of the service's own problem would only repeat the row's name and state.
-  const reason =
-    (problem?.title.startsWith(`${name} `) ? problem.cause : problem?.title) ?? waitsFor;
+  const reason = reasonOf(state);
   return (
     <tr>
       <th scope="row">
@@ -66,13 +66,9 @@ function Row({ service, ...state }: ServiceRow): JSX.Element {
       </th>
       <td>
         <Badge tone={state.tone} plain>
-          {state.word}
+          {stateText(state)}
         </Badge>
-        {reason !== undefined && (
-          <div class="detail reason wide-only">
-            {shortDigests(problem ? reason : capitalized(reason))}
-          </div>
-        )}
+        {reason !== "" && <div class="detail reason wide-only">{shortDigests(reason)}</div>}
       </td>
       <td class="nowrap">
         {state.count ||

@@ -4,7 +4,7 @@ import { isTerminal } from "../../../shared/domain/task-state.ts";
 import type { LiveService, LiveTask } from "../../../shared/features/live/protocol.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import type { ServiceState } from "../../service-state.ts";
+import type { ServiceRow } from "../../service-state.ts";
 
 export interface SlotRow {
   /** The slot's name: `web.1`, or `web.NODE` for a global service. */
@@ -79,7 +79,7 @@ const RECENT_MS = 10 * 60_000;
 /** Returns the task that failed last, unless that is long over or a problem already has its log. */
 export function lastFailure(
   tasks: readonly LiveTask[],
-  { tone, problems }: ServiceState,
+  { tone, problems }: ServiceRow,
   now: Instant,
 ): LiveTask | undefined {
   if (problems.some(({ evidence }) => evidence.logLines?.length)) return undefined;

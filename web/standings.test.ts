@@ -1,0 +1,22 @@
+import { expect, test } from "vitest";
+import { nodes, services, tasks } from "./cluster.ts";
+import { rowOf } from "./standings.ts";
+import { liveNode, liveService, liveTask } from "./testing.ts";
+
+const set = (table, object) => table.change(new Map([[object.id, object]]));
+
+test("a verdict follows the service's tasks, their nodes, and who awaits its end", () => {
+  const migrate = liveService({ name: "migrate" });
+  const verdict = () => rowOf(migrate, []).verdict;
+  set(nodes, liveNode());
+  set(services, migrate);
+  expect(verdict().state).toBe("starting");
+  set(tasks, liveTask());
+  expect(verdict().state).toBe("well");
+  set(nodes, liveNode({ state: "down" }));
+  expect(verdict().reason).toBe("its node worker-1 is down");
+  set(tasks, liveTask({ state: "complete", desired: "shutdown" }));
+  expect(verdict()).toMatchObject({ state: "ended", isOk: false });
+  set(services, liveService({ id: "s2", labels: { "skep.after": "migrate:completed" } }));
+  expect(verdict()).toMatchObject({ state: "ended", isOk: true });
+});
