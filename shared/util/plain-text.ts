@@ -10,6 +10,13 @@ export function plainLine(text: string, most: number = Number.POSITIVE_INFINITY)
   return plain(text, most, (char) => (/\s/.test(char) ? " " : REPLACEMENT));
 }
 
+/** Cuts a long line in its middle, because the end of an error usually names the cause. */
+export function abridgedLine(text: string, most: number): string {
+  if (text.length <= most) return plainLine(text);
+  const head = Math.floor(most / 3);
+  return plainLine(text.slice(0, head) + CUT + text.slice(text.length - most + head + CUT.length));
+}
+
 /** Keeps line breaks and tabs. */
 export function plainText(text: string, most: number = Number.POSITIVE_INFINITY): string {
   return plain(text, most, (char) => (char === "\n" || char === "\t" ? char : REPLACEMENT));

@@ -4,7 +4,7 @@ import type { DeployNews, EndedProblem, News } from "../../../shared/features/no
 import type { Problem, Severity } from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
-import { plainLine } from "../../../shared/util/plain-text.ts";
+import { abridgedLine, plainLine } from "../../../shared/util/plain-text.ts";
 import { isLostQuorum } from "./lost-quorum.ts";
 
 export interface Message {
@@ -36,7 +36,8 @@ export interface Wording {
 
 const MAX_HEADING = 160;
 const MAX_LINE = 400;
-const MAX_OUTPUT_LINE = 160;
+/** For all lines of a task together. */
+const MAX_OUTPUT = 1_600;
 const SHOWN_LINES = 5;
 const LABELS: Readonly<Record<Severity, string>> = { critical: "Critical", warning: "Warning" };
 
@@ -121,9 +122,21 @@ function tidy({ tone, heading, lines, command, output = [] }: Paragraph): Paragr
   return {
     tone,
     heading: plainLine(heading, MAX_HEADING),
-    lines: lines.filter((line) => line !== "").map((line) => plainLine(line, MAX_LINE)),
+    lines: lines.filter((line) => line !== "").map((line) => abridgedLine(line, MAX_LINE)),
     // A part of a command could do something else than the whole.
     ...(command !== undefined && command.length <= MAX_LINE && { command: plainLine(command) }),
-    output: output.map((line) => plainLine(line, MAX_OUTPUT_LINE)),
+    output: fitted(output),
   };
+}
+
+/** The long lines share the room that the short ones leave. */
+function fitted(lines: readonly string[]): readonly string[] {
+  const lengths = lines.map(({ length }) => length).sort((a, b) => a - b);
+  let room = MAX_OUTPUT;
+  for (const [at, length] of lengths.entries()) {
+    const share = Math.floor(room / (lengths.length - at));
+    if (length > share) return lines.map((line) => abridgedLine(line, share));
+    room -= length;
+  }
+  return lines.map((line) => plainLine(line));
 }

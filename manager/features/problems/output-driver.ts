@@ -6,7 +6,7 @@ import type { Clock } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
-import { plainLine, plainText } from "../../../shared/util/plain-text.ts";
+import { abridgedLine, plainLine, plainText } from "../../../shared/util/plain-text.ts";
 import type { LogBroker } from "../../dispatcher/log-broker/log-broker-server.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
@@ -21,7 +21,7 @@ export interface OutputPorts {
 }
 
 const LINES = 10;
-const MAX_LINE = 300;
+const MAX_LINE = 1_000;
 const MAX_HEALTH_OUTPUT = 1_000;
 const AT_ONCE = 8;
 const TIMEOUT_MS = 2_500;
@@ -93,17 +93,13 @@ export class TaskOutputs {
       sinceMs: 0,
       untilMs: 0,
     };
-    const decoder = new TextDecoder();
     let texts: readonly string[] = [];
     for await (const item of this.#ports.logs.read(
       { serviceIds: [], taskIds: [id] },
       options,
       signal,
     )) {
-      const more = item.lines.slice(-LINES).map(({ data }) => {
-        const text = decoder.decode(data.subarray(0, 4 * MAX_LINE)).trimEnd();
-        return plainLine(text, MAX_LINE).replace(COLOURS, "");
-      });
+      const more = item.lines.slice(-LINES).map(({ data }) => lineOf(data));
       texts = [...texts, ...more].slice(-LINES);
     }
     return texts;
@@ -120,4 +116,12 @@ export class TaskOutputs {
     const output = plainText(last.output.trim(), MAX_HEALTH_OUTPUT);
     return output || `The check printed nothing, and exited with code ${last.exitCode}.`;
   }
+}
+
+/** Of a very long line it decodes only the two ends. */
+function lineOf(data: Uint8Array): string {
+  const most = 4 * MAX_LINE;
+  const parts = data.length > 2 * most ? [data.subarray(0, most), data.subarray(-most)] : [data];
+  const text = parts.map((part) => new TextDecoder().decode(part)).join("…");
+  return abridgedLine(plainLine(text.trimEnd()).replace(COLOURS, ""), MAX_LINE);
 }

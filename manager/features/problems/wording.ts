@@ -2,7 +2,7 @@
 
 import type { Evidence } from "../../../shared/features/problems/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import { plainLine } from "../../../shared/util/plain-text.ts";
+import { abridgedLine, plainLine } from "../../../shared/util/plain-text.ts";
 
 const MAX_NAMED = 3;
 const MAX_NAME = 100;
@@ -29,12 +29,14 @@ const MAX_PRINTED_LINES = 10;
 /** Returns what a user's command printed, as evidence. */
 export function printedIn(error: string): Pick<Evidence, "logLines"> {
   const lines = PRINTED.exec(error)?.[1]?.split("\n").slice(-MAX_PRINTED_LINES);
-  return lines === undefined ? {} : { logLines: lines.map((line) => plainLine(line, MAX_REASON)) };
+  return lines === undefined
+    ? {}
+    : { logLines: lines.map((line) => abridgedLine(line, MAX_REASON)) };
 }
 
 /** Makes the end of a sentence from an error, without what a user's command printed. */
 export function reasonText(text: string): string {
-  const line = plainLine(text.replace(PRINTED, "").trim(), MAX_REASON);
+  const line = abridgedLine(text.replace(PRINTED, "").trim(), MAX_REASON);
   return /[.!?…]$/.test(line) ? line : `${line}.`;
 }
 

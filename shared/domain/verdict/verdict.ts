@@ -7,7 +7,7 @@
 
 import { HELD_REASON } from "../../features/migration/stage.ts";
 import type { Problem, ProblemKind } from "../../features/problems/problem.ts";
-import { plainLine } from "../../util/plain-text.ts";
+import { abridgedLine, plainLine } from "../../util/plain-text.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { describeGap, type NodeOf, type Replicas } from "./replicas.ts";
 
@@ -73,7 +73,7 @@ export function verdictOf(
   const own = byTasks(service, replicas, nodeOf);
   const [state, reason, isOk = false] =
     problem === undefined ? own : byProblem(problem, own, ready, isShort(replicas));
-  const line = plainLine(reason, MAX_REASON).replace(/\.$/, "");
+  const line = abridgedLine(reason, MAX_REASON).replace(/\.$/, "");
   return {
     id,
     name,

@@ -1,7 +1,7 @@
 /** Writes why a wait ended without success, what still serves, and what to do next. */
 import { stripVTControlCharacters } from "node:util";
 import type { StackResult } from "../../../../shared/domain/stack.ts";
-import { plainLine } from "../../../../shared/util/plain-text.ts";
+import { abridgedLine } from "../../../../shared/util/plain-text.ts";
 import type { ServiceProgress } from "./service-progress.ts";
 import { hostnameOf, mustComplete, runs, type Snapshot, slotOf } from "./snapshot.ts";
 import type { StackProgress } from "./stack-progress.ts";
@@ -51,7 +51,7 @@ export function describeOutcome(ending: Ending, evidence: ReadonlyMap<string, Ev
   ];
   return paragraphs
     .filter((lines) => lines.length > 0)
-    .map((lines) => lines.map((line) => plainLine(line, MAX_LINE).trimEnd()).join("\n"))
+    .map((lines) => lines.map((line) => abridgedLine(line, MAX_LINE).trimEnd()).join("\n"))
     .join("\n\n");
 }
 
