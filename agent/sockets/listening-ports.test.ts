@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { isListening, listeningPorts } from "./listening-ports.ts";
+import { notListening } from "../../shared/features/sites/listening.ts";
+import { elsewhereThan, isListening, listeningPorts } from "./listening-ports.ts";
 
 const HEAD = "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid\n";
 const row = (local: string, remote: string, state: string): string =>
@@ -38,4 +39,14 @@ test.each([
 ])("a socket at %s (%s) has the port at %s: %s", (_, hex, address, expected) => {
   const listening = listeningPorts(of("udp", row(`${hex}:0035`, "00000000:0000", "07")));
   expect(isListening(listening, { protocol: "udp", publishedPort: 53, address })).toBe(expected);
+});
+
+test.each([
+  ["", { "41234/tcp": ["127.0.0.11"], "53/udp": ["0.0.0.0"] }],
+  ["", { "80/tcp": ["0.0.0.0"], "81/tcp": ["0.0.0.0"] }],
+  [", except at ::1; make it listen on 0.0.0.0", { "80/tcp": ["::1"] }],
+  [", only on 3000; check the label skep.http", { "3000/tcp": ["0.0.0.0"] }],
+])("a task that does not answer on port 80 gets the advice %j", (advice, sockets) => {
+  const elsewhere = elsewhereThan(new Map(Object.entries(sockets)), 80);
+  expect(notListening(80, elsewhere)).toBe(`does not listen on port 80 yet${advice}`);
 });

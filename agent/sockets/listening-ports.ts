@@ -3,10 +3,12 @@
 import {
   type BindAddress,
   collide,
+  isWildcard,
   parseBindAddress,
 } from "../../shared/domain/network/bind-address.ts";
 import type { BoundPort } from "../../shared/domain/network/port-bindings.ts";
 import { portKey } from "../../shared/domain/published-ports.ts";
+import type { Elsewhere } from "../../shared/features/sites/listening.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { formatIp } from "../../shared/util/ip.ts";
 
@@ -38,6 +40,16 @@ export function isListening(
   const sockets = listening.get(portKey(publishedPort, protocol));
   if (sockets === undefined || address === undefined) return sockets !== undefined;
   return sockets.some((one) => collide(one, address));
+}
+
+/** Says where a task listens that does not answer on this TCP port. */
+export function elsewhereThan(listening: ListeningPorts, port: number): Elsewhere {
+  const addresses = listening.get(portKey(port, "tcp")) ?? [];
+  if (addresses.length > 0) return { addresses: addresses.some(isWildcard) ? [] : addresses, ports: [] };
+  // No edge reaches a port on the loopback, where the name servers listen too.
+  const isOpen = (address: BindAddress): boolean => !/^(127\.|::1$|::ffff:)/.test(address);
+  const open = [...listening].filter(([key, all]) => key.endsWith("/tcp") && all.some(isOpen));
+  return { addresses: [], ports: open.map(([key]) => Number.parseInt(key, 10)).sort((a, b) => a - b) };
 }
 
 /** The kernel prints words of 32 bits in the machine's byte order, which is little-endian. */

@@ -1,7 +1,6 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { notListening } from "../../shared/features/sites/listening.ts";
 import { freePort } from "../../test/lib/free-port.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { awaitListeners, listenersOf } from "./listening-driver.ts";
@@ -30,7 +29,7 @@ async function waiting() {
   onTestFinished(() => clearInterval(ticks));
   const done = awaitListeners({ clock }, [listener], onReason, end.signal);
   const [{ detail }] = await once(said, "reason");
-  expect(detail).toBe(notListening(listener.port));
+  expect(detail).toBe(`does not listen on port ${listener.port} yet`);
   return { listener, end, done };
 }
 
@@ -45,4 +44,21 @@ test("the wait ends with its signal", async () => {
   const { end, done } = await waiting();
   end.abort(new Error("not wanted"));
   await expect(done).rejects.toThrow("not wanted");
+});
+
+test.runIf(process.platform === "linux")("a task at another address is told so", async () => {
+  const server = createServer().listen({ host: "127.0.0.1", port: 0 });
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const { port } = server.address();
+  const clock = new HandClock();
+  const ticks = setInterval(() => void clock.advance(500), 1);
+  onTestFinished(() => clearInterval(ticks));
+  const end = new AbortController();
+  const waiter = { clock, pid: process.pid, dial: async () => undefined };
+  const onReason = (reason: string) => end.abort(new Error(reason));
+  await awaitListeners(waiter, [{ host: "192.0.2.1", port }], onReason, end.signal).catch(String);
+  expect(end.signal.reason.message).toBe(
+    `does not listen on port ${port} yet, except at 127.0.0.1; make it listen on 0.0.0.0`,
+  );
 });

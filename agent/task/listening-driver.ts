@@ -3,6 +3,7 @@
  * edges both wait for RUNNING, so neither gives up an old task for one that can't answer yet.
  */
 
+import { readFile } from "node:fs/promises";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { taskPortsOf } from "../../shared/features/sites/labels.ts";
 import { notListening } from "../../shared/features/sites/listening.ts";
@@ -10,11 +11,20 @@ import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import type { ContainerNetworking, Observed } from "../runtime/runtime.ts";
 import { type Dial, dialDirectly, type TaskPort } from "../sockets/dial/dial-driver.ts";
+import { elsewhereThan, listeningPorts } from "../sockets/listening-ports.ts";
 
 /** A task that takes longer is looked at less often, and says what it waits for. */
 const QUICK_START_MS = 3_000;
 const QUICK_PAUSE_MS = 25;
 const SLOW_PAUSE_MS = 150;
+const REASON_PAUSE_MS = 1_000;
+
+interface Waiter {
+  readonly clock: Clock;
+  readonly dial?: Dial | undefined;
+  /** Of the task's process, if it has a network namespace of its own. */
+  readonly pid?: number | undefined;
+}
 
 /** Returns where the edges will connect. A node without networks has no such place. */
 export function listenersOf(
@@ -33,20 +43,35 @@ export function listenersOf(
 
 /** Has no bound, because the task may be healthy. `skep.update.timeout` ends such an update. */
 export async function awaitListeners(
-  { clock, dial = dialDirectly }: { readonly clock: Clock; readonly dial?: Dial | undefined },
+  { clock, dial = dialDirectly, pid }: Waiter,
   listeners: readonly TaskPort[],
   onReason: (reason: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const slowFrom = clock.now() + QUICK_START_MS;
+  let reasonAt = slowFrom;
   for (const listener of listeners) {
     while (!(await accepts(dial, listener))) {
       signal.throwIfAborted();
       const isSlow = clock.now() >= slowFrom;
-      if (isSlow) onReason(notListening(listener.port));
+      if (clock.now() >= reasonAt) {
+        reasonAt = clock.now() + REASON_PAUSE_MS;
+        onReason(await reasonOf(listener, pid));
+      }
       await sleep(clock, isSlow ? SLOW_PAUSE_MS : QUICK_PAUSE_MS, signal);
     }
   }
+}
+
+async function reasonOf({ port }: TaskPort, pid: number | undefined): Promise<string> {
+  if (!pid) return notListening(port);
+  const tables = ["tcp", "tcp6"].map(async (name) => {
+    // The process may have ended, or the kernel has no IPv6. Then there is no advice to give.
+    const table = await readFile(`/proc/${pid}/net/${name}`, "utf8").catch(() => "");
+    return table.replace(/^/gm, `/proc/net/${name}:`);
+  });
+  const listening = listeningPorts((await Promise.all(tables)).join("\n"));
+  return notListening(port, elsewhereThan(listening, port));
 }
 
 async function accepts(dial: Dial, listener: TaskPort): Promise<boolean> {

@@ -247,7 +247,8 @@ export class TaskSteps {
     };
     const listeners = listenersOf(spec, this.#attached, observed);
     const { clock, network } = this.#host;
-    await awaitListeners({ clock, dial: network?.dial }, listeners, onReason, signal);
+    const pid = this.#attached.networks.length > 0 ? observed.pid : undefined;
+    await awaitListeners({ clock, dial: network?.dial, pid }, listeners, onReason, signal);
   }
 
   async #beforeStop(): Promise<void> {

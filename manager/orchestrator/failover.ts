@@ -9,6 +9,8 @@
  * | beyond 15 s | a task ends once its replacement runs |
  */
 
+import { shellWord } from "../../shared/util/plain-text.ts";
+import { removalOf } from "../../shared/domain/node-removal.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
@@ -124,7 +126,8 @@ function describeAbsence(
   const name = node.description?.hostname ?? node.id;
   const down = `node ${name} is down`;
   if (neverFailsOver(spec)) {
-    const remedy = `if the machine is off: docker node rm ${name}`;
+    const removal = node.role === "manager" ? removalOf(node) : `docker node rm ${shellWord(name)}`;
+    const remedy = `if the machine is off: ${removal}`;
     return `${down}, and with ${FAILOVER_LABEL.name}=never nothing replaces the task; ${remedy}`;
   }
   if (!isOutOfTouch(task, node)) return undefined;

@@ -3,6 +3,7 @@
 import { parseFolderName, shownName, titleOf } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
+import { removalOf } from "../../shared/domain/node-removal.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isPerNode } from "../../shared/domain/service-mode.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
@@ -193,7 +194,7 @@ function waitFor(
   return { kind: "wait", reason, ...(advice?.until !== undefined && { until: advice.until }) };
 }
 
-/** For homes that are up. It prefers a target that has some of the task's data already. */
+/** For homes that are up. */
 function moveAdvice(
   input: VolumeTask,
   homes: readonly VolumeHome[],
@@ -203,11 +204,19 @@ function moveAdvice(
   const idle = own.find(({ node }) => node.spec.Availability !== "active")?.node;
   if (idle !== undefined && new Set(own).size === 1) {
     const word = nodeWord(view.volumes, idle);
-    const volume = homes.find(({ id }) => parseFolderName(id) === undefined)?.id;
-    const move =
-      volume && ` To take the data to another node: \`skep volume move ${volume} NODE\`.`;
-    return `To run it there: \`skep node update --availability active ${word}\`.${move ?? ""}`;
+    const activate = `To run it there: \`skep node update --availability active ${word}\`.`;
+    return [activate, movesAway(input, homes, own)].filter(Boolean).join(" ");
   }
+  return movesAway(input, homes, own);
+}
+
+/** It prefers a target that has some of the task's data already. */
+function movesAway(
+  input: VolumeTask,
+  homes: readonly VolumeHome[],
+  own: readonly SchedulerNode[],
+): string | undefined {
+  const { view } = input;
   // A move sets another volume of its name aside only where the task has some of its data.
   const takesAll = (one: SchedulerNode): boolean =>
     fits(input, one) &&
@@ -256,12 +265,10 @@ export function writerReason({ view, task, needs }: VolumeTask): string | undefi
     if (writer === undefined) continue;
     const node = view.volumes.nodeOf(writer.nodeId);
     const hostname = node === undefined ? writer.nodeId : hostnameOf(node);
-    const wayOut =
-      node?.status.state === "down"
-        ? `If it has ended: \`skep node rm ${node.id}\``
-        : `If both may write: the label ${VOLUME_LABEL.name}=shared`;
     const earlier = `task ${writer.id.slice(0, 12)} on ${hostname}`;
-    return `waits for the end of ${earlier}, which may still write ${titleOf(need.name)}. ${wayOut}`;
+    const reason = `waits for the end of ${earlier}, which may still write ${titleOf(need.name)}`;
+    if (node?.status.state !== "down") return reason;
+    return `${reason}. Two writers damage data, so only if that machine is off: ${removalOf(node)}`;
   }
   return undefined;
 }

@@ -1,6 +1,7 @@
 /** What the moves of ../features/volume-moves and the copies of ../features/volume-copies mean for placements. */
 
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
+import { removalOf } from "../../shared/domain/node-removal.ts";
 import type { Node, Task, VolumeMove } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type NodeId, specRevisionId } from "../../shared/util/ids.ts";
@@ -56,8 +57,9 @@ function reasonOf(move: VolumeMove, name: string, nodeId: NodeId | undefined): s
 function copyReason(records: VolumeRecords, name: string, nodeId?: NodeId): string | undefined {
   for (const copy of records.recordedCopiesOf(name)) {
     const { hostname, role, fate } = copy;
-    if (copy.isInUse && isReachable(records.nodeOf(copy.nodeId)))
-      return `waits for the end of a container on ${hostname}, which may still write volume ${name}. If it never ends: \`skep node rm --force ${copy.nodeId}\``;
+    const node = records.nodeOf(copy.nodeId);
+    if (copy.isInUse && node !== undefined && isReachable(node))
+      return `waits for the end of a container on ${hostname}, which may still write volume ${name}. Two writers damage data, so if it never ends, switch that machine off before ${removalOf(node)}`;
     if (role === "other" && fate && nodeId !== undefined && isAt(copy, nodeId, records.nodeOf))
       return putAwayReason(hostname, name);
   }

@@ -67,8 +67,8 @@ export function siteCertificateFindings(
               command: "skep http ls",
             }
           : {
-              text: "Put a new certificate with its key into the secret.",
-              command: `skep secret set ${shellWord(Secret)} certificate.pem`,
+              text: `Pass a file with a new certificate and its key to \`skep secret set ${shellWord(Secret)}\`.`,
+              command: "skep http ls",
             },
       nodes: [],
     };

@@ -2,6 +2,7 @@
 import type { NextStep } from "../../../shared/features/problems/problem.ts";
 import { formatRoundedDuration } from "../../../shared/util/duration.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
+import { stackOf } from "../stacks/members.ts";
 import { cannotStart } from "./start-errors.ts";
 import type { Failure } from "./streak.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
@@ -43,7 +44,14 @@ export function readLogs({ word }: ServiceScene, text: string): NextStep {
 
 type Explanation = Omit<FailureCause, "kind">;
 
-function outOfMemory({ service, word }: ServiceScene): Explanation {
+/** The next deploy of a stack undoes a change of one of its services. */
+function update({ service, word }: ServiceScene, text: string, flags: string): NextStep {
+  const lasting = stackOf(service) === undefined ? "" : " Change it in the stack's file too.";
+  return { text: text + lasting, command: `skep service update ${flags} ${word}` };
+}
+
+function outOfMemory(scene: ServiceScene): Explanation {
+  const { service } = scene;
   const says = ["runs out of memory"] as const;
   const limit = service.spec.TaskTemplate?.Resources?.Limits?.MemoryBytes;
   if (!limit) {
@@ -54,10 +62,7 @@ function outOfMemory({ service, word }: ServiceScene): Explanation {
   return {
     says,
     cause: `The kernel kills its process: it is out of memory at its limit of ${formatBytes(limit)}.`,
-    next: {
-      text: "Raise its memory limit, or find out why it needs more.",
-      command: `skep service update --limit-memory ${doubled}M ${word}`,
-    },
+    next: update(scene, "Raise its memory limit, or find out why it needs more.", `--limit-memory ${doubled}M`),
   };
 }
 
@@ -80,10 +85,7 @@ function endOfRun(scene: ServiceScene, { err, exitCode, upMs, state }: Failure):
     return {
       says: ["keeps restarting"],
       cause: `Its process exits with code 0 ${when}, and its restart policy starts it again.`,
-      next: {
-        text: "Keep its process in the foreground. If it should run only once, change the policy.",
-        command: `skep service update --restart-condition on-failure ${scene.word}`,
-      },
+      next: update(scene, "Keep its process in the foreground. If it should run only once, change the policy.", "--restart-condition on-failure"),
     };
   }
   return {

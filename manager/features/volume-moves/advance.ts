@@ -1,5 +1,6 @@
 /** Decides a move's next step from the store and the nodes' reports. writes.ts carries it out. */
 
+import { removalOf } from "../../../shared/domain/node-removal.ts";
 import type { MovedVolume, MoveStep, Task, VolumeMove } from "../../../shared/domain/objects.ts";
 import { slotName } from "../../../shared/domain/task-name.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
@@ -51,7 +52,7 @@ function nodeTrouble({ tx, view, move, now }: MoveFacts): Verdict | undefined {
     if (node.status.state !== "down") continue;
     const reason = `${hostname} is down`;
     if (!canGiveUp(move, view.nodeOf))
-      return wait(`${reason}; if it is gone for good: skep node rm ${hostname}`);
+      return wait(`${reason}; if it is gone for good: ${removalOf(node)}`);
     const until = Math.min(node.downSinceMs ?? 0, now) + PATIENCE_MS;
     const isPatient = (move.step === "probing" || move.step === "copying") && now < until;
     return isPatient ? { kind: "wait", reason, until } : write(givenUp(move, reason, now));

@@ -202,7 +202,7 @@ describe("a task waits for its home", () => {
       ? ""
       : detail.includes("drain")
         ? `To run it there: \`skep node update --availability active host-${home}\`. ` +
-          "To take the data to another node: `skep volume move data NODE`. "
+          "To take the data to another node: `skep volume move data host-d`. "
         : "To take the data to another node: `skep volume move data host-d`. ";
     expect(cluster.reasonOf("db")).toBe(
       `waits for volume data on host-${home} (${detail}). ${move}To start without the data: ` +
