@@ -45,11 +45,15 @@ export function isListening(
 /** Says where a task listens that does not answer on this TCP port. */
 export function elsewhereThan(listening: ListeningPorts, port: number): Elsewhere {
   const addresses = listening.get(portKey(port, "tcp")) ?? [];
-  if (addresses.length > 0) return { addresses: addresses.some(isWildcard) ? [] : addresses, ports: [] };
+  if (addresses.length > 0)
+    return { addresses: addresses.some(isWildcard) ? [] : addresses, ports: [] };
   // No edge reaches a port on the loopback, where the name servers listen too.
   const isOpen = (address: BindAddress): boolean => !/^(127\.|::1$|::ffff:)/.test(address);
   const open = [...listening].filter(([key, all]) => key.endsWith("/tcp") && all.some(isOpen));
-  return { addresses: [], ports: open.map(([key]) => Number.parseInt(key, 10)).sort((a, b) => a - b) };
+  return {
+    addresses: [],
+    ports: open.map(([key]) => Number.parseInt(key, 10)).sort((a, b) => a - b),
+  };
 }
 
 /** The kernel prints words of 32 bits in the machine's byte order, which is little-endian. */

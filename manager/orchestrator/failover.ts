@@ -9,10 +9,9 @@
  * | beyond 15 s | a task ends once its replacement runs |
  */
 
-import { shellWord } from "../../shared/util/plain-text.ts";
-import { removalOf } from "../../shared/domain/node-removal.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
+import { removalOf } from "../../shared/domain/node-removal.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { rangeOf } from "../../shared/domain/replica-range.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -20,6 +19,7 @@ import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
+import { shellWord } from "../../shared/util/plain-text.ts";
 import { isScheduled } from "../features/cron/labels.ts";
 import type { FrozenTx } from "../store/types.ts";
 import { clusterWaits, homedVolumesOf, waitsFor } from "../volumes/policy.ts";

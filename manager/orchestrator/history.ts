@@ -5,6 +5,8 @@
  */
 
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
+import { isSameSpec } from "../../shared/domain/same-spec.ts";
+import { withForceUpdateOf } from "../../shared/domain/spec-parts.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
@@ -22,6 +24,15 @@ export function historyOf({ history, specVersion }: Service): readonly number[] 
 
 export function isFinished(service: Service): boolean {
   return historyOf(service).at(-1) === service.specVersion;
+}
+
+/** True if the service's unfinished update only replaces its tasks, with the same settings. */
+export function isOnlyRestarted(tx: ReadTx, service: Service): boolean {
+  const version = historyOf(service).at(-1) ?? service.specVersion;
+  const finished = tx.get("specRevision", specRevisionId(service.id, version))?.spec;
+  return (
+    finished !== undefined && isSameSpec(withForceUpdateOf(service.spec, finished), service.spec)
+  );
 }
 
 /** A rollback is in the history from its start, so its status tells. */

@@ -1,11 +1,12 @@
 /** Shows problems: what is wrong, since when, why, the next step, and the evidence. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import type {
-  Consequence,
-  Evidence,
-  Problem,
-  RecentDeploy,
+import {
+  type Consequence,
+  type Evidence,
+  type Problem,
+  type RecentDeploy,
+  versionText,
 } from "../../shared/features/problems/problem.ts";
 import { formatDuration } from "../../shared/util/duration.ts";
 import { link } from "../address-client.ts";
@@ -150,7 +151,7 @@ function Deploy({ deploy }: { readonly deploy: RecentDeploy }): JSX.Element {
     <p class="muted small">
       {version === 1
         ? `It began after the service was created (${when}).`
-        : `It began after the deploy of version ${version} (${when})${what}`}
+        : `It began after the deploy of ${versionText(deploy)} (${when})${what}`}
     </p>
   );
 }

@@ -1,6 +1,11 @@
 /** Words one problem: its title, and below it since when, why, the evidence and the next step. */
 
-import type { Evidence, Problem, Severity } from "../../../shared/features/problems/problem.ts";
+import {
+  type Evidence,
+  type Problem,
+  type Severity,
+  versionText,
+} from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
@@ -82,7 +87,7 @@ function evidenceLines(evidence: Evidence, nowMs: Instant, style: Style): readon
 function deployText(deploy: NonNullable<Evidence["deploy"]>, nowMs: Instant): string {
   const by = deploy.by === undefined ? "" : ` by ${deploy.by}`;
   const changed = deploy.changed.length === 0 ? "" : `: ${deploy.changed.join(", ")}`;
-  return `version ${deploy.version}${by}, ${formatAge(nowMs - deploy.atMs)} ago${changed}`;
+  return `${versionText(deploy)}${by}, ${formatAge(nowMs - deploy.atMs)} ago${changed}`;
 }
 
 function consequenceLines({ consequences }: Problem, style: Style): readonly string[] {

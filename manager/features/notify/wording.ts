@@ -1,7 +1,11 @@
 /** Words a message for people. The formats add their own markup, and escape every text. */
 
 import type { DeployNews, EndedProblem, News } from "../../../shared/features/notify/message.ts";
-import type { Problem, Severity } from "../../../shared/features/problems/problem.ts";
+import {
+  type Problem,
+  type Severity,
+  versionText,
+} from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { abridgedLine, plainLine } from "../../../shared/util/plain-text.ts";
@@ -64,7 +68,7 @@ function started(problem: Problem, label: string, { manager }: News, now: Instan
   const { deploy, healthOutput, logLines = [] } = evidence;
   const by = deploy?.by === undefined ? "" : ` by ${deploy.by}`;
   const changed = deploy?.changed.length ? ` (${deploy.changed.join("; ")})` : "";
-  const after = deploy ? `, after the deploy of version ${deploy.version}${by}${changed}` : "";
+  const after = deploy ? `, after the deploy of ${versionText(deploy)}${by}${changed}` : "";
   const health = healthOutput?.trim().split("\n").slice(0, SHOWN_LINES) ?? [];
   return {
     tone: severity,

@@ -62,7 +62,11 @@ function outOfMemory(scene: ServiceScene): Explanation {
   return {
     says,
     cause: `The kernel kills its process: it is out of memory at its limit of ${formatBytes(limit)}.`,
-    next: update(scene, "Raise its memory limit, or find out why it needs more.", `--limit-memory ${doubled}M`),
+    next: update(
+      scene,
+      "Raise its memory limit, or find out why it needs more.",
+      `--limit-memory ${doubled}M`,
+    ),
   };
 }
 
@@ -85,7 +89,11 @@ function endOfRun(scene: ServiceScene, { err, exitCode, upMs, state }: Failure):
     return {
       says: ["keeps restarting"],
       cause: `Its process exits with code 0 ${when}, and its restart policy starts it again.`,
-      next: update(scene, "Keep its process in the foreground. If it should run only once, change the policy.", "--restart-condition on-failure"),
+      next: update(
+        scene,
+        "Keep its process in the foreground. If it should run only once, change the policy.",
+        "--restart-condition on-failure",
+      ),
     };
   }
   return {

@@ -7,6 +7,7 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import type { VolumeRecords } from "../../volumes/records.ts";
+import type { StackHistory } from "../stacks/versions.ts";
 
 /** Something that is wrong now. The ledger gives it an id, or finds the problem that it continues. */
 export interface Finding extends Omit<Problem, "id" | "endedMs"> {
@@ -25,6 +26,8 @@ export interface Scene {
   readonly tx: ReadTx;
   /** One for the pass, because it may have to index all services. */
   readonly volumes: VolumeRecords;
+  /** Reads the history once in a pass. */
+  historyOf(stack: string): StackHistory;
   readonly views: ViewReader;
   readonly now: Instant;
   /**

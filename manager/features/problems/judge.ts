@@ -2,6 +2,7 @@
 
 import { isNearlyFull, type NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import { isEdge } from "../../../shared/features/sites/edge-nodes.ts";
+import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
@@ -11,6 +12,7 @@ import type { ViewReader } from "../../topics/duty-views.ts";
 import { recordsOf } from "../../volumes/records.ts";
 import { certificatesOf } from "../sites/certificates/status.ts";
 import { EDGE_REPORTS } from "../sites/edge-reports.ts";
+import { historyOfStack, type StackHistory } from "../stacks/versions.ts";
 import { BACKUPS_VIEW } from "../volume-backups/listings.ts";
 import { COPIES_VIEW } from "../volume-copies/copies-loop.ts";
 import { MOVES } from "../volume-moves/moves-loop.ts";
@@ -136,9 +138,11 @@ export class Judge {
       for (const subject of [...aliases, ...subjects]) open.add(`${problem.kind} ${subject}`);
       for (const alias of aliases) keys.set(alias, key);
     }
+    const histories = new Map<string, StackHistory>();
     return {
       tx,
       volumes: recordsOf(tx),
+      historyOf: (stack) => cached(histories, stack, () => historyOfStack(tx, stack)),
       views,
       now,
       outputs,

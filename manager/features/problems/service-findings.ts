@@ -94,18 +94,19 @@ function keyOf(scene: EvidenceScene, { service, trouble }: Troubled): string {
 }
 
 function findingOf(
-  { tx, outputs }: EvidenceScene,
+  scene: EvidenceScene,
   key: string,
   alike: readonly Troubled[],
   followers: readonly CheckedService[],
 ): Finding {
+  const { tx, outputs } = scene;
   const byName = (a: CheckedService, b: CheckedService): number =>
     compareNames(nameOf(a), nameOf(b));
   const members = alike.toSorted((a, b) => a.trouble.sinceMs - b.trouble.sinceMs || byName(a, b));
   const { service, trouble } = members[0] as Troubled;
   const { says, witness, sinceMs, specVersion = service.specVersion } = trouble;
   const output = witness && outputs.get(witness);
-  const deploy = deployBefore(tx, service, specVersion, sinceMs);
+  const deploy = deployBefore(scene, service, specVersion, sinceMs);
   const nodeIds = new Set(members.flatMap((one) => one.trouble.nodeId ?? []));
   const nodes = [...nodeIds].flatMap((id) => tx.get("node", id) ?? []).map(nodeSubject);
   const ports = [...new Set(members.flatMap((one) => one.trouble.port ?? []))];

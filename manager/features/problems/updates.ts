@@ -1,16 +1,23 @@
 /** Finds updates that a failure has stopped or undone, and the deploy before a trouble. */
 
 import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
-import type { Service } from "../../../shared/domain/objects.ts";
-import type { RecentDeploy } from "../../../shared/features/problems/problem.ts";
+import type { Service, StackVersion } from "../../../shared/domain/objects.ts";
+import {
+  type NextStep,
+  type RecentDeploy,
+  versionText,
+} from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
-import { plainLine } from "../../../shared/util/plain-text.ts";
+import { plainLine, shellWord } from "../../../shared/util/plain-text.ts";
+import { isOnlyRestarted } from "../../orchestrator/history.ts";
 import { rollbackOf } from "../../orchestrator/next-spec.ts";
 import { changedFields } from "../../orchestrator/spec-changes.ts";
 import { nameKey } from "../../store/schema.ts";
-import type { ReadTx } from "../../store/types.ts";
+import { stackOf } from "../stacks/members.ts";
 import { causeOf } from "./failure-cause.ts";
+import type { Scene } from "./finding.ts";
+import { type StackOrigin, stackOriginOf } from "./stack-versions.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 import { sentence } from "./wording.ts";
 
@@ -31,23 +38,19 @@ export function updateTrouble(
   scene: ServiceScene,
   other: Trouble | undefined,
 ): Trouble | undefined {
-  const { tx, now, service, word } = scene;
+  const { tx, now, service } = scene;
   const { updateStatus: status, specVersion } = service;
   if (status === undefined) return undefined;
   const isPaused = status.state === "paused" || status.state === "rollback_paused";
   const why = BY_FAILURE.exec(status.message)?.[1];
   if (isPaused && why !== undefined) {
     const isBack = status.state === "rollback_paused";
-    const undo = service.previousSpec !== undefined && !isBack;
+    const origin = originOf(scene, specVersion);
     return {
-      ...failedBecause(scene, specVersion, why, other),
+      ...failedBecause(scene, specVersion, origin, why, other),
       says: [isBack ? "has paused its rollback" : "has paused its update"],
-      next: undo
-        ? {
-            text: "Go back to the version before, or deploy a fixed one.",
-            command: `skep update abort ${word}`,
-          }
-        : { text: "Deploy a version that works.", command: `skep service history ${word}` },
+      needsAction: true,
+      next: origin === undefined ? undoUpdate(scene, isBack) : undoDeploy(origin),
     };
   }
   if (!status.state.startsWith("rollback")) return undefined;
@@ -55,20 +58,61 @@ export function updateTrouble(
   if (revision === undefined || rollbackOf(revision) !== "automatic") return undefined;
   const isLeftOver = other !== undefined && (other.specVersion ?? specVersion) === specVersion;
   if (isLeftOver || Math.abs(now - revision.meta.createdMs) > ROLLED_BACK_MS) return undefined;
+  const origin = originOf(scene, specVersion - 1);
   return {
-    ...failedBecause(scene, specVersion - 1, why ?? "", undefined),
+    ...failedBecause(scene, specVersion - 1, origin, why ?? "", undefined),
     sinceMs: revision.meta.createdMs,
     says: ["has rolled back its update"],
-    next: {
-      text: "The version before runs again. Fix the cause, then deploy again.",
-      command: `skep service history ${word}`,
-    },
+    next: afterRollback(scene, origin),
   };
+}
+
+function originOf(scene: ServiceScene, version: number): StackOrigin | undefined {
+  const { tx, service } = scene;
+  const revision = tx.get("specRevision", specRevisionId(service.id, version));
+  const origin = revision && stackOriginOf(scene, revision);
+  if (revision === undefined || origin === undefined) return undefined;
+  // A version that has run for long is not to blame for a restart that fails.
+  const isProven =
+    origin.first.sinceMs < revision.meta.createdMs - JUST_BEFORE_MS &&
+    version === service.specVersion &&
+    isOnlyRestarted(tx, service);
+  return isProven ? undefined : origin;
+}
+
+function undoUpdate({ service, word }: ServiceScene, isBack: boolean): NextStep {
+  if (isBack || service.previousSpec === undefined)
+    return { text: "Deploy a version that works.", command: `skep service history ${word}` };
+  const text = "Go back to the version before, or deploy a fixed one.";
+  return { text, command: `skep update abort ${word}` };
+}
+
+/** The command names the version, so that it does the same when it is pasted late, or twice. */
+function undoDeploy({ stack, lastGood }: StackOrigin): NextStep {
+  const word = shellWord(stack);
+  if (lastGood === undefined) {
+    const text = "The stack has no version to go back to. Fix the cause, then deploy again.";
+    return { text, command: `skep stack history ${word}` };
+  }
+  return {
+    text: `Take the stack back to its version ${lastGood.version}, or deploy a fixed one.`,
+    command: `skep stack rollback ${word} --to ${lastGood.version}`,
+  };
+}
+
+function afterRollback({ word }: ServiceScene, origin: StackOrigin | undefined): NextStep {
+  const text = "The version before runs again. Fix the cause, then deploy again.";
+  if (origin === undefined) return { text, command: `skep service history ${word}` };
+  if (origin.isBack || origin.lastGood === undefined)
+    return { text, command: `skep stack history ${shellWord(origin.stack)}` };
+  const next = undoDeploy(origin);
+  return { ...next, text: `Only this service has gone back. ${next.text}` };
 }
 
 function failedBecause(
   scene: ServiceScene,
   specVersion: number,
+  origin: StackOrigin | undefined,
   why: string,
   other: Trouble | undefined,
 ): Omit<Trouble, "says" | "next"> {
@@ -78,13 +122,27 @@ function failedBecause(
   const current = isOfUpdate ? other : undefined;
   const { sharedKey: _, ...found } = current ?? failed ?? { cause: "", sharedKey: "" };
   const unexplained = why.startsWith("no new task") ? sentence(why) : "A new task failed.";
+  const named = versionText(versionsOf(scene.service, specVersion, origin?.first));
   return {
     ...found,
     kind: "update",
     cause:
-      found.cause === "" ? unexplained : `Version ${specVersion} does not work. ${found.cause}`,
+      found.cause === "" ? unexplained : `${sentence(`${named} does not work`)} ${found.cause}`,
     sinceMs: current?.sinceMs ?? scene.service.meta.updatedMs,
     specVersion,
+  };
+}
+
+function versionsOf(
+  service: Service,
+  version: number,
+  deploy: StackVersion | undefined,
+): Pick<RecentDeploy, "version" | "stack" | "stackVersion"> {
+  const stack = stackOf(service);
+  return {
+    version,
+    ...(stack !== undefined && { stack: plainLine(stack, MAX_CHANGE) }),
+    ...(deploy && { stackVersion: deploy.version }),
   };
 }
 
@@ -114,17 +172,19 @@ export function stuckHoldTrouble(scene: ServiceScene): Trouble | undefined {
     says: [waitsFor === undefined ? "cannot go on with its update" : "cannot start yet"],
     cause: sentence(`it ${hold.reason}`),
     sinceMs: hold.sinceMs,
+    needsAction: true,
     next: { text: "Fix the service that it waits for.", command: `skep why ${word}` },
   };
 }
 
 /** Returns undefined if that version was not deployed just before the trouble. */
 export function deployBefore(
-  tx: ReadTx,
+  scene: Scene,
   service: Service,
   version: number,
   sinceMs: Instant,
 ): RecentDeploy | undefined {
+  const { tx } = scene;
   const revision = tx.get("specRevision", specRevisionId(service.id, version));
   if (revision === undefined) return undefined;
   const atMs = revision.meta.createdMs;
@@ -139,7 +199,7 @@ export function deployBefore(
   const before = previous ?? earlier.at(-1)?.spec ?? (wentBack ? service.spec : undefined);
   const fields = version === 1 || before === undefined ? [] : changedFields(before, revision.spec);
   return {
-    version,
+    ...versionsOf(service, version, stackOriginOf(scene, revision)?.writer),
     atMs,
     ...(revision.client && { by: plainLine(revision.client, MAX_CHANGE) }),
     changed: fields.slice(0, MAX_CHANGES).map((field) => plainLine(field, MAX_CHANGE)),

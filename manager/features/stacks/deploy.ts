@@ -19,6 +19,7 @@ import { isOneOffJob, modeOf } from "../../orchestrator/policy.ts";
 import { checkManagersKnow, managersLevel } from "../../store/managers-level.ts";
 import { KINDS, nameKey } from "../../store/schema.ts";
 import { keepVolumes, withBorrowedVolumes } from "../image-volumes/deploy.ts";
+import { failingIn } from "./failing.ts";
 import { ensureFile } from "./file-writes.ts";
 import { adoptVolumes } from "./found-volumes.ts";
 import { membersOf, nameOf, ownObject } from "./members.ts";
@@ -49,7 +50,7 @@ export function deployStack(document: unknown): ClusterAct {
 
 function apply(write: StackWrite, deploy: Deploy): StackResult {
   const { tx, stack, outcome } = write;
-  const history = historyOfStack(tx, stack);
+  const history = historyOfStack(tx, stack, failingIn(write));
   const listed = new Set(deploy.documents.service.map(({ Name }) => nameKey(Name)));
   const isUnlisted = (service: Service): boolean => !listed.has(nameKey(nameOf(service)));
   if (deploy.prunes) removeServices(write, isUnlisted);

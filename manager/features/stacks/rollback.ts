@@ -21,6 +21,7 @@ import { KINDS } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { withPresentVolumes } from "../../volumes/lasting-mounts.ts";
 import { differenceOf } from "./difference.ts";
+import { failingIn } from "./failing.ts";
 import { reviveFile } from "./file-writes.ts";
 import { membersOf, nameOf, ownObject, stackOf } from "./members.ts";
 import { ensureNetwork } from "./network-writes.ts";
@@ -66,7 +67,7 @@ export function checkStoresVersions(tx: ReadTx): void {
 
 function apply(write: StackWrite, to: number | undefined): StackRollback {
   const { tx, stack, outcome } = write;
-  const history = historyOfStack(tx, stack);
+  const history = historyOfStack(tx, stack, failingIn(write));
   const target = chooseTarget(stack, history, to);
   const { version } = target;
   // No update changes a service's mode, so such a service is made anew.

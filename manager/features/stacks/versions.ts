@@ -42,7 +42,14 @@ export interface StackHistory {
 
 type Origin = Pick<StackVersion, "cause" | "client" | "sinceMs">;
 
-export function historyOfStack(tx: ReadTx, stack: string): StackHistory {
+type IsFailing = (service: Service) => boolean;
+
+/** @param isFailing knows of the failures that have paused no update */
+export function historyOfStack(
+  tx: ReadTx,
+  stack: string,
+  isFailing: IsFailing = () => false,
+): StackHistory {
   // The versions of a removed stack are about to be forgotten.
   const kept = hasMembers(tx, stack) ? tx.by("stackVersion", "stack", stack) : [];
   const versions = kept.toSorted((a, b) => a.version - b.version);
@@ -72,17 +79,22 @@ export function historyOfStack(tx: ReadTx, stack: string): StackHistory {
     versions,
     stored: kept.length,
     endsUndeployed: versions.length > deployed,
-    endsUnfinished: isUnfinished(services, versions[Math.max(kept.length, 2) - 2]),
+    endsUnfinished: isUnfinished(services, versions[Math.max(kept.length, 2) - 2], isFailing),
   };
 }
 
 /** Counts only what has changed since `before`: an old fault says nothing about later versions. */
-function isUnfinished(services: readonly Service[], before: StackVersion | undefined): boolean {
+function isUnfinished(
+  services: readonly Service[],
+  before: StackVersion | undefined,
+  isFailing: IsFailing,
+): boolean {
   const hasHolds = services.some(({ hold }) => hold !== undefined);
-  return services.some(({ spec, hold, updateStatus }) => {
+  return services.some((service) => {
+    const { spec, hold, updateStatus } = service;
     const isAwaitedJob = hasHolds && runsToAnEnd(spec);
     const waits = hold !== undefined || updateStatus?.state === "paused" || isAwaitedJob;
-    return waits && !runsAsIn(before, spec);
+    return (waits || isFailing(service)) && !runsAsIn(before, spec);
   });
 }
 
@@ -157,6 +169,10 @@ function ownFiles(
     .sort((a, b) => a.age - b.age);
   const all = [...named.map(({ file }) => file), ...declared];
   return [...new Map(all.map((file) => [`${file.kind} ${file.name}`, file])).values()];
+}
+
+export function isDeployed({ cause }: StackVersion): boolean {
+  return cause !== CHANGED;
 }
 
 export function isOwnFile({ files }: Pick<StackVersion, "files">, file: StackFile): boolean {

@@ -74,11 +74,27 @@ export interface Evidence {
 }
 
 export interface RecentDeploy {
+  /** The service's own, as in `skep service history`. */
   readonly version: number;
+  /** The stack that the service belongs to. */
+  readonly stack?: string;
+  /** As in `skep stack history`. Absent if the change was no deploy of the stack. */
+  readonly stackVersion?: number;
   readonly atMs: Instant;
   readonly by?: string;
   /** What it changed, like "Image shop:4 → shop:5", but no variable's value. Empty for version 1. */
   readonly changed: readonly string[];
+}
+
+/** Like "version 5 of the stack shop". A stack's service has two numbers, so the text says which. */
+export function versionText(
+  deploy: Pick<RecentDeploy, "version" | "stack" | "stackVersion">,
+): string {
+  const { version, stack, stackVersion } = deploy;
+  if (stack === undefined) return `version ${version}`;
+  return stackVersion === undefined
+    ? `version ${version} of the service`
+    : `version ${stackVersion} of the stack ${stack}`;
 }
 
 export interface Consequence {
