@@ -11,7 +11,6 @@ import { Empty } from "./parts/empty.tsx";
 import type { IconName } from "./parts/icon.tsx";
 import { clusterName, isStale, problems, verdict } from "./problems.ts";
 import { type Destination, SideBar } from "./side-bar.tsx";
-import { MapView } from "./views/map.tsx";
 import { OverviewView } from "./views/overview.tsx";
 import { TimelineStrip } from "./views/timeline-strip.tsx";
 
@@ -32,7 +31,11 @@ interface View {
 
 const VIEWS: Readonly<Record<string, View>> = {
   "": { title: "Overview", icon: "overview", load: async () => OverviewView },
-  nodes: { title: "Nodes", icon: "node", load: async () => MapView },
+  nodes: {
+    title: "Nodes",
+    icon: "node",
+    load: async () => (await import("./views/map.tsx")).MapView,
+  },
   stacks: {
     title: "Stacks",
     icon: "stack",
@@ -82,7 +85,6 @@ const VIEWS: Readonly<Record<string, View>> = {
   },
 };
 
-/** The map is part of the first load, but the view of one node is not. */
 const NODE: View = {
   title: "Nodes",
   load: async () => (await import("./views/node.tsx")).NodeView,
