@@ -67,9 +67,7 @@ function VerdictLink(): JSX.Element {
   return (
     <a class="verdict" href={link("/")} data-verdict={kind} data-tone={tone}>
       <Icon name={tone} />
-      <span class="clip" aria-live="polite" title={text}>
-        {text}
-      </span>
+      <span aria-live="polite">{text}</span>
     </a>
   );
 }

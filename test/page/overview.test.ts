@@ -87,6 +87,10 @@ describe.skipIf(unavailable("chromium"))("the overview", () => {
     const { title } = server.stage("waiting-tasks");
     await page.locator('[data-verdict="warning"]').waitFor();
     server.solve();
+    await page.getByRole("heading", { name: "metrics_loki is degraded" }).waitFor();
+    const { id } = [...server.cluster.tasks.values()].find(({ node }) => node === "");
+    const [node] = server.cluster.nodes.keys();
+    server.tell(server.cluster.change(id, { node, state: "running" }));
     await page.locator('[data-verdict="ok"]').waitFor();
     expect(await page.locator("[data-problem]").count()).toBe(0);
     await region("Solved problems").getByText(title).waitFor();
