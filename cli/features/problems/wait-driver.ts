@@ -21,8 +21,6 @@ import {
 const READ_MS = 1_000;
 const POLL_MS = 500;
 const ANSWER_MS = 5_000;
-/** A crash loop of short runs ends some 25 s after a cure that does not change the task. */
-const OUTLAST_MS = 45_000;
 
 export interface Outlook {
   /** Those of the services that have not arrived. */
@@ -66,12 +64,13 @@ export async function outlastProblems(
   deadline: Instant,
   say: (line: string) => void,
 ): Promise<void> {
-  const end = Math.min(deadline, context.now() + OUTLAST_MS);
+  const began = context.now();
   const said = new Set<string>();
   while (true) {
     const left = leftOver(await readProblems(context), services);
-    const ending = left.filter(({ ends }) => ends).map(({ problem }) => problem);
-    if (ending.length === 0 || context.now() >= end) {
+    const now = context.now();
+    const ending = left.filter(({ waitMs }) => now - began < waitMs).map(({ problem }) => problem);
+    if (ending.length === 0 || now >= deadline) {
       for (const { problem } of left) {
         say(`warning: \`skep status\` still lists a problem: ${plainLine(problem.title)}`);
       }

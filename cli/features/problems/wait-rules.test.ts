@@ -48,14 +48,19 @@ const back = { UpdateStatus: { State: "rollback_completed" } };
 
 // biome-ignore format: a row a case
 test.each([
-  ["crash-loop", { ID: "db" }, [true]],
+  ["crash-loop", { ID: "db" }, [45_000]],
   ["crash-loop", { ID: "other" }, []],
   ["failed-backup", { ID: "db" }, []],
   ["lost-node", { ID: "db" }, []],
-  ["failed-job", { ID: "db", Spec: { Labels: { "skep.cron": "@daily" } } }, [false]],
-  ["update", { ID: "db", ...back, PreviousSpec: {} }, [true]],
-  ["update", { ID: "db", ...back }, [false]],
-  ["update", { ID: "db", UpdateStatus: { State: "paused" } }, [false]],
-])("after a success, a problem of the kind %s of %j is outlasted: %j", (kind, deployed, ends) => {
-  expect(leftOver([{ ...GONE, kind }], [deployed]).map((one) => one.ends)).toEqual(ends);
+  ["failed-job", { ID: "db", Spec: { Labels: { "skep.cron": "@daily" } } }, [0]],
+  ["update", { ID: "db", ...back, PreviousSpec: {} }, [45_000]],
+  ["update", { ID: "db", ...back }, [0]],
+  ["update", { ID: "db", UpdateStatus: { State: "paused" } }, [0]],
+])("after a success, a problem of the kind %s of %j gets %j ms", (kind, deployed, waits) => {
+  const problem = { kind, services: GONE.services };
+  expect(leftOver([problem], [deployed]).map(({ waitMs }) => waitMs)).toEqual(waits);
+});
+
+test("after a success, a problem that needs a person gets only the time to leave the list", () => {
+  expect(leftOver([GONE], [{ ID: "db" }])).toMatchObject([{ waitMs: 12_000 }]);
 });

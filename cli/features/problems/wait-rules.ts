@@ -8,6 +8,8 @@ import type { Obstacle } from "../../rollout.ts";
 
 /** A problem stays in a follower's list for about 5 s after its cure. */
 export const LINGER_MS = 6_000;
+/** A crash loop of short runs ends some 25 s after a cure that does not change the task. */
+const OUTLAST_MS = 45_000;
 
 export interface Awaited {
   readonly id: string;
@@ -87,15 +89,17 @@ export function hindering(problems: readonly Problem[], services: readonly Await
 /** A removed service has only its id. */
 export type Deployed = Pick<ApiService, "ID"> & Partial<ApiService>;
 
-/** Returns the problems of these services' tasks, and whether each will end by itself. */
+/** Returns the problems of these services' tasks, and how long each may take to end. */
 export function leftOver(
   problems: readonly Problem[],
   services: readonly Deployed[],
-): readonly { readonly problem: Problem; readonly ends: boolean }[] {
+): readonly { readonly problem: Problem; readonly waitMs: number }[] {
   return problems.flatMap((problem) => {
     const named = services.filter(({ ID }) => names(problem, ID));
     if (named.length === 0 || !OF_TASKS.includes(problem.kind)) return [];
-    return { problem, ends: named.some((service) => mayEnd(problem, service)) };
+    if (!named.some((service) => mayEnd(problem, service))) return { problem, waitMs: 0 };
+    // Time does not cure what needs a person: either the deploy has ended it, or it stays.
+    return { problem, waitMs: problem.needsAction ? 2 * LINGER_MS : OUTLAST_MS };
   });
 }
 
