@@ -7,6 +7,7 @@ import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
 import { theCluster } from "../../store/the-cluster.ts";
+import { renewAdvice } from "../sites/certificates/status.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
 import { gistOf, hashOf, namesOf, sentence } from "./wording.ts";
 
@@ -33,13 +34,15 @@ export function siteCertificateFindings(
   statuses: ReadonlyMap<string, CertificateStatus>,
 ): readonly Finding[] {
   const troubled = [...statuses].flatMap(([host, status]) => {
-    const { State, Source, NotAfter, Problem } = status;
+    const { State, Source, Secret = "", NotAfter, Problem } = status;
     const endMs = NotAfter === undefined ? undefined : Date.parse(NotAfter);
     const endsSoon = Source === "secret" && endMs !== undefined && endMs - scene.now < OWN_MS;
     const isBad = State === "waiting" ? false : State === "expired" || Problem !== undefined;
     if (!(isBad || endsSoon) || !scene.hasLasted("certificate", `site ${host}`, SITE_MS)) return [];
     const ends = `it ${State === "expired" ? "expired" : "expires"} at ${formatMinute(endMs ?? 0)}`;
-    return { host, status, reason: Problem ?? ends };
+    // The next step says how to renew it.
+    const isJustOld = Problem === undefined || Problem === renewAdvice(Secret);
+    return { host, status, reason: isJustOld ? ends : Problem };
   });
   const groups = groupBy(
     troubled,

@@ -5,8 +5,10 @@ import { on, ProblemCluster } from "../../../test/features/problems/problem-clus
 import { META, node, service } from "../../../test/lib/objects.ts";
 import { mounting } from "../../../test/lib/volume-cluster.ts";
 import { NO_VIEWS } from "../../topics/duty-views.ts";
+import { DELIVERY, Delivery } from "../sites/certificates/delivery.ts";
+import { renewAdvice } from "../sites/certificates/status.ts";
 import { EDGE_REPORTS } from "../sites/edge-reports.ts";
-import { clusterCertificateFindings } from "./certificates.ts";
+import { clusterCertificateFindings, siteCertificateFindings } from "./certificates.ts";
 import { PROBLEMS } from "./feature.ts";
 
 const GIB = 2 ** 30;
@@ -264,6 +266,46 @@ test("a site needs an edge that works, and a certificate", async () => {
   await cluster.run(12);
   expect(cluster.news.at(-1)).toBe("- The edge host-d is broken");
 });
+
+test("a broken edge is one problem, although it serves no certificate", async () => {
+  const cluster = await ProblemCluster.withManagers();
+  const { signal } = new AbortController();
+  let report = { state: "missing", version: "", problem: "no HAProxy" };
+  const reportsOf = () => ({ get: () => ({ error: "no HAProxy" }) });
+  const delivery = new Delivery({ order: () => {}, reportsOf });
+  cluster.views.publish(EDGE_REPORTS, { stateOf: () => report }, signal);
+  cluster.views.publish(DELIVERY, delivery, signal);
+  await cluster.changeNode("d", ({ spec }) => ({
+    spec: { ...spec, Labels: { "skep.edge": "on" } },
+  }));
+  const notAfterMs = cluster.clock.now() + 90 * DAY_MS;
+  const times = { notBeforeMs: 0, receivedMs: 0, renewAtMs: notAfterMs, notAfterMs };
+  const issued = { chainPem: "", keyPem: "", source: "local", issuer: "", ...times };
+  await cluster.store.update((tx) => {
+    tx.create("service", { ...site, spec: { ...site.spec, Labels: { "skep.http": "a.test:80" } } });
+    tx.create("hostCertificate", { id: "a.test", meta: META, issued, uses: [] });
+    delivery.order(tx, new Map(), ["d"]);
+  });
+  await cluster.run(40);
+  expect(cluster.news).toEqual(["+ The edge host-d is broken"]);
+  report = { state: "running", version: "3.0", problem: "" };
+  await cluster.run(40);
+  expect(cluster.problems()).toMatchObject([{ title: "The certificate of a.test has a problem" }]);
+});
+
+test("an expired certificate's cause is its end", () => {
+  const NotAfter = "2026-03-01T04:00:00Z";
+  const status = { Source: "secret", Secret: "own", State: "expired", NotAfter };
+  const statuses = new Map([["a.test", { ...status, Problem: renewAdvice("own") }]]);
+  const scene = { now: Date.parse(NotAfter) + DAY_MS, hasLasted: () => true };
+  expect(siteCertificateFindings(scene, statuses)).toMatchObject([
+    {
+      cause: "It expired at 2026-03-01 04:00 UTC.",
+      next: { command: "skep secret set own certificate.pem" },
+    },
+  ]);
+});
+
 const site = service("shop", {
   Labels: { "skep.http": "shop.example.com:80" },
   Mode: { Replicated: { Replicas: 0 } },

@@ -11,6 +11,7 @@ import type { Change, ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { recordsOf } from "../../volumes/records.ts";
 import { certificatesOf } from "../sites/certificates/status.ts";
+import { statusOfEdge } from "../sites/edges.ts";
 import { EDGE_REPORTS } from "../sites/edge-reports.ts";
 import { historyOfStack, type StackHistory } from "../stacks/versions.ts";
 import { BACKUPS_VIEW } from "../volume-backups/listings.ts";
@@ -193,9 +194,12 @@ export class Judge {
     if (last !== undefined && Math.abs(now - last.atMs) < SURVEY_MS) return last.findings;
     const scene = this.#sceneOf(tx, seen, this.#surveyPatience);
     const nodes = [...tx.all("node")];
-    const sites = certificatesOf(tx, now, views);
+    const [edges, reports] = [nodes.filter(isEdge), views.read(EDGE_REPORTS)];
+    // A broken edge serves no certificate, and is a problem of its own.
+    const broken = edges.filter((node) => statusOfEdge(node, reports).Problem !== "");
+    const sites = certificatesOf(tx, now, views, new Set(broken.map(({ id }) => id)));
     const findings = [
-      ...edgeFindings(scene, nodes.filter(isEdge), views.read(EDGE_REPORTS)),
+      ...edgeFindings(scene, edges, reports),
       ...siteCertificateFindings(scene, sites),
       ...clusterCertificateFindings(scene, nodes, validityOf),
       ...disputeFindings(scene),

@@ -18,7 +18,10 @@ import type { Wanted } from "./wanted.ts";
 
 export interface DeliveryView {
   /** Returns an edge that does not serve the row, and its reason. */
-  errorOf(key: string): { readonly nodeId: NodeId; readonly error: string } | undefined;
+  errorOf(
+    key: string,
+    ignored: ReadonlySet<NodeId>,
+  ): { readonly nodeId: NodeId; readonly error: string } | undefined;
   /** True if some edge answers the CA's challenges. */
   isAnswering(): boolean;
 }
@@ -56,10 +59,10 @@ export class Delivery implements DeliveryView {
     this.#topic.order(new Map(orders.size === 0 ? [] : edges.map((id) => [id, orders])));
   }
 
-  errorOf(key: string): ReturnType<DeliveryView["errorOf"]> {
+  errorOf(key: string, ignored: ReadonlySet<NodeId>): ReturnType<DeliveryView["errorOf"]> {
     for (const nodeId of this.#edges ?? []) {
       const error = this.#topic.reportsOf(nodeId)?.get(key)?.error;
-      if (error !== undefined) return { nodeId, error: plainLine(error) };
+      if (error !== undefined && !ignored.has(nodeId)) return { nodeId, error: plainLine(error) };
     }
     return undefined;
   }

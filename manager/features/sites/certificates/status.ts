@@ -5,6 +5,7 @@ import type { AcmeAccount, HostCertificate } from "../../../../shared/domain/obj
 import type { CertificateStatus } from "../../../../shared/features/sites/certificate-report.ts";
 import { type HostName, isWildcard } from "../../../../shared/features/sites/host-name.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
+import type { NodeId } from "../../../../shared/util/ids.ts";
 import { timestamp } from "../../../api/json.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { NO_VIEWS, type ViewReader } from "../../../topics/duty-views.ts";
@@ -29,15 +30,20 @@ interface Outlook {
 /**
  * Returns the status of every routed host. One call costs a pass over the sites.
  * @param views on the leader, adds what the edges report
+ * @param ignored the edges whose reports are left out
  */
 export function certificatesOf(
   tx: ReadTx,
   now: Instant,
   views: ViewReader = NO_VIEWS,
+  ignored: ReadonlySet<NodeId> = new Set(),
 ): ReadonlyMap<HostName, CertificateStatus> {
   const delivery = views.read(DELIVERY);
   return new Map(
-    [...wantedOf(tx)].map(([host, want]) => [host, statusOf(tx, host, want, now, delivery)]),
+    [...wantedOf(tx)].map(([host, want]) => [
+      host,
+      statusOf(tx, host, want, now, delivery, ignored),
+    ]),
   );
 }
 
@@ -47,12 +53,14 @@ function statusOf(
   want: Want,
   now: Instant,
   delivery: DeliveryView | undefined,
+  ignored: ReadonlySet<NodeId>,
 ): CertificateStatus {
   const served = servedOf(tx, host, want);
   const { hasFailed, problem: own, nextMs } = outlookOf(tx, host, want, now, delivery);
   const isExpired = served !== undefined && served.certificate.notAfterMs <= now;
   const renew = want.source === "secret" && isExpired ? renewAdvice(want.secret) : undefined;
-  const problem = own ?? (served && edgeProblem(tx, served.key, delivery)) ?? renew;
+  const problem =
+    own ?? (served && edgeProblem(tx, delivery?.errorOf(served.key, ignored))) ?? renew;
   const lacking = hasFailed ? "failed" : "waiting";
   return {
     Source: want.source,
@@ -67,12 +75,11 @@ function statusOf(
   };
 }
 
-function renewAdvice(secret: string): string {
+export function renewAdvice(secret: string): string {
   return `the certificate has expired: give it a successor with \`skep secret set ${secret}\``;
 }
 
-function edgeProblem(tx: ReadTx, key: string, delivery?: DeliveryView): string | undefined {
-  const found = delivery?.errorOf(key);
+function edgeProblem(tx: ReadTx, found: ReturnType<DeliveryView["errorOf"]>): string | undefined {
   const node = found && tx.get("node", found.nodeId);
   return node && `the edge ${hostnameOf(node)} does not serve the certificate: ${found.error}`;
 }
