@@ -321,6 +321,16 @@ describe("a later deploy", () => {
     expect(shop.service("shop_db").updateStatus.state).toBe("updating");
   });
 
+  test("accepts an automatic rollback by the file that runs, and changes nothing else", async () => {
+    const shop = await shopForTest();
+    await shop.deploy(SHOP);
+    const before = shop.service("shop_db");
+    const updateStatus = { state: "rollback_completed", startedMs: 1, message: "" };
+    await shop.store.update((tx) => tx.update("service", { ...before, updateStatus }));
+    expect(changesOf(await shop.deploy(SHOP))).toEqual([]);
+    expect(shop.service("shop_db")).toEqual({ ...before, meta: expect.anything() });
+  });
+
   test("removes a config of the stack once nothing names it", async () => {
     const shop = await shopForTest();
     const names = async () => (await shop.ok("GET", "/configs")).map(({ Spec }) => Spec.Name);

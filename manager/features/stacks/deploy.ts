@@ -26,7 +26,7 @@ import { membersOf, nameOf, ownObject } from "./members.ts";
 import { ensureNetwork } from "./network-writes.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
-import { retried } from "./retries.ts";
+import { acceptRollbacks, retried } from "./retries.ts";
 import {
   isUnchanged,
   put,
@@ -77,6 +77,7 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
     .filter(isUnchanged)
     .flatMap((one) => keepService(write, one, renewed, deploy));
   const version = finishWrite(write, history, files, "deploy");
+  acceptRollbacks(tx, wanted.filter(isUnchanged));
   for (const service of retries) outcome.note("update", "service", nameOf(service), service.id);
   return outcome.result(version);
 }

@@ -9,7 +9,8 @@ import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { isOneOffJob } from "../../orchestrator/policy.ts";
 import { withStatus } from "../../orchestrator/update-status.ts";
-import type { ReadTx } from "../../store/types.ts";
+import type { ReadTx, WriteTx } from "../../store/types.ts";
+import type { WantedService } from "./service-writes.ts";
 
 /** Returns the service with another run or a resumed update, or undefined if it needs neither. */
 export function retried(
@@ -30,6 +31,19 @@ export function retried(
   // A hold that is stuck ends its pause by itself.
   if (service.hold?.isStuck) return undefined;
   return withStatus(rest, "updating", service.hold?.reason ?? "resumed by a deploy", now);
+}
+
+/**
+ * A person has asked for the specs that these services went back to by themselves, so their failed
+ * updates are no news any more.
+ */
+export function acceptRollbacks(tx: WriteTx, unchanged: readonly WantedService[]): void {
+  for (const { stored } of unchanged) {
+    const service = stored && tx.get("service", stored.id);
+    if (service === undefined || service.previousSpec !== undefined) continue;
+    const { updateStatus, ...rest } = service;
+    if (updateStatus?.state === "rollback_completed") tx.update("service", rest);
+  }
 }
 
 function hasFailed(tx: ReadTx, { id, spec, jobIteration }: Service): boolean {

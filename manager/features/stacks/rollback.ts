@@ -26,6 +26,7 @@ import { reviveFile } from "./file-writes.ts";
 import { membersOf, nameOf, ownObject, stackOf } from "./members.ts";
 import { ensureNetwork } from "./network-writes.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
+import { acceptRollbacks } from "./retries.ts";
 import { chooseTarget, type Target } from "./rollback-target.ts";
 import {
   isUnchanged,
@@ -95,6 +96,7 @@ function apply(write: StackWrite, to: number | undefined): StackRollback {
   const cause = `rollback of the stack ${stack} to its version ${version.version}`;
   writeServices(write, changed, { kind: "rollback", cause });
   const next = finishWrite(write, history, files, `rollback to version ${version.version}`);
+  acceptRollbacks(write.tx, wanted.filter(isUnchanged));
   return { ...outcome.result(next), To: version.version };
 }
 
