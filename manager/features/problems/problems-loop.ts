@@ -11,7 +11,7 @@ import {
   type ProblemList,
   QUORUM_LOST,
 } from "../../../shared/features/problems/problem.ts";
-import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
@@ -197,11 +197,10 @@ export class ProblemsLoop implements ProblemKeeper {
   }
 
   async #copyLeader(): Promise<boolean> {
-    const { askLeader, logger } = this.#ports;
+    const { askLeader, clock, logger } = this.#ports;
     try {
-      const { ledger, isSettled } = await askLeader(
-        this.#version,
-        withTimeout(this.#signal, ASK_MS),
+      const { ledger, isSettled } = await bounded(clock, ASK_MS, this.#signal, (signal) =>
+        askLeader(this.#version, signal),
       );
       if (ledger !== undefined) this.#take(ledger);
       this.#isSettled = isSettled;

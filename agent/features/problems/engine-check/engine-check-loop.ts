@@ -1,6 +1,6 @@
 /** Pings the engine every few seconds. */
 import { sleep } from "../../../../shared/node/sleep.ts";
-import { withTimeout } from "../../../../shared/node/with-timeout.ts";
+import { bounded } from "../../../../shared/node/with-timeout.ts";
 import type { CapabilityNode } from "../../../capability/capability.ts";
 
 const PERIOD_MS = 5_000;
@@ -11,11 +11,13 @@ export async function checkEngine(
   tell: (isUp: boolean) => void,
 ): Promise<void> {
   while (!signal.aborted) {
-    const isUp = await runtime.ping?.(withTimeout(signal, PERIOD_MS)).then(
+    const isUp = await bounded(clock, PERIOD_MS, signal, async (limit) =>
+      runtime.ping?.(limit),
+    ).then(
       () => true,
       () => false,
     );
-    if (!signal.aborted) tell(isUp !== false);
+    if (!signal.aborted) tell(isUp);
     await sleep(clock, PERIOD_MS, signal);
   }
 }
