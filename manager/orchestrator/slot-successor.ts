@@ -96,13 +96,10 @@ export function maybeRefuse(plan: Plan, service: Service, slot: Slot, next: Task
   // The old task's node may be what the new task waits for. Its return leads to another plan.
   if (node?.status.state !== "ready") return false;
   if (labelOf(service.spec, UPDATE_TIMEOUT_LABEL) !== undefined && !isPaused(service)) return false;
-  return maybeReject(
-    plan,
-    next,
-    Math.max(next.meta.createdMs, node.meta.updatedMs),
-    REFUSAL_MS,
-    err,
-  );
+  // The old task's end may have freed the room, and the scheduler has yet to see that.
+  const endedMs = isTerminal(old.status.state) ? old.meta.updatedMs : 0;
+  const sinceMs = Math.max(next.meta.createdMs, node.meta.updatedMs, endedMs);
+  return maybeReject(plan, next, sinceMs, REFUSAL_MS, err);
 }
 
 /** Rejects a task that has met an obstacle for `waitMs`, and returns whether it did. */

@@ -91,7 +91,7 @@ export function planUpdate(
   if (maybeFail(input, touched)) return;
   settleInFlight(input, touched);
   if (maybeTimeOut(input, touched)) return;
-  startSlots(input, staleKeys);
+  startSlots(input, staleKeys, mayUpdate);
   if (maybeGiveUp(input) || maybeFailMove(input)) return;
   if (service.updateStatus === undefined) {
     setStatus(plan, service, "updating", "update in progress");
@@ -307,7 +307,11 @@ function stopOthers(plan: Plan, slot: Slot, kept: Task | undefined): readonly Ch
   return others.filter(mayStop).map((task) => desire(task, "shutdown"));
 }
 
-function startSlots(input: Input, staleKeys: () => readonly string[]): void {
+function startSlots(
+  input: Input,
+  staleKeys: () => readonly string[],
+  mayUpdate: (key: string) => boolean,
+): void {
   const { run, rules } = input;
   const { view } = input.plan;
   const limit = rules.parallelism === 0 ? Number.POSITIVE_INFINITY : rules.parallelism;
@@ -320,6 +324,8 @@ function startSlots(input: Input, staleKeys: () => readonly string[]): void {
   while (run.inFlight.size < limit && started < MAX_STARTS) {
     const key = run.queue.pop();
     if (key === undefined) break;
+    // Its node was paused since the slot was queued.
+    if (!mayUpdate(key)) continue;
     if (input.plan.changed.has(key) || awaitsMove(input, key)) {
       later.push(key);
       continue;
