@@ -44,6 +44,8 @@ const RECOUNTS_A_PASS = 10_000;
 export class ServiceTasks {
   /** The wanted tasks that don't run, or whose node is down, except those that have completed. */
   readonly absent: Map<TaskId, Task> = new Map();
+  /** The tasks that were told to stop and have not ended, on nodes that are not down. */
+  readonly stopping: Set<TaskId> = new Set();
   readonly streaks: Map<string, Streak> = new Map();
   /** The newest wanted task of each slot that has a streak. */
   readonly successors: Map<string, Task> = new Map();
@@ -183,6 +185,9 @@ export class TaskTally {
   #count(task: Task, by: 1 | -1): void {
     if (task.serviceId === "") return;
     const tasks = this.#touch(task.serviceId);
+    if (by < 0) tasks.stopping.delete(task.id);
+    else if (!isWanted(task) && isOnNode(task) && !this.down.has(task.nodeId))
+      tasks.stopping.add(task.id);
     if (!isWanted(task) || task.status.state === "complete" || this.runs(task)) return;
     if (by > 0) tasks.absent.set(task.id, task);
     else tasks.absent.delete(task.id);

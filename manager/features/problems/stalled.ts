@@ -16,7 +16,7 @@ import { readLogs } from "./failure-cause.ts";
 import { specOfTask } from "./service-tasks.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 import { nodesIn } from "./verdicts.ts";
-import { AWAITS_DECISION, lostNodeOf, moveOf } from "./waiting-tasks.ts";
+import { AWAITS_DECISION, awaitsStop, lostNodeOf, moveOf } from "./waiting-tasks.ts";
 import { gistOf, sentence } from "./wording.ts";
 
 const STALL_MS = 120_000;
@@ -40,8 +40,9 @@ export function stalledTrouble(scene: ServiceScene): Trouble | undefined {
     const task = tx.get("task", gap.task.id as TaskId);
     if (task === undefined || isExplained(scene, task)) return [];
     // The slot is watched, and not its task: a task that is replaced again and again gets nowhere.
-    const mark = `${gap.slot} ${service.specVersion} ${progressOf(scene, task)}`;
-    const limitMs = STALL_MS + declaredMs(scene, task, gap);
+    const followsStop = follows(scene, gap, task);
+    const mark = `${gap.slot} ${service.specVersion} ${followsStop} ${progressOf(scene, task)}`;
+    const limitMs = STALL_MS + declaredMs(scene, task, followsStop);
     return scene.hasStalled(service.id, limitMs, mark) ? { gap, task } : [];
   });
   return stalled === undefined
@@ -54,9 +55,10 @@ function awaitsProgress({ tx, service, verdicts }: ServiceScene): boolean {
   if (service.waitsFor === undefined && service.hold === undefined) return false;
   return dependenciesOf(service.spec).some(({ service: name, condition }) => {
     const [other] = tx.by("service", "name", nameKey(name));
-    const verdict = other && verdicts.of(tx, other, []);
-    const isAtWork = condition === "completed" && verdict?.state === "well";
-    return verdict?.isOk === false || isAtWork;
+    if (other === undefined) return false;
+    const { isOk, state } = verdicts.of(tx, other, []);
+    const canComplete = verdicts.standingOf(tx, other).facts.role !== "server";
+    return !isOk || (condition === "completed" && canComplete && state === "well");
   });
 }
 
@@ -80,14 +82,21 @@ function progressOf(scene: ServiceScene, task: Task): string {
   return `${scene.service.waitsFor === undefined} ${isQueued ? scene.tasks.mostReady : ""}`;
 }
 
+/** True while the task waits for another one to stop. The end of that one is progress. */
+function follows(scene: ServiceScene, { kind, before }: Gap, task: Task): boolean {
+  const { state, err = "" } = task.status;
+  if (state === "starting" && !err.startsWith("waits for the end of")) return false;
+  return (kind === "starting" && before !== undefined) || awaitsStop(scene, task);
+}
+
 /** Returns how long the service, or its image, says that this step may take. */
-function declaredMs({ tx }: ServiceScene, task: Task, { kind, before }: Gap): number {
+function declaredMs({ tx }: ServiceScene, task: Task, followsStop: boolean): number {
   const { state, err = "" } = task.status;
   if (err === UNPACKING) return UNPACKING_MS;
   const spec = specOfTask(tx, task);
   const { Healthcheck, StopGracePeriod = DEFAULTS.container.StopGracePeriod } =
     spec.TaskTemplate?.ContainerSpec ?? {};
-  if (kind === "starting" && before !== undefined) return StopGracePeriod / NANOS_PER_MS;
+  if (followsStop) return StopGracePeriod / NANOS_PER_MS;
   if (state !== "starting") return 0;
   const { StartPeriod = 0, Interval = 0 } = Healthcheck ?? {};
   const timeoutMs = labelOf(spec, START_TIMEOUT_LABEL) ?? 0;

@@ -1,6 +1,6 @@
 /** Gives the stored services their verdicts. A service's tasks are counted again only after a change. */
 
-import type { Node, Service } from "../../../shared/domain/objects.ts";
+import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
 import { awaitedBy, type ServiceFacts } from "../../../shared/domain/verdict/facts.ts";
 import { type NodeOf, type Replicas, replicasOf } from "../../../shared/domain/verdict/replicas.ts";
 import { type Verdict, verdictOf } from "../../../shared/domain/verdict/verdict.ts";
@@ -8,6 +8,7 @@ import type { Problem } from "../../../shared/features/problems/problem.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
 import { participation } from "../../orchestrator/global.ts";
+import { isPerNode } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 import { nodeFacts, serviceFacts, taskFacts } from "./stored-facts.ts";
@@ -46,9 +47,9 @@ export class Verdicts {
   standingOf(tx: ReadTx, service: Service): Standing {
     return cached(this.#standings, service.id, () => {
       const own = serviceFacts(service, this.isAwaited(tx, service));
-      const facts = own.mode === "global" ? { ...own, replicas: nodesFor(tx, service) } : own;
-      const tasks = tx.by("task", "service", service.id).map(taskFacts);
-      return { facts, replicas: replicasOf(facts, tasks, nodesIn(tx)) };
+      const tasks = tx.by("task", "service", service.id).filter((task) => counts(service, task));
+      const facts = isPerNode(own.mode) ? { ...own, replicas: nodesFor(tx, service, tasks) } : own;
+      return { facts, replicas: replicasOf(facts, tasks.map(taskFacts), nodesIn(tx)) };
     });
   }
 
@@ -65,8 +66,18 @@ export function nodesIn(tx: ReadTx): NodeOf {
   };
 }
 
-function nodesFor(tx: ReadTx, service: Service): number {
-  return [...tx.all("node")].filter((node) => participation(node, service) === "full").length;
+/** The earlier run of a job says nothing of the present one. */
+function counts({ jobIteration, schedule }: Service, task: Task): boolean {
+  return task.jobIteration === jobIteration || schedule !== undefined;
+}
+
+/** A global job does not run on a node that comes after its start. */
+function nodesFor(tx: ReadTx, service: Service, tasks: readonly Task[]): number {
+  const hasBegun = service.spec.Mode?.GlobalJob !== undefined && tasks.length > 0;
+  const own = hasBegun ? new Set(tasks.map(({ nodeId }) => nodeId)) : undefined;
+  const takesPart = (node: Node): boolean =>
+    participation(node, service) === "full" && own?.has(node.id) !== false;
+  return [...tx.all("node")].filter(takesPart).length;
 }
 
 /** After an election every node is written twice, and that changes no count. */

@@ -76,6 +76,12 @@ export function moveOf(
   return move && { move, progress: views.read(MOVES)?.progressOf(move) };
 }
 
+/** True if the task may lack only what another one of its service holds while it stops. */
+export function awaitsStop({ tasks }: ServiceScene, { desiredState, status }: Task): boolean {
+  const isHeld = desiredState === "ready" && status.state === "ready";
+  return tasks.stopping.size > 0 && (isHeld || ENDS_WITH_A_STOP.test(status.err ?? ""));
+}
+
 export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undefined {
   const { state, err } = task.status;
   // A service that awaits others has pending tasks on purpose.
@@ -89,6 +95,7 @@ export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undef
   const { returning } = scene.tally;
   const isHandover =
     (task.desiredState === "ready" && ENDS_WITH_A_STOP.test(err)) ||
+    awaitsStop(scene, task) ||
     /^waits (a moment|for the end of)/.test(err) ||
     homes.some(({ nodeId }) => returning.has(nodeId)) ||
     (returning.size > 0 && err.includes(UNAVAILABLE));

@@ -134,9 +134,11 @@ function gapOf(
   if (task.state === "complete" && role === "periodic") return gap("resting");
   if (isTerminal(task.state) || task.unhealthy) return gap("failed");
   if (isAway(task)) return gap("blocked");
-  const before = tasks.findLast((one) => !isWanted(one) && !isAway(one));
+  const earlier = tasks.filter((one) => !isWanted(one) && !isAway(one));
   // The task that stops may hold what its successor lacks.
-  if (before !== undefined && !isTerminal(before.state)) return gap("starting", before);
+  const stopping = earlier.find(({ state }) => !isTerminal(state));
+  if (stopping !== undefined) return gap("starting", stopping);
+  const before = earlier.at(-1);
   const kind = waitOf(service, task);
   if (kind === "blocked" || before?.version !== task.version) return gap(kind);
   if (before.state === "complete" && role === "periodic")

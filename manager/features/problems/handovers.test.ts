@@ -1,0 +1,107 @@
+/** Slow ends of old tasks, and the beginnings of jobs, with the real loops on virtual time. */
+import { describe, expect, test } from "vitest";
+import { on, ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
+
+const SECOND_NS = 1e9;
+const never = () => new Promise(() => {});
+const verdictOf = (cluster) => cluster.manager().verdicts()[0];
+
+describe("a stop within a long grace period", () => {
+  async function stoppingFor(seconds: number) {
+    const cluster = await ProblemCluster.withManagers();
+    const Resources = { Reservations: { NanoCPUs: 3e9 } };
+    const ContainerSpec = { Image: "app", StopGracePeriod: 200 * SECOND_NS };
+    await cluster.addNode("e", { nanoCpus: 4e9 });
+    cluster.machine("e").stopMs = seconds * 1_000;
+    await cluster.add("web", on("e", { TaskTemplate: { ContainerSpec, Resources } }));
+    return cluster;
+  }
+
+  test("is no problem when a second update replaces the task that waits for it", async () => {
+    const cluster = await stoppingFor(150);
+    await cluster.restart("web");
+    await cluster.run(5);
+    await cluster.restart("web");
+    await cluster.run(135);
+    expect(verdictOf(cluster).reason).toBe("its last task still stops on host-e");
+    await cluster.run(30);
+    expect([cluster.news, verdictOf(cluster).state]).toEqual([[], "well"]);
+  });
+
+  test("is no problem for a new replica that needs its room", async () => {
+    const cluster = await stoppingFor(150);
+    await cluster.scale("web", 0);
+    await cluster.run(2);
+    await cluster.scale("web", 1);
+    await cluster.run(140);
+    expect(cluster.reasonOf("web")).toContain("insufficient resources");
+    await cluster.run(30);
+    expect([cluster.news, verdictOf(cluster).state]).toEqual([[], "well"]);
+  });
+
+  test("is a problem two minutes after that period", async () => {
+    const cluster = await stoppingFor(1_000);
+    await cluster.scale("web", 0);
+    await cluster.run(2);
+    await cluster.scale("web", 1);
+    await cluster.run(330);
+    expect(cluster.news).toEqual(["+ web makes no progress with its start"]);
+  });
+});
+
+describe("a job has not ended", () => {
+  test("before it has a task on any node", async () => {
+    const cluster = await ProblemCluster.withManagers();
+    await cluster.create("job", on("d", { Mode: { GlobalJob: {} } }));
+    expect(verdictOf(cluster)).toMatchObject({ state: "starting", wanted: 1 });
+  });
+
+  test("when a node is back whose drain has stopped its task", async () => {
+    const cluster = await ProblemCluster.withManagers();
+    await cluster.add("job", on("d", { Mode: { GlobalJob: {} } }));
+    await cluster.setAvailability("d", "drain");
+    await cluster.run(5);
+    await cluster.setAvailability("d", "active");
+    expect(verdictOf(cluster)).toMatchObject({ state: "starting", wanted: 1 });
+  });
+
+  test("because its earlier run has", async () => {
+    const cluster = await ProblemCluster.withManagers();
+    await cluster.add("job", on("d", { Mode: { ReplicatedJob: {} } }));
+    cluster.machine("d").endAll(0);
+    await cluster.run(3);
+    expect(verdictOf(cluster)).toMatchObject({ state: "ended", isOk: true });
+    await cluster.restart("job");
+    expect(verdictOf(cluster)).toMatchObject({ state: "starting", isOk: false });
+  });
+});
+
+test("a wait for the completion of a server is a problem", async () => {
+  const cluster = await ProblemCluster.withManagers();
+  await cluster.add("db", on("d"));
+  await cluster.createAfter("web", "db", "completed");
+  await cluster.run(130);
+  expect(cluster.problems()).toMatchObject([{ cause: "It waits for db: completed." }]);
+});
+
+test("a job's earlier run does not stand in for one that can't start", async () => {
+  const cluster = await ProblemCluster.withManagers();
+  await cluster.add("job", on("d", { Mode: { ReplicatedJob: {} } }));
+  cluster.machine("d").prepare = never;
+  await cluster.restart("job");
+  await cluster.run(10);
+  expect(verdictOf(cluster)).toMatchObject({ state: "starting", isOk: false });
+});
+
+test("the update of a global service passes over a node that is paused meanwhile", async () => {
+  const cluster = await ProblemCluster.withManagers();
+  const UpdateConfig = { Parallelism: 1, Delay: 10 * SECOND_NS };
+  const TaskTemplate = { ContainerSpec: { Image: "app" } };
+  await cluster.create("web", { Mode: { Global: {} }, TaskTemplate, UpdateConfig });
+  await cluster.run(5);
+  await cluster.restart("web");
+  await cluster.run(2);
+  await cluster.setAvailability("d", "pause");
+  await cluster.run(70);
+  expect([cluster.news, verdictOf(cluster).state]).toEqual([[], "well"]);
+});
