@@ -1,5 +1,6 @@
 /** Shortfalls that no other check explains, with the real loops on virtual time. */
 import { describe, expect, test } from "vitest";
+import { silentPathText } from "../../../shared/domain/silent-path.ts";
 import { headlineOf } from "../../../shared/domain/verdict/verdict.ts";
 import { on, ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
 import { mounting } from "../../../test/lib/volume-cluster.ts";
@@ -152,6 +153,19 @@ test("a task that a drain has stopped, and that is not restarted, is a problem",
   await cluster.setAvailability("d", "drain");
   await cluster.run(8);
   expect(cluster.news).toEqual(["+ web was stopped and is not restarted"]);
+});
+
+test("tasks that wait for one dead mount are one problem within seconds", async () => {
+  const { cluster, machine } = await withMachine();
+  machine.prepare = ({ onProgress }) => {
+    onProgress(silentPathText("/mnt/nas"));
+    return never();
+  };
+  for (const name of ["db", "web"]) await cluster.create(name, on("d"));
+  await cluster.run(20);
+  expect(cluster.problems()).toMatchObject([
+    { title: "db and web wait for a mount", cause: "The path /mnt/nas on host-d does not answer." },
+  ]);
 });
 
 describe("a volume that is gone", () => {

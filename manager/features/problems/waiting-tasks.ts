@@ -1,8 +1,10 @@
 /** Finds services whose tasks say that they wait for something that may not come. */
 
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
 import type { Task, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
 import { servedSpec } from "../../../shared/domain/served-spec.ts";
+import { silentPathIn } from "../../../shared/domain/silent-path.ts";
 import { NOT_HEALTHY_YET } from "../../../shared/domain/start-timeout.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
 import { isFaultText } from "../../../shared/domain/volume-identity.ts";
@@ -113,9 +115,27 @@ function heldOnNode(scene: ServiceScene, task: Task, err: string): Trouble | und
     const isLasting = scene.hasLasted("waiting-volume", id, GONE_MS, task.id);
     return isLasting ? volumeTrouble(scene, task, awaitedHomes(scene, task)) : undefined;
   }
+  const path = silentPathIn(err);
+  if (path !== undefined) return deadMount(scene, task, path);
   if (!LEFT_BEHIND.test(err) || !scene.hasLasted("waiting-volume", id, OBSTACLE_MS, task.id))
     return undefined;
   return { ...waitsForVolume(scene, task, `its task ${err}`), needsAction: true };
+}
+
+function deadMount(scene: ServiceScene, task: Task, path: string): Trouble | undefined {
+  if (!scene.hasLasted("waiting-volume", scene.service.id, OBSTACLE_MS, task.id)) return undefined;
+  const node = scene.tx.get("node", task.nodeId);
+  const where = node === undefined ? "its node" : hostnameOf(node);
+  return {
+    ...waitsForVolume(scene, task, `the path ${path} on ${where} does not answer`),
+    sharedKey: `mount ${task.nodeId} ${path}`,
+    says: ["waits for a mount", "wait for a mount"],
+    next: {
+      text: `On ${where}, find that path's mount, and check the disk or the server behind it.`,
+      // It reads the kernel's table, so it does not hang too.
+      command: "cat /proc/mounts",
+    },
+  };
 }
 
 /** A move that copies data is no trouble, but one that waits for something is. */
