@@ -1,6 +1,7 @@
 /** How a feature reads the list of problems. */
 import type { ProblemList } from "../../shared/features/problems/problem.ts";
 import type { Subscription } from "../store/types.ts";
+import type { DutyView } from "../topics/duty-views.ts";
 
 /** Every manager has one, also a follower and a manager without a quorum. */
 export interface ProblemSource {
@@ -13,3 +14,6 @@ export interface ProblemSource {
   /** Calls the listener after each change of the list or of `isSettled`. It must not throw. */
   onChange(listener: () => void): Subscription;
 }
+
+/** For the actions of other features. */
+export const PROBLEM_SOURCE: DutyView<ProblemSource> = { name: "problem source" };

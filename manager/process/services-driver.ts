@@ -12,6 +12,7 @@ import type { NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import type { ManagerFeature } from "../api/feature.ts";
+import { PROBLEM_SOURCE } from "../api/problem-source.ts";
 import { newTokenSecret, newUnlockKey } from "../ca/bootstrap.ts";
 import { prepareRotation } from "../ca/next-root.ts";
 import { mustRenew } from "../ca/root-rotation.ts";
@@ -167,6 +168,7 @@ function openProblems(
   };
   const loop = new ProblemsLoop({ ...common, logs, telemetry: telemetry.store, askLeader }, life);
   common.views.publish(PROBLEMS_VIEW, loop, life);
+  common.views.publish(PROBLEM_SOURCE, loop, life);
   return loop;
 }
 

@@ -3,10 +3,10 @@ import { expect, test } from "vitest";
 import { TaskRejected } from "../../../agent/runtime/runtime.ts";
 import { newId } from "../../../shared/util/ids.ts";
 import { on, ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
+import { PROBLEM_SOURCE } from "../../api/problem-source.ts";
 import { FEATURES } from "../../process/features.ts";
 import { deployStack } from "../stacks/deploy.ts";
 import { rollBackStack } from "../stacks/rollback.ts";
-import { PROBLEMS_VIEW } from "./source.ts";
 
 /** The stack has `web` on the node d, which rejects the images "bad…", and `api` on c. */
 async function shop(FailureAction = "pause") {
@@ -20,7 +20,7 @@ async function shop(FailureAction = "pause") {
   };
   const act = async (action, seconds) => {
     const now = cluster.clock.now();
-    const views = { read: (view) => (view === PROBLEMS_VIEW ? cluster.manager("a") : undefined) };
+    const views = { read: (view) => (view === PROBLEM_SOURCE ? cluster.manager("a") : undefined) };
     const context = { now, views, client: "ada", subject: "shop", features: FEATURES };
     const ids = { newId: () => newId(cluster.rng), hostNetworks: () => [] };
     const { answer } = await cluster.store.update((tx) => action(tx, now, { ...context, ...ids }));

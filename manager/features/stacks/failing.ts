@@ -1,13 +1,12 @@
 /** Tells a deploy or a rollback which services don't work with the spec that the stack gave them. */
 
 import type { Service } from "../../../shared/domain/objects.ts";
+import { PROBLEM_SOURCE } from "../../api/problem-source.ts";
 import { isOnlyRestarted } from "../../orchestrator/history.ts";
-import { PROBLEMS_VIEW } from "../problems/source.ts";
 import type { StackWrite } from "./outcome.ts";
 
 export function failingIn({ tx, views }: StackWrite): (service: Service) => boolean {
-  const keeper = views.read(PROBLEMS_VIEW);
-  const problems = keeper?.list().problems ?? [];
+  const problems = views.read(PROBLEM_SOURCE)?.list().problems ?? [];
   const afterDeploy = problems.filter(({ evidence }) => evidence.deploy?.stackVersion);
   const named = new Set(afterDeploy.flatMap(({ services }) => services.map(({ id }) => id)));
   return (service) => {
