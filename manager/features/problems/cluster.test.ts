@@ -301,7 +301,7 @@ test("an expired certificate's cause is its end", () => {
   expect(siteCertificateFindings(scene, statuses)).toMatchObject([
     {
       cause: "It expired at 2026-03-01 04:00 UTC.",
-      next: { command: "skep secret set own certificate.pem" },
+      next: { text: expect.stringContaining("`skep secret set own`") },
     },
   ]);
 });

@@ -65,20 +65,23 @@ export function endedTrouble(scene: ServiceScene): Trouble | undefined {
   const isServer = served !== undefined || isConnectedTo(service.spec);
   if (!isServer && !scene.hasLasted("missing-replicas", service.id, ONE_SHOT_MS, task.id))
     return undefined;
-  const how =
-    task.status.message === KILLED ? "Somebody stopped its container, and it" : "Its process";
-  const otherwise =
+  const wasStopped = task.status.message === KILLED;
+  const how = wasStopped ? "Somebody stopped its container. " : "";
+  const ifOnce =
     facts.role === "command"
-      ? 'If it should run only once, give it `restart: "no"` in its file.'
-      : "If it should run only once, remove the service, or make it a job.";
+      ? ' If it should run only once, give it `restart: "no"` in its file.'
+      : " If it should run only once, remove the service, or make it a job.";
   return {
     kind: "missing-replicas",
     says: ["has ended and is not restarted"],
-    cause: `${how} exited with code 0, and its restart policy is ${condition}.`,
+    cause: `${how}Its process exited with code 0, and its restart policy is ${condition}.`,
     sinceMs: task.meta.updatedMs,
     needsAction: true,
     isMild: !isServer,
-    next: { text: `Start it again. ${otherwise}`, command: `skep service restart ${word}` },
+    next: {
+      text: `Start it again.${wasStopped ? "" : ifOnce}`,
+      command: `skep service restart ${word}`,
+    },
     evidence: { task: task.id, exitCode: 0 },
     witness: task.id,
     nodeId: task.nodeId,

@@ -43,6 +43,21 @@ describe("a start that does not advance", () => {
     expect(cluster.manager().verdicts()).toMatchObject([{ state: "down", ready: 0, wanted: 1 }]);
   });
 
+  test("offers to give up the move that it waits for", async () => {
+    const { cluster } = await withMachine();
+    await cluster.add("db", mounting(["data"]));
+    const home = cluster.nodeOf("db");
+    const target = home === "d" ? "a" : "d";
+    await cluster.move("data", target);
+    await cluster.runTo("stopping");
+    cluster.disk(target).hanging.add("fill");
+    await cluster.run(140);
+    const text = `Give the move up. The task then starts on host-${home}, with the data that it had.`;
+    expect(cluster.problems()).toMatchObject([
+      { next: { text, command: "skep volume move --cancel data" } },
+    ]);
+  });
+
   test("stays one problem through an election, and ends with a deploy", async () => {
     const { cluster, machine } = await withMachine();
     machine.prepare = never;
@@ -142,7 +157,11 @@ describe("a task that exits with 0 and is not restarted", () => {
     machine.endAll(0);
     await cluster.run(8);
     expect(cluster.problems()).toMatchObject([
-      { needsAction: true, cause: expect.stringContaining("Somebody stopped its container") },
+      {
+        needsAction: true,
+        cause: expect.stringContaining("Somebody stopped its container"),
+        next: { text: "Start it again." },
+      },
     ]);
   });
 });

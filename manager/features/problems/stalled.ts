@@ -9,9 +9,12 @@ import { PULLING, UNPACKING } from "../../../shared/domain/successor.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import { describeGap, type Gap } from "../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";
+import type { NextStep } from "../../../shared/features/problems/problem.ts";
 import { isNotListening } from "../../../shared/features/sites/listening.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
+import { shellWord } from "../../../shared/util/plain-text.ts";
 import { nameKey } from "../../store/schema.ts";
+import { canGiveUp } from "../volume-moves/steps.ts";
 import { readLogs } from "./failure-cause.ts";
 import { specOfTask } from "./service-tasks.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
@@ -104,7 +107,7 @@ function declaredMs({ tx }: ServiceScene, task: Task, followsStop: boolean): num
 }
 
 function troubleOf(scene: ServiceScene, gap: Gap, task: Task): Trouble {
-  const { tx, service, word } = scene;
+  const { tx, service } = scene;
   const { state, err } = task.status;
   const reason =
     service.waitsFor === undefined ? describeGap(gap, nodesIn(tx)) : `it ${service.waitsFor}`;
@@ -115,13 +118,24 @@ function troubleOf(scene: ServiceScene, gap: Gap, task: Task): Trouble {
     says: ["makes no progress with its start", "make no progress with their start"],
     cause: sentence(reason),
     sinceMs: task.meta.createdMs,
-    next: hasProcess
-      ? readLogs(scene, "Read its log.")
-      : { text: "See what it waits for.", command: `skep why ${word}` },
+    next: hasProcess ? readLogs(scene, "Read its log.") : nextForWait(scene, task),
     evidence: { task: task.id },
     ...(hasProcess && { witness: task.id }),
     ...(isOnNode(task) && { nodeId: task.nodeId }),
     specVersion: task.specVersion,
+  };
+}
+
+function nextForWait(scene: ServiceScene, task: Task): NextStep {
+  const move = task.nodeId === "" ? moveOf(scene, task)?.move : undefined;
+  const [volume] = move?.volumes ?? [];
+  // Without its source, a task that is let go has no data to start with.
+  if (!move || !volume || move.isSourceLost || !canGiveUp(move, scene.volumes.nodeOf))
+    return { text: "See what it waits for.", command: `skep why ${scene.word}` };
+  const what = volume.snapshot === undefined ? "move" : "restore";
+  return {
+    text: `Give the ${what} up. The task then starts on ${move.sourceHostname}, with the data that it had.`,
+    command: `skep volume move --cancel ${shellWord(volume.name)}`,
   };
 }
 
