@@ -44,6 +44,23 @@ async function removeServices(): Promise<void> {
   );
 }
 
+/** A reader of logs holds rotated files open for a while, so their space comes back later. */
+function hasRoom(host: Host): Promise<boolean> {
+  const script = 'df -m --output=avail "$0" | tail -n 1; find "$0" -type f -size +5M -ls';
+  return eventually(`${host.name} has room`, 20_000, async () => {
+    const report = await host.runOk("sh", "-c", script, dataOf(host));
+    expect(Number.parseInt(report, 10), report).toBeGreaterThan(60);
+    return true;
+  });
+}
+
+/** Podman has no build cache, so `docker system prune` ends with an error there. */
+async function systemPrune(host: Host, ...flags: string[]): Promise<void> {
+  if (host !== hosts.node(2)) return void (await host.engine("system", "prune", "-f", ...flags));
+  for (const kind of ["container", "network"]) await host.engine(kind, "prune", "-f");
+  await host.engine("image", "prune", "-f", ...flags);
+}
+
 async function logsAreLimited(): Promise<void> {
   expect(await skep("log-limit")).toBe("5 files of 20m");
   await onAll(async (host) => {
@@ -53,7 +70,7 @@ async function logsAreLimited(): Promise<void> {
       expect(await skep("logs", "--tail", "1", name)).toMatch(/done$/);
       return true;
     });
-    await host.runOk("sh", "-c", 'fallocate -l 60M "$0/room" && rm "$0/room"', dataOf(host));
+    await hasRoom(host);
     expect(await docker("service", "inspect", name)).not.toContain("max-size");
   });
   const before = await tasksOf("loud-host-1");
@@ -107,34 +124,35 @@ async function fullDisksAreExplained(): Promise<void> {
     expect(cause).not.toMatch(/outside its volumes \(\d{3} MiB/);
     await skep(...next.command.split(" ").slice(1));
     await host.runOk("sh", "-c", /`(truncate .*)`/.exec(next.text)[1]);
-    await host.runOk("sh", "-c", 'fallocate -l 60M "$0/room" && rm "$0/room"', dataOf(host));
+    await hasRoom(host);
   });
   await skep("log-limit", "--default");
 }
 
 const CLEAN_UPS: readonly ((host: Host) => Promise<unknown>)[] = [
-  (host) => host.engine("system", "prune", "-f"),
+  systemPrune,
   (host) => host.engine("network", "prune", "-f"),
   async (host) => {
     await host.stop();
-    await host.engine("system", "prune", "-af", "--volumes");
+    await systemPrune(host, "--all");
     await host.start();
   },
 ];
 
 async function cleanUpsFailNoTask(): Promise<void> {
   const names = hosts.nodes.map(({ name }) => `tick-${name}`);
-  for (const [i, host] of hosts.nodes.entries()) {
+  await onAll(async (host) => {
+    const i = hosts.nodes.indexOf(host);
     await docker("network", "create", "-d", "overlay", host.name);
     const network = ["--network", host.name];
     await create(`peer-${i}`, hosts.node((i + 1) % 3), "httpd -f -h /etc", ...network);
     await taskIn("Running", `peer-${i}`);
     const flags = [...network, "--publish", `800${i}:80`, "--restart-delay", "20s"];
     await create(names[i], host, `wget -q -T 20 -O - http://peer-${i}/hostname`, ...flags);
-  }
+  });
   for (const cleanUp of CLEAN_UPS) {
     const waiting = await Promise.all(names.map((name) => taskIn("Ready", name)));
-    await onAll(cleanUp);
+    await onAll((host) => cleanUp(host));
     await Promise.all(names.map((name, i) => taskIn("Complete", name, waiting[i])));
   }
   for (const name of names) expect((await tasksOf(name)).join()).not.toMatch(/Failed|Rejected/);
