@@ -37,7 +37,7 @@ export function orderWarnings(service: Described, byDefault: boolean): readonly 
   const name = homedVolumesOf(service).find(({ writes }) => writes)?.name ?? "";
   return [
     `${Name}: start-first runs as stop-first, because two tasks would write ${titleOf(name)}. ` +
-      `If they may, add the label ${VOLUME_LABEL.name}=shared`,
+      `If they may, add the label ${VOLUME_LABEL.name}=shared. Two writers destroy the data of most databases`,
   ];
 }
 

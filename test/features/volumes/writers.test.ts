@@ -43,7 +43,7 @@ describe("one writer", () => {
     const { cluster, home } = await withDb();
     expect(await cluster.update("db", START_FIRST)).toEqual([
       "db: start-first runs as stop-first, because two tasks would write volume data. " +
-        "If they may, add the label skep.volume=shared",
+        "If they may, add the label skep.volume=shared. Two writers destroy the data of most databases",
     ]);
     const readOnly = { Type: "volume", Source: "data", Target: "/d", ReadOnly: true } as const;
     expect(await cluster.create("reader", mounting([readOnly], START_FIRST))).toEqual([]);
