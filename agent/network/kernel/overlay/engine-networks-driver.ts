@@ -9,6 +9,7 @@ import { nameServersIn } from "../name-servers-driver.ts";
 import { bridgeName, NETWORK_LABEL } from "../names.ts";
 import {
   type BridgeNetwork,
+  type DesiredNetwork,
   DOCKER_NETWORKS,
   type EngineFirewall,
   LIBPOD_NETWORKS,
@@ -76,6 +77,15 @@ export class EngineNetworks {
       }
       await this.remove({ id: existing.id, overlayId: plan.id }, signal);
     }
+    const ensured = await this.#create(plan, signal);
+    if (ensured.kind !== "refused" || !(await this.#client.isPodman(signal))) return ensured;
+    if ((await this.#inspect(plan.engineName, signal)) !== undefined) return ensured;
+    // A prune has left the bridge of the network, whose address Podman takes for a conflict.
+    await this.#commands.ip([cmd`link del ${bridgeName(plan.id)}`], signal);
+    return this.#create(plan, signal);
+  }
+
+  async #create(plan: DesiredNetwork, signal: AbortSignal): Promise<Ensured> {
     const api = await this.#api(signal);
     try {
       await this.#client.call("POST", api.createPath, { body: api.body(plan) }, signal);
