@@ -49,7 +49,10 @@ export interface CapabilityNode {
    * being ready. Other acknowledgements don't wait for the release.
    */
   readonly holdStop: (taskId: TaskId) => () => void;
-  readonly worker: Pick<TaskWorker, "running" | "described" | "statuses" | "unknownTasks">;
+  readonly worker: Pick<
+    TaskWorker,
+    "running" | "described" | "withSpec" | "statuses" | "unknownTasks"
+  >;
   readonly session: Pick<
     AgentSession,
     "connected" | "leaderAddr" | "onConnected" | "sendUsage" | "topics"

@@ -263,7 +263,7 @@ export class TaskWorker {
   #take(change: AssignmentChange): void {
     const leaving = change.complete ? [...this.#assignment.tasks.keys()] : change.removedTasks;
     for (const id of leaving) this.#stopping.set(id, this.#host.stopOf(id));
-    const known = new Map(leaving.map((id) => [id, this.#withSpec(id)]));
+    const known = new Map(leaving.map((id) => [id, this.withSpec(id)]));
     const { changed, gone } = this.#assignment.apply(change);
     for (const spec of change.specs) {
       const { registryAuth: _, ...kept } = spec;
@@ -287,7 +287,8 @@ export class TaskWorker {
     }
   }
 
-  #withSpec(id: TaskId): ReturnType<TaskHost["attachable"]> {
+  /** Unlike `described`, this also knows a task whose container is being inspected. */
+  withSpec(id: TaskId): ReturnType<TaskHost["attachable"]> {
     return this.#assignment.specOf(id) && this.#host.attachable(id);
   }
 

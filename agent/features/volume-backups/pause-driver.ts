@@ -213,10 +213,8 @@ export class Pauser {
   }
 
   #writes(id: TaskId, volumes: readonly string[]): boolean {
-    const described = this.#host.worker.described(id);
-    if (described === undefined) return false;
-    const { task, spec } = described;
-    return mayWrite(spec, task, volumes);
+    const assigned = this.#host.worker.withSpec(id);
+    return assigned !== undefined && mayWrite(assigned.spec, assigned.task, volumes);
   }
 }
 
