@@ -17,11 +17,13 @@ class PrunedRuntime extends FakeRuntime {
   folder = "filled:1";
   beforeStart = async () => {};
   afterStart = async () => {};
+  duringCreate = () => {};
   volumeIdentity = async () => this.volume;
   folderIdentity = async () => this.folder;
 
   override async prepare(task, signal) {
     await task.beforeCreate?.();
+    this.duringCreate();
     this.created.push(task.imageId);
     return { ...(await super.prepare(task, signal)), imageId: "first" };
   }
@@ -145,4 +147,15 @@ test.each([
   await world.prune().then(world.wait);
   expect(world.status).toMatchObject({ state: "rejected", err: expect.stringContaining(reason) });
   expect(world.runtime.created).toHaveLength(2);
+});
+
+test("no task starts on a volume that the engine has made because the prune took it a moment ago", async () => {
+  const world = await setUp(checked(false));
+  world.runtime.duringCreate = () => {
+    world.runtime.volume = "created:2";
+  };
+  await world.prune().then(world.wait);
+  await world.assign("running");
+  expect([world.status.state, world.runtime.starts]).toEqual(["rejected", 0]);
+  expect(world.status.err).toContain("not the one that it had");
 });

@@ -110,16 +110,19 @@ export class TaskVolumes {
    * @param before what the first container got
    * @throws TaskRejected if a volume or folder is gone or replaced, with a home or without
    */
-  remake(
+  async remake(
     runnable: RunnableTask,
     before: readonly FoundVolume[],
     signal: AbortSignal,
   ): Promise<Observed> {
-    const beforeCreate = async (): Promise<void> => {
+    const check = async (): Promise<void> => {
       const fault = (await this.#look(signal)) ?? (await this.#lossOf(runnable, before, signal));
       if (fault !== undefined) throw new TaskRejected(fault);
     };
-    return this.#host.runtime.prepare({ ...runnable, beforeCreate }, signal);
+    const observed = await this.#host.runtime.prepare({ ...runnable, beforeCreate: check }, signal);
+    // The same prune may take a volume just before the creation, which then makes an empty one.
+    await check();
+    return observed;
   }
 
   async #lossOf(
