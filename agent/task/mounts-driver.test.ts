@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { silentPathIn } from "../../shared/domain/silent-path.ts";
+import { sleep } from "../../shared/node/sleep.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
 import { bench, change, nodeId, specOf, task } from "./testing.ts";
 
@@ -56,6 +57,22 @@ describe("a mount that does not answer", () => {
     (await worker()).worker.apply(change([task("t1")], { specs: [specOf({ Mounts })] }));
     await clock.advance(25_000);
     expect(silentPathIn(last.get("t1")?.err)).toBe("/mnt/web");
+  });
+
+  test("is no longer suspected once a slow start has ended", async () => {
+    const { clock, last, worker, mount, runtime } = withMount();
+    mount.isDead = false;
+    const start = runtime.start.bind(runtime);
+    runtime.start = async (id, signal) => {
+      await sleep(clock, 20_000);
+      return { ...(await start(id, signal)), health: "starting" };
+    };
+    runtime.watch = () => ({ close() {} });
+    (await worker()).worker.apply(change([task("t1")], { specs: [specOf({ Mounts })] }));
+    await clock.advance(18_000);
+    expect(last.get("t1")?.err).toContain("waits for the engine to start");
+    await clock.advance(4_000);
+    expect([last.get("t1")?.state, last.get("t1")?.err]).toEqual(["starting", undefined]);
   });
 
   test("holds back no writer of another volume when a removed task can't stop", async () => {

@@ -60,14 +60,16 @@ export function explainSlowCall<Result>(
   if (sources.length === 0) return call.done;
   const reason = `waits for the engine to ${call.verb} its container. Check that these mounts answer: ${sources.join(", ")}`;
   return duringAll([], async (during) => {
+    let isTold = false;
     const explain = async (): Promise<void> => {
       await sleep(host.clock, call.usualMs + SLOW_CALL_MS, during);
       if (during.aborted) return;
+      isTold = true;
       onWait(reason);
       const name = (text = reason): void => (during.aborted ? undefined : onWait(text));
       await awaitMounts(host, hostPathsOf(host, container), name, during);
     };
     void explain();
-    return await call.done;
+    return await call.done.finally(() => isTold && onWait(undefined));
   });
 }
