@@ -28,6 +28,8 @@ import type { Slot } from "./service-view.ts";
 
 /** No change of the slot tells that another node has got room. */
 const LOOK_AGAIN_MS = 5_000;
+/** A node with a full disk still starts tasks. One that has changed since then may be starting now. */
+const STANDSTILL_MS = 5_000;
 
 export function waitsOnSickNode({ context }: Plan, task: Task): boolean {
   return (
@@ -46,15 +48,23 @@ export function mayLeave(plan: Plan, service: Service, task: Task): boolean {
 
 /** @returns whether the task gets a stand-in */
 export function maybeLeave(plan: Plan, service: Service, task: Task, goal: Goal): boolean {
-  if (!mayLeave(plan, service, task)) return false;
+  if (!waitsOnSickNode(plan, task)) return false;
   const { specVersion, startAfterMs, replaces } = task;
   const { now } = plan.context;
   const spec = plan.view.specOf(specVersion);
   if (spec === undefined) return false;
-  const standIn = (heldUntil?: number): Task =>
-    plan.newTask({ ...service, spec, specVersion }, plan.view.slotKey(task), goal, heldUntil);
+  const key = plan.view.slotKey(task);
   const isHeld = task.desiredState === "ready";
   const awaitsEnd = !isHeld && mustRunAlone(spec);
+  const { updatedMs } = task.meta;
+  // The stop would end a run that may not be repeated.
+  if (awaitsEnd && updatedMs <= now && now < updatedMs + STANDSTILL_MS) {
+    plan.wake(updatedMs + STANDSTILL_MS, key);
+    return false;
+  }
+  if (!mayLeave(plan, service, task)) return false;
+  const standIn = (heldUntil?: number): Task =>
+    plan.newTask({ ...service, spec, specVersion }, key, goal, heldUntil);
   let after: Task;
   if (isHeld) after = { ...standIn(startAfterMs ?? now), ...(replaces && { replaces }) };
   else after = awaitsEnd ? { ...standIn(now), replaces: task.id } : standIn();

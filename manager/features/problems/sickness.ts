@@ -2,7 +2,11 @@
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import { type Sickness, sicknessOf } from "../../../shared/domain/node-sickness.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
-import { fullnessOf, type NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
+import {
+  fullnessOf,
+  NOTICEABLE_BYTES,
+  type NodeDisk,
+} from "../../../shared/features/problems/disks-topic.ts";
 import type { Problem } from "../../../shared/features/problems/problem.ts";
 import { namesOf } from "./wording.ts";
 
@@ -15,7 +19,9 @@ const USABLE_PERCENT = 95;
 /** Returns the path of the disk that holds skepd's data, if that has no room at all. */
 export function exhaustedPathOf(disks: readonly NodeDisk[]): string | undefined {
   const disk = disks.find(({ use }) => use === "skepd") ?? disks[0];
-  return disk && fullnessOf(disk) === 100 ? disk.path : undefined;
+  if (disk === undefined) return undefined;
+  const lacksBytes = fullnessOf(disk) === 100 && disk.freeBytes < NOTICEABLE_BYTES;
+  return lacksBytes || disk.inodesUsed === 100 ? disk.path : undefined;
 }
 
 export interface Symptoms {

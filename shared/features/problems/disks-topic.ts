@@ -34,6 +34,8 @@ export interface DiskList {
 const RELIEVED_PERCENT = 87;
 /** A large disk has time left at any percentage. */
 const PLENTY_BYTES = 100 * 2 ** 30;
+/** A smaller change is reported only if it changes the percentage. */
+export const NOTICEABLE_BYTES: number = 100 << 20;
 const MAX_PATH = 200;
 const BYTES = integer(0, Number.MAX_SAFE_INTEGER);
 const REPORT = object({

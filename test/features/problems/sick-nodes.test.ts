@@ -3,12 +3,14 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { withUpdate } from "../../../manager/dispatcher/node-writes.ts";
 import { explainName } from "../../../manager/features/plan/why.ts";
 import { PROBLEMS } from "../../../manager/features/problems/feature.ts";
+import { exhaustedPathOf } from "../../../manager/features/problems/sickness.ts";
 import { PROBLEMS_VIEW } from "../../../manager/features/problems/source.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
 import { sicknessOf } from "../../../shared/domain/node-sickness.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { DISKS_TOPIC } from "../../../shared/features/problems/disks-topic.ts";
 import { SILENT_ENGINE_TOPIC } from "../../../shared/features/problems/engine-topic.ts";
+import { sleep } from "../../../shared/node/sleep.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import { HandTopics } from "../../lib/hand-topics.ts";
 import { mounting } from "../../lib/volume-cluster.ts";
@@ -122,6 +124,15 @@ describe("a node is sick", () => {
     await cluster.run(1);
     expect(node("a").status.message).toBe("advertise_addr: taken");
   });
+});
+
+test.each([
+  ["gigabytes are free", { freeBytes: 9 * 2 ** 30 }, undefined],
+  ["no byte is free", { freeBytes: 0 }, "/data"],
+  ["no inode is free", { freeBytes: 500 * 2 ** 30, inodesUsed: 100 }, "/data"],
+])("a manager's disk is blamed for a slow write only if it is exhausted: %s", (_, rest, path) => {
+  const disk = { use: "skepd", path: "/data", usedBytes: 2 ** 40, inodesUsed: 1, ...rest };
+  expect(exhaustedPathOf([disk])).toBe(path);
 });
 
 describe("a new task", () => {
@@ -275,6 +286,29 @@ describe("a task that has not started on a node whose engine hangs", () => {
     expect(cluster.nodesOf("web")).toEqual(["b", "b"]);
     expect(onA).toContainEqual(cluster.tasks("web").find(({ nodeId }) => nodeId === "a"));
   });
+});
+
+test("a job that is about to start on a full disk is not stopped when another node gets room", async () => {
+  const { cluster, fill } = await start();
+  fill("a", 99);
+  await cluster.run(6);
+  const machine = cluster.machine("a");
+  const prepare = machine.prepare.bind(machine);
+  machine.prepare = (task) => sleep(cluster.clock, 700).then(() => prepare(task));
+  await cluster.create("batch", {
+    Mode: { ReplicatedJob: { MaxConcurrent: 2, TotalCompletions: 3 } },
+    TaskTemplate: {
+      ContainerSpec: { Image: "app" },
+      RestartPolicy: { Condition: "none" },
+      Placement: { MaxReplicas: 1 },
+    },
+  });
+  await cluster.run(5);
+  machine.endAll(0);
+  await cluster.run(0.5);
+  cluster.machine("b").endAll(0);
+  await cluster.run(10);
+  expect(cluster.nodesOf("batch")).toEqual(["a"]);
 });
 
 describe("an update", () => {

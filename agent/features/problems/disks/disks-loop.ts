@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import {
   type DiskReport,
   type DiskUse,
+  NOTICEABLE_BYTES,
   percentUsed,
 } from "../../../../shared/features/problems/disks-topic.ts";
 import { hostRoot } from "../../../../shared/node/host-root.ts";
@@ -16,8 +17,6 @@ import { SpaceMeter } from "./space-driver.ts";
 import { SpaceWatch } from "./space-loop.ts";
 
 const PERIOD_MS = 5_000;
-/** A smaller change is reported only if it changes the percentage. */
-const NOTICEABLE_BYTES = 100 << 20;
 
 export async function reportDisks(
   { config, runtime, clock, logger, signal }: CapabilityNode,
