@@ -28,7 +28,7 @@ import type { Slot } from "./service-view.ts";
 
 /** No change of the slot tells that another node has got room. */
 const LOOK_AGAIN_MS = 5_000;
-/** A node with a full disk still starts tasks. One that has changed since then may be starting now. */
+/** A node with a full disk still starts tasks. A task that changed within this time may be starting. */
 const STANDSTILL_MS = 5_000;
 
 export function waitsOnSickNode({ context }: Plan, task: Task): boolean {
