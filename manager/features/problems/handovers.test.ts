@@ -76,13 +76,16 @@ describe("a job has not ended", () => {
   });
 });
 
-test("a wait for the completion of a server is a problem", async () => {
-  const cluster = await ProblemCluster.withManagers();
-  await cluster.add("db", on("d"));
-  await cluster.createAfter("web", "db", "completed");
-  await cluster.run(130);
-  expect(cluster.problems()).toMatchObject([{ cause: "It waits for db: completed." }]);
-});
+test.each([5, 600])(
+  "a wait for the end of a server with a delay of %i s is a problem",
+  async (s) => {
+    const cluster = await ProblemCluster.withManagers();
+    await cluster.add("db", on("d", { TaskTemplate: { RestartPolicy: { Delay: s * SECOND_NS } } }));
+    await cluster.createAfter("web", "db", "completed");
+    await cluster.run(130);
+    expect(cluster.problems()).toMatchObject([{ cause: "It waits for db: completed." }]);
+  },
+);
 
 test("a job's earlier run does not stand in for one that can't start", async () => {
   const cluster = await ProblemCluster.withManagers();

@@ -60,7 +60,8 @@ function awaitsProgress({ tx, service, verdicts }: ServiceScene): boolean {
     const [other] = tx.by("service", "name", nameKey(name));
     if (other === undefined) return false;
     const { isOk, state } = verdicts.of(tx, other, []);
-    const canComplete = verdicts.standingOf(tx, other).facts.role !== "server";
+    const { role } = verdicts.standingOf(tx, other).facts;
+    const canComplete = role === "command" || role === "scheduled";
     return !isOk || (condition === "completed" && canComplete && state === "well");
   });
 }
