@@ -96,6 +96,17 @@ test("a job's earlier run does not stand in for one that can't start", async () 
   expect(verdictOf(cluster)).toMatchObject({ state: "starting", isOk: false });
 });
 
+test("a task on a paused node does not stand in for one that another node lacks", async () => {
+  const cluster = await ProblemCluster.withManagers();
+  await cluster.setAvailability("a", "drain");
+  const TaskTemplate = { ContainerSpec: { Image: "app" } };
+  await cluster.create("web", { Mode: { Global: {} }, TaskTemplate });
+  await cluster.run(5);
+  await cluster.setAvailability("d", "pause");
+  await cluster.setAvailability("a", "active");
+  expect(verdictOf(cluster)).toMatchObject({ state: "starting", ready: 3, wanted: 4 });
+});
+
 test("the update of a global service passes over a node that is paused meanwhile", async () => {
   const cluster = await ProblemCluster.withManagers();
   const UpdateConfig = { Parallelism: 1, Delay: 10 * SECOND_NS };

@@ -61,8 +61,8 @@ function awaitsProgress({ tx, service, verdicts }: ServiceScene): boolean {
     if (other === undefined) return false;
     const { isOk, state } = verdicts.of(tx, other, []);
     const { role } = verdicts.standingOf(tx, other).facts;
-    const canComplete = role === "command" || role === "scheduled";
-    return !isOk || (condition === "completed" && canComplete && state === "well");
+    if (condition !== "completed") return !isOk;
+    return (role === "command" || role === "scheduled") && (!isOk || state === "well");
   });
 }
 

@@ -1,6 +1,7 @@
 /** Gives the stored services their verdicts. A service's tasks are counted again only after a change. */
 
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
+import { isWanted } from "../../../shared/domain/task-state.ts";
 import { awaitedBy, type ServiceFacts } from "../../../shared/domain/verdict/facts.ts";
 import { type NodeOf, type Replicas, replicasOf } from "../../../shared/domain/verdict/replicas.ts";
 import { type Verdict, verdictOf } from "../../../shared/domain/verdict/verdict.ts";
@@ -77,7 +78,9 @@ function nodesFor(tx: ReadTx, service: Service, tasks: readonly Task[]): number 
   const own = hasBegun ? new Set(tasks.map(({ nodeId }) => nodeId)) : undefined;
   const takesPart = (node: Node): boolean =>
     participation(node, service) === "full" && own?.has(node.id) !== false;
-  return [...tx.all("node")].filter(takesPart).length;
+  const ids = [...tx.all("node")].filter(takesPart).map(({ id }) => id);
+  // A task on a paused node does not stand in for one that another node lacks.
+  return new Set([...ids, ...tasks.filter(isWanted).map(({ nodeId }) => nodeId)]).size;
 }
 
 /** After an election every node is written twice, and that changes no count. */
