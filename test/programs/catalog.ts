@@ -95,6 +95,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "sim/tests-scenario.ts",
       "plays each simulation that has seeds with others than CI's",
     ],
+    "sim-verdict": [
+      "sim/verdict-scenario.ts",
+      "simulates lasting faults and slow deploys, and checks the verdict and the problems",
+    ],
     "sim-churn": [
       "sim/churn-scenario.ts",
       "simulates many tasks in one /24 under faults, and checks that no address leaks",

@@ -53,6 +53,8 @@ export class AgentHost {
   cpuSecondsOf: (id: TaskId) => number = () => 0;
   /** Starts a scenario's capabilities with each agent. */
   onStart: (session: AgentSession, life: Life, clock: Clock) => void = () => {};
+  /** Puts a scenario's faults between each agent and the engine. */
+  engineFor: (runtime: Runtime, clock: Clock) => Runtime = (runtime) => runtime;
   networks: AgentNetworks | undefined;
   readonly networkMachine: NetworkMachine | undefined;
 
@@ -95,7 +97,7 @@ export class AgentHost {
       nodeId,
       ...(networks !== undefined && { network: networks }),
       node: { hostname: this.name, os: "linux", architecture: "x86_64" },
-      runtime: mortalRuntime(this.runtime, life),
+      runtime: this.engineFor(mortalRuntime(this.runtime, life), clock),
       clock,
       rng,
       logger: silentLogger,

@@ -5,6 +5,8 @@ import { startRoleLoop } from "../../manager/ca/role-loop.ts";
 import { Control, type LeaderControl } from "../../manager/control/control-server.ts";
 import { Dispatcher } from "../../manager/dispatcher/dispatcher-server.ts";
 import { startDeciding } from "../../manager/duties/deciding-duties.ts";
+import { ProblemsLoop, type ProblemsPorts } from "../../manager/features/problems/problems-loop.ts";
+import { PROBLEMS_VIEW } from "../../manager/features/problems/source.ts";
 import { FEATURES } from "../../manager/process/features.ts";
 import { followLeadership } from "../../manager/process/leader-loop.ts";
 import type { RaftMember } from "../../manager/raft/consensus.ts";
@@ -15,7 +17,7 @@ import { RecentUsage } from "../../manager/telemetry/recent-usage.ts";
 import { DutyViews } from "../../manager/topics/duty-views.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
-import { silentLogger } from "../../shared/util/logger.ts";
+import { type Logger, silentLogger } from "../../shared/util/logger.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 
 export interface DutyOptions {
@@ -23,11 +25,15 @@ export interface DutyOptions {
   readonly consensus: HostConsensus;
   readonly clock: Clock;
   readonly rng: Rng;
+  readonly askLeader: ProblemsPorts["askLeader"];
+  /** The list of problems only logs what its checks throw. */
+  readonly onProblemsError: Logger["error"];
 }
 
 export interface Duties {
   readonly dispatcher: Dispatcher;
   readonly control: Control;
+  readonly problems: ProblemsLoop;
 }
 
 const NO_BYTES = new Uint8Array(0);
@@ -49,6 +55,7 @@ export function takeUpDuties(options: DutyOptions): Duties {
     sendTaskStream: () => false,
     now: () => clock.now(),
   });
+  const problems = startProblems(options, common.views);
   followLeadership({
     consensus,
     clock,
@@ -60,7 +67,17 @@ export function takeUpDuties(options: DutyOptions): Duties {
       (signal) => startRoles(options, signal),
     ],
   });
-  return { dispatcher, control };
+  return { dispatcher, control, problems };
+}
+
+/** The loop ends with its process's life. No task has any output here. */
+function startProblems(options: DutyOptions, views: DutyViews): ProblemsLoop {
+  const { signal } = new AbortController();
+  const logger = { ...silentLogger, error: options.onProblemsError };
+  const outputs = { logs: { async *read() {} }, telemetry: { health: async () => [] } };
+  const loop = new ProblemsLoop({ ...options, ...outputs, views, logger }, signal);
+  views.publish(PROBLEMS_VIEW, loop, signal);
+  return loop;
 }
 
 /** Before there is a cluster, all managers would seem removed. */

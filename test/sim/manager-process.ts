@@ -1,4 +1,5 @@
 /** A manager's consensus and store in simulated threads, as in a real process. */
+import type { KeptProblems, LedgerCopy } from "../../manager/features/problems/source.ts";
 import { SERVICE_LABELS } from "../../manager/process/features.ts";
 import type { CommittedEntry, StateMachine } from "../../manager/raft/consensus.ts";
 import { HostConsensus } from "../../manager/raft/host/host-consensus.ts";
@@ -11,6 +12,7 @@ import type { ChangeBatch } from "../../manager/store/types.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import type { Build } from "./builds.ts";
 import type { RaftWitness } from "./checkers/raft.ts";
+import { type Report, Violation } from "./checkers/violation.ts";
 import type { Machine } from "./disk.ts";
 import { Life } from "./life.ts";
 import { type Duties, takeUpDuties } from "./manager-duties.ts";
@@ -20,6 +22,7 @@ import type { World } from "./world.ts";
 const SEGMENT_BYTES = 16 << 10;
 /** Between the two threads. */
 const HOP_MS = 0.05;
+const CALL_MS = 2;
 /** States are compared at its multiples. */
 const STATE_EVERY = 8;
 
@@ -34,6 +37,11 @@ export interface ManagerOptions {
   readonly maxMessageBytes: number | undefined;
   /** Whether it orchestrates, schedules and dispatches. */
   readonly duties: boolean;
+  /** What the machine's last process has left. */
+  readonly keptProblems: KeptProblems | undefined;
+  /** Returns that manager's process, if it runs and the links to it are open. */
+  readonly reach: (name: string) => ManagerProcess | undefined;
+  readonly report: Report;
   readonly onChanges: (process: ManagerProcess, batch: ChangeBatch) => void;
   /** Before it reacts to its election. */
   readonly onElected: () => void;
@@ -80,8 +88,35 @@ export class ManagerProcess {
     if (options.duties) {
       const clock = this.life.wallClock(() => machine.clockOffsetMs);
       const { store, consensus } = this;
-      this.duties = takeUpDuties({ store, consensus, clock, rng: world.fork() });
+      this.duties = takeUpDuties({
+        store,
+        consensus,
+        clock,
+        rng: world.fork(),
+        askLeader: (known, signal) => this.#askLeader(known, signal),
+        onProblemsError: (fields) =>
+          options.report(new Violation("no check of problems throws", JSON.stringify(fields))),
+      });
+      this.duties.problems.restore(options.keptProblems);
     }
+  }
+
+  get keptProblems(): KeptProblems | undefined {
+    const { problems } = this.duties ?? {};
+    const ledger = problems?.copy("").ledger;
+    return problems && ledger && structuredClone({ list: problems.list(), ledger });
+  }
+
+  /** A cut or a pause delays the answer. No random number is drawn, so the question shifts no seed. */
+  #askLeader(known: string, signal: AbortSignal): Promise<LedgerCopy> {
+    const leader = this.#options.reach(this.consensus.status().leader?.nodeId ?? "");
+    return new Promise((resolve, reject) => {
+      signal.addEventListener("abort", () => reject(signal.reason));
+      leader?.life.after(CALL_MS, () => {
+        const copy = structuredClone(leader.duties?.problems.copy(known));
+        if (copy !== undefined) this.life.enter(() => resolve(copy));
+      });
+    });
   }
 
   /** Rejects as startLoop does. */

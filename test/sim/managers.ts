@@ -23,6 +23,7 @@ export interface ManagersOptions {
   readonly duties: boolean;
   /** Whether the newest store wants this node as a manager. */
   readonly wished: (name: string) => boolean;
+  readonly processOf: (name: string) => ManagerProcess | undefined;
   readonly onChanges: (process: ManagerProcess, batch: ChangeBatch) => void;
   readonly onElected: (host: ManagerHost) => void;
   readonly onCommitted: (host: ManagerHost) => void;
@@ -94,6 +95,10 @@ export class ManagerHost {
       policy,
       maxMessageBytes: this.#options.maxMessageBytes,
       duties: this.#options.duties,
+      keptProblems: mode.kind === "restart" ? this.#process?.keptProblems : undefined,
+      reach: (name) =>
+        ports.network.openBothWays(this.name, name) ? this.#options.processOf(name) : undefined,
+      report: this.#options.report,
       onChanges: this.#options.onChanges,
       onElected: () => this.#options.onElected(this),
       onCommitted: () => this.#options.onCommitted(this),
@@ -217,10 +222,13 @@ export class Managers {
   #coup: ((host: ManagerHost) => void) | undefined;
   #harvest: { readonly host: ManagerHost; readonly strike: () => void } | undefined;
 
-  constructor(options: Omit<ManagersOptions, "onElected" | "onCommitted" | "wished">) {
+  constructor(
+    options: Omit<ManagersOptions, "onElected" | "onCommitted" | "wished" | "processOf">,
+  ) {
     this.#options = {
       ...options,
       wished: (name) => this.#wished(name),
+      processOf: (name) => this.running.find((one) => one.name === name),
       onElected: (host) => {
         const coup = this.#coup;
         this.#coup = undefined;

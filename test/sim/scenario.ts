@@ -31,7 +31,7 @@ export async function askLeader(
 export function setAvailability(
   simulation: Simulation,
   id: string,
-  Availability: "active" | "drain",
+  Availability: "active" | "pause" | "drain",
 ): Promise<void> {
   return askLeader(simulation, (control, signal, store) => {
     const node = store.view((tx) => tx.get("node", id as NodeId));

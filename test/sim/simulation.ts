@@ -15,6 +15,7 @@ import { Network } from "./network.ts";
 import { RaftPorts } from "./raft-transport.ts";
 import { RegisterClients } from "./registers.ts";
 import { Services, watchChanges } from "./services.ts";
+import { VerdictWatch } from "./verdict-watch.ts";
 import { World } from "./world.ts";
 
 /** How long a healed cluster may take to settle. */
@@ -67,6 +68,7 @@ export class Simulation {
   readonly history: History = new History();
   readonly clients: RegisterClients;
   readonly services: Services | undefined;
+  readonly verdicts: VerdictWatch;
   readonly #options: SimulationOptions;
   readonly #faults: readonly string[];
   readonly #count: number;
@@ -99,12 +101,19 @@ export class Simulation {
     const check = watchChanges(report);
     const onChanges: typeof check = (process, batch) => {
       check(process, batch);
+      this.verdicts.onChanges(process);
       options.onChanges?.(batch);
     };
     const told = { witness, report, onChanges };
     this.managers = new Managers({ world, ports, policy, maxMessageBytes, duties, ...told });
     const { managers } = this;
     this.services = duties ? new Services({ world, network, managers }, workers) : undefined;
+    this.verdicts = new VerdictWatch({
+      world,
+      managers,
+      agents: this.services?.agents ?? [],
+      report,
+    });
     this.clients = new RegisterClients({ world, network, managers: this.managers, history });
   }
 
@@ -143,6 +152,7 @@ export class Simulation {
     plant?.(this);
     clients.start(CLIENTS);
     services?.start();
+    if (services !== undefined) this.verdicts.start();
     const agents = services?.agents ?? [];
     const names = Array.from({ length: CLIENTS }, (_, i) => `c${i + 1}`);
     names.push("operator", ...agents.map((agent) => agent.name));

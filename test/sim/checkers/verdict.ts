@@ -1,0 +1,193 @@
+/** The three promises of "all is well". Times are the world's, so no manager's clock can bend them. */
+import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
+import type { Service, Task } from "../../../shared/domain/objects.ts";
+import { DEFAULTS } from "../../../shared/domain/spec.ts";
+import { startPeriodIn } from "../../../shared/domain/start-timeout.ts";
+import { PULLING } from "../../../shared/domain/successor.ts";
+import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
+import { headlineOf, type Verdict } from "../../../shared/domain/verdict/verdict.ts";
+import type { ProblemList } from "../../../shared/features/problems/problem.ts";
+import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
+import { specOf } from "./orchestration.ts";
+import { canComplete, describeTasks, type Shortfall, shortfallOf, type Tx } from "./shortfall.ts";
+import { Violation } from "./violation.ts";
+
+export const WELL_IS_TRUE = "what is well has its ready tasks";
+export const SHORTFALL_IS_TOLD = "a lasting shortfall is a problem";
+export const NO_FALSE_ALARM = "a healthy cluster has no problem";
+
+const STOPS = "stops";
+const STALL_MS = 120_000;
+/** For a pass, the wait for a task's output, a follower's copy, and a process that stands still. */
+const SLACK_MS = 10_000;
+/**
+ * The managers may not know of a container's end for this long. The longest wait is for an engine
+ * that hangs: 10 s until a ping has failed, and 15 s until that is a problem.
+ */
+const IGNORANCE_MS = 30_000;
+/** They wait this much longer for an agent that has announced its restart. */
+const RESTART_MS = 120_000;
+
+/** What one manager says at one moment. */
+export interface Told {
+  readonly manager: string;
+  readonly list: ProblemList;
+  readonly verdicts: readonly Verdict[];
+}
+
+export function isAllWell({ list, verdicts }: Told): boolean {
+  return list.problems.length === 0 && !list.settling && headlineOf(verdicts).kind === "ok";
+}
+
+/** Each service's own verdict counts too, or one broken service would hide all others. */
+function calledWell(tx: Tx, told: Told): readonly Service[] {
+  const ids = new Set(told.verdicts.filter(({ isOk }) => isOk).map(({ id }) => id));
+  const isAll = isAllWell(told);
+  return [...tx.all("service")].filter(({ id }) => isAll || ids.has(id));
+}
+
+/** @param isTrue see `shortfallOf` */
+export function checkWell(
+  tx: Tx,
+  told: Told,
+  isTrue?: (task: Task) => boolean,
+): Violation | undefined {
+  for (const service of calledWell(tx, told)) {
+    const shortfall = shortfallOf(tx, service, isTrue);
+    if (shortfall === undefined) continue;
+    const { state, reason } = told.verdicts.find(({ id }) => id === service.id) ?? {};
+    const source = isTrue === undefined ? "its store" : "the engines";
+    const what = `${told.manager} says "${state}: ${reason}", but by ${source} ${shortfall.text}`;
+    return new Violation(WELL_IS_TRUE, what);
+  }
+  return undefined;
+}
+
+export function checkCalm(tx: Tx, { manager, list }: Told): Violation | undefined {
+  const [problem] = list.problems;
+  if (problem === undefined) return undefined;
+  const tasks = describeTasks(problem.services.flatMap(({ id }) => tx.by("task", "service", id)));
+  const what = `${manager} says: ${problem.title}. ${problem.cause} ${tasks}`;
+  return new Violation(NO_FALSE_ALARM, what);
+}
+
+interface Wait {
+  /** A step that comes again is no progress. */
+  readonly steps: Set<string>;
+  /** The steps at the last look. */
+  last: readonly string[];
+  dueMs: number;
+}
+
+export class VerdictWitness {
+  readonly #waits = new Map<ServiceId, Wait>();
+  readonly #readyMs = new Map<TaskId, number>();
+  #reign = "";
+  #electedMs = 0;
+
+  /** Notes the containers that run, and are healthy if they have a check. */
+  sawReady(ids: readonly TaskId[], now: number): void {
+    for (const id of ids) this.#readyMs.set(id, now);
+  }
+
+  /** @param reign names the leader and its term. An election starts all counts again. */
+  sawLeader(reign: string, now: number): void {
+    if (reign === this.#reign) return;
+    this.#reign = reign;
+    this.#electedMs = now;
+  }
+
+  /** Compares with the containers, unless the manager says that it can't see them. */
+  checkEngines(tx: Tx, told: Told, now: number): Violation | undefined {
+    const { settling, problems } = told.list;
+    if (settling || problems.some(({ id }) => id.startsWith("quorum-lost"))) return undefined;
+    const unseen = problems.flatMap(({ kind, nodes }) => (kind === "engine" ? nodes : []));
+    return checkWell(tx, told, ({ id, nodeId }) => {
+      if (unseen.some((node) => node.id === nodeId)) return true;
+      const isRestarting = tx.get("node", nodeId)?.status.state === "disconnected";
+      const sinceMs = Math.max(this.#readyMs.get(id) ?? 0, this.#electedMs);
+      return now - sinceMs <= IGNORANCE_MS + (isRestarting ? RESTART_MS : 0);
+    });
+  }
+
+  /** Follows the leader's store. Returns the shortfalls that must be problems by now. */
+  overdue(tx: Tx, now: number): ReadonlyMap<ServiceId, Shortfall> {
+    const overdue = new Map<ServiceId, Shortfall>();
+    // The operator has asked for a drain, so the node's later tasks begin anew.
+    for (const { id, spec } of tx.all("node")) {
+      if (spec.Availability !== "drain") continue;
+      for (const { steps } of this.#waits.values()) {
+        for (const step of steps)
+          if (step.includes(` ${id} `) && !step.includes(STOPS)) steps.delete(step);
+      }
+    }
+    for (const service of tx.all("service")) {
+      const shortfall = shortfallOf(tx, service);
+      if (shortfall === undefined) {
+        this.#waits.delete(service.id);
+        continue;
+      }
+      const wait = this.#waits.get(service.id) ?? { steps: new Set(), last: [], dueMs: 0 };
+      this.#waits.set(service.id, wait);
+      const steps = stepsOf(tx, service, shortfall);
+      // The store may delete a task as it ends.
+      const ended = wait.last.filter((step) => step.endsWith(STOPS) && !steps.has(step));
+      wait.last = [...steps.keys()];
+      for (const step of ended) steps.set(`${step} no more`, 0);
+      for (const [step, declaredMs] of steps) {
+        const key = `${this.#reign} ${service.specVersion} ${step}`;
+        if (wait.steps.has(key)) continue;
+        wait.steps.add(key);
+        wait.dueMs = Math.max(wait.dueMs, now + declaredMs + STALL_MS + SLACK_MS);
+      }
+      if (awaitsAnother(tx, service)) wait.dueMs = Math.max(wait.dueMs, now + STALL_MS + SLACK_MS);
+      if (now > wait.dueMs) overdue.set(service.id, shortfall);
+    }
+    return overdue;
+  }
+}
+
+export function checkTold(
+  overdue: ReadonlyMap<ServiceId, Shortfall>,
+  { manager, list }: Told,
+): Violation | undefined {
+  const named = new Set(list.problems.flatMap(({ services }) => services.map(({ id }) => id)));
+  const [, shortfall] = [...overdue].find(([id]) => !named.has(id)) ?? [];
+  if (shortfall === undefined) return undefined;
+  const titles = list.problems.map(({ title }) => title).join("; ");
+  return new Violation(SHORTFALL_IS_TOLD, `${shortfall.text}, and ${manager} lists [${titles}]`);
+}
+
+/** Names how far the service has come, each step with the time that its spec allows for it. */
+function stepsOf(tx: Tx, service: Service, { tasks, ready }: Shortfall): Map<string, number> {
+  // A task that stops may hold all that another one lacks, such as a port.
+  const leaving = tx.by("task", "service", service.id).filter((task) => !isWanted(task));
+  const ofTasks = [...tasks, ...leaving].map((task): [string, number] => {
+    const { state, err = "" } = task.status;
+    const place = `${task.slot} ${task.nodeId} ${task.specVersion}`;
+    const container = specOf(tx, task)?.TaskTemplate?.ContainerSpec ?? {};
+    const { Healthcheck, StopGracePeriod = DEFAULTS.container.StopGracePeriod } = container;
+    if (isTerminal(state)) return [state === "shutdown" ? `${place} ${STOPS} no more` : "", 0];
+    if (!isWanted(task)) return [`${place} ${STOPS}`, StopGracePeriod / 1e6];
+    if (err.startsWith(PULLING)) return [`${task.id} ${err}`, 0];
+    if (startPeriodIn(err) > 0) return [`${place} ${err}`, startPeriodIn(err)];
+    const { StartPeriod = 0, Interval = 0 } = (state === "starting" && Healthcheck) || {};
+    return [`${place} ${state}`, (StartPeriod + Interval) / 1e6];
+  });
+  return new Map([[`${ready} are ready`, 0], ...ofTasks]);
+}
+
+/** True if it waits for a command at work, an update, or a service that is short and has its own count. */
+function awaitsAnother(tx: Tx, { spec, waitsFor, hold }: Service): boolean {
+  if (waitsFor === undefined && hold === undefined) return false;
+  return dependenciesOf(spec).some(({ service: name, condition }) => {
+    const [other] = tx.by("service", "name", name);
+    if (other === undefined) return false;
+    const runs = tx
+      .by("task", "service", other.id)
+      .some(({ status }) => status.state === "running");
+    const isAtWork = condition === "completed" && canComplete(other) && runs;
+    const isUpdating = other.hold !== undefined || other.updateStatus?.state === "updating";
+    return isAtWork || isUpdating || shortfallOf(tx, other) !== undefined;
+  });
+}
