@@ -1,6 +1,8 @@
 /** Turns the objects of Docker's API into what a verdict needs to know. A Swarm's do as well. */
 
+import { nodeFrom } from "../shared/domain/api-node.ts";
 import { LABELS } from "../shared/domain/gen/labels.ts";
+import { KILLED } from "../shared/domain/interrupted.ts";
 import { DEFAULTS, type ServiceSpec } from "../shared/domain/spec.ts";
 import {
   awaitedBy,
@@ -29,6 +31,17 @@ function awaitedAmong(services: Iterable<ApiService>): (spec: ServiceSpec) => bo
   return ({ Name = "" }) => names.has(Name.toLowerCase());
 }
 
+/** True if somebody has stopped the last task of a slot, whose exit with 0 then ends no work. */
+export function wasStopped(tasks: readonly ApiTask[]): boolean {
+  const createdMs = ({ CreatedAt = "" }: ApiTask): number => Date.parse(CreatedAt) || 0;
+  const isStopped = ({ Status }: ApiTask): boolean =>
+    Status.State === "complete" && Status.Message === KILLED;
+  if (!tasks.some(isStopped)) return false;
+  return [...groupBy(tasks, ({ Slot, NodeID }) => Slot || NodeID).values()].some((own) =>
+    isStopped(own.reduce((a, b) => (createdMs(b) >= createdMs(a) ? b : a))),
+  );
+}
+
 /** @param isAwaited another service waits for this one to complete */
 export function serviceFacts(
   { ID, Spec: spec, UpdateStatus: status }: Pick<ApiService, "ID" | "Spec" | "UpdateStatus">,
@@ -38,11 +51,14 @@ export function serviceFacts(
   const { State: state, Message: message = "" } = status ?? {};
   const errors = tasks.flatMap(({ Status }) => (Status.State === "pending" && Status.Err) || []);
   const isScheduled = isJob(spec) && spec.Labels?.[LABELS.cron.name] !== undefined;
+  const role = isScheduled ? "scheduled" : roleOf(spec, isAwaited);
+  const isServer = role === "command" && !isJob(spec) && !isAwaited && wasStopped(tasks);
   return {
     id: ID,
     name: spec.Name ?? ID,
     ...modeOf(spec),
-    role: isScheduled ? "scheduled" : roleOf(spec, isAwaited),
+    role: isServer ? "server" : role,
+    constraints: spec.TaskTemplate?.Placement?.Constraints,
     update: state === undefined ? undefined : { state: state as UpdateFacts["state"], message },
     waitsFor: errors.find((error) => AWAITS_SERVICE.test(error)),
     heldBy: AWAITS_SERVICE.test(message) ? message : undefined,
@@ -89,11 +105,13 @@ export function nodesAmong(nodes: Iterable<ApiNode>): NodeOf {
   return (id) => byId.get(id);
 }
 
-function nodeFacts({ ID, Spec, Description, Status }: ApiNode): NodeFacts {
+function nodeFacts(node: ApiNode): NodeFacts {
+  const { ID, Spec, Description, Status } = node;
   return {
     name: Spec.Name || Description?.Hostname || ID,
     state: Status.State as NodeFacts["state"],
     availability: (Spec.Availability ?? "active") as NodeFacts["availability"],
+    traits: nodeFrom(node),
   };
 }
 

@@ -20,3 +20,13 @@ test("a verdict follows the service's tasks, their nodes, and who awaits its end
   set(services, liveService({ id: "s2", labels: { "skep.after": "migrate:completed" } }));
   expect(verdict()).toMatchObject({ state: "ended", isOk: true });
 });
+
+test("a global service lacks no replica on a node that its constraints exclude", () => {
+  const constraints = ["node.labels.agent!=no"];
+  const agent = liveService({ id: "s3", mode: "global", replicas: undefined, constraints });
+  set(nodes, liveNode());
+  set(tasks, liveTask({ id: "t3", service: "s3", state: "rejected", desired: "shutdown" }));
+  expect(rowOf(agent, []).verdict.state).toBe("down");
+  set(nodes, liveNode({ labels: { agent: "no" } }));
+  expect(rowOf(agent, []).verdict).toMatchObject({ isOk: true, wanted: 0 });
+});

@@ -1,13 +1,15 @@
 /** Judges the shown services. A service's tasks are counted again only after a change. */
 import { computed, type ReadonlySignal } from "@preact/signals";
-import { awaitedBy } from "../shared/domain/verdict/facts.ts";
-import type { LiveService } from "../shared/features/live/protocol.ts";
+import { nodeFrom } from "../shared/domain/api-node.ts";
+import { awaitedBy, type NodeFacts } from "../shared/domain/verdict/facts.ts";
+import type { LiveNode, LiveService } from "../shared/features/live/protocol.ts";
 import type { Problem } from "../shared/features/problems/problem.ts";
 import { cached } from "../shared/util/cached.ts";
 import { nodes, services, tasks } from "./cluster.ts";
 import { type ServiceRow, type Standing, serviceRow, standingOf } from "./service-state.ts";
 
 const awaitsOf = new WeakMap<LiveService, readonly string[]>();
+const factsOfNodes = new WeakMap<LiveNode, NodeFacts>();
 const standings = new WeakMap<LiveService, ReadonlySignal<Standing>>();
 
 const awaited: ReadonlySignal<ReadonlySet<string>> = computed(() => {
@@ -16,11 +18,25 @@ const awaited: ReadonlySignal<ReadonlySet<string>> = computed(() => {
   return new Set(services.all.value.flatMap(namesOf));
 });
 
+/** The live state has no platforms and engine labels. The managers' problems consider those too. */
+function nodeOf(id: string): NodeFacts | undefined {
+  const node = nodes.get(id);
+  if (node === undefined) return undefined;
+  return cached(factsOfNodes, node, () => {
+    const Spec = { Role: node.role, Labels: node.labels };
+    const Description = { Hostname: node.name };
+    return {
+      ...node,
+      traits: nodeFrom({ ID: id, Spec, Description, Status: { Addr: node.addr } }),
+    };
+  });
+}
+
 function follow(service: LiveService): ReadonlySignal<Standing> {
   // As a signal of its own, it keeps another service's change from causing a new count.
   const isAwaited = computed(() => awaited.value.has(service.name.toLowerCase()));
   return computed(() =>
-    standingOf(service, tasks.with("service", service.id), (id) => nodes.get(id), isAwaited.value),
+    standingOf(service, tasks.with("service", service.id), nodeOf, isAwaited.value),
   );
 }
 

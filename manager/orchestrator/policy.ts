@@ -8,6 +8,7 @@ import { wantedReplicas } from "../../shared/domain/replica-range.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import { orderOf } from "../../shared/domain/update-order.ts";
+import { roleOf } from "../../shared/domain/verdict/facts.ts";
 import { isScheduled } from "../features/cron/labels.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
 import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
@@ -138,7 +139,8 @@ export function historyLimitOf(
 ): number {
   const attempts = restartRulesOf(spec).maxAttempts;
   const limit = clusterLimit < 0 ? Number.POSITIVE_INFINITY : clusterLimit;
-  if (attempts === 0) return limit;
+  // The last task tells whether a periodic command rests or has crashed.
+  if (attempts === 0) return limit < 2 && roleOf(spec) === "periodic" ? 2 : limit;
   // Restarts are counted from the kept tasks. A schedule's earlier runs are kept as well.
   return isScheduled(spec) ? Math.max(attempts + 1, limit) : attempts + 1;
 }

@@ -61,7 +61,7 @@ function liveService(service: Service, known: readonly Label[]): LiveService {
   const { Limits: limits, Reservations: reserved } = spec.TaskTemplate?.Resources ?? {};
   const update = liveUpdate(service);
   const invalidLabels = [...labelProblems(spec, known).keys()];
-  const { mode, replicas, role, heldBy } = serviceFacts(service, false);
+  const { mode, replicas, role, heldBy, constraints = [] } = serviceFacts(service, false);
   return {
     id,
     labels,
@@ -69,6 +69,7 @@ function liveService(service: Service, known: readonly Label[]): LiveService {
     ...(labels[STACK_LABEL] !== undefined && { stack: labels[STACK_LABEL] }),
     mode,
     ...(replicas !== undefined && { replicas }),
+    ...(mode === "global" && constraints.length > 0 && { constraints }),
     ...(role !== undefined && role !== "server" && { role }),
     image: spec.TaskTemplate?.ContainerSpec?.Image ?? "",
     version: specVersion,

@@ -24,11 +24,13 @@ function tasksOf({ tx }: ServiceScene, gaps: readonly Gap[]): readonly Task[] {
 
 /** A task has failed or was stopped, and the restart policy allows no other. */
 export function givenUpTrouble(scene: ServiceScene): Trouble | undefined {
-  const { service, word, facts, replicas } = scene;
+  const { service, word, facts, replicas, tally } = scene;
   const { condition, maxAttempts } = restartRulesOf(service.spec);
   if (!isShort(replicas) || (condition !== "none" && maxAttempts === 0)) return undefined;
   const abandoned = replicas.gaps.filter(({ kind }) => kind === "abandoned");
-  const task = tasksOf(scene, abandoned).find(({ status }) => isTerminal(status.state));
+  const task = tasksOf(scene, abandoned).find(
+    ({ status, nodeId }) => isTerminal(status.state) || tally.down.has(nodeId),
+  );
   if (task === undefined) return undefined;
   const failure = failureOf(task, service.spec);
   const { sharedKey: _, ...cause } =

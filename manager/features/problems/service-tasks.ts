@@ -7,6 +7,7 @@ import type { Task } from "../../../shared/domain/objects.ts";
 import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { isOnNode, isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
+import { awaitedBy } from "../../../shared/domain/verdict/facts.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import {
@@ -15,6 +16,7 @@ import {
   specRevisionId,
   type TaskId,
 } from "../../../shared/util/ids.ts";
+import { nameKey } from "../../store/schema.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 import {
   afterRun,
@@ -102,8 +104,12 @@ export class TaskTally {
   /** @param tx has the change already */
   apply(tx: ReadTx, change: Change): void {
     if (change.table === "task") this.#applyTask(tx, change.before, change.after);
-    else if (change.table === "service") this.#touch((change.after ?? change.before).id);
-    else if (change.table === "node") {
+    else if (change.table === "service") {
+      this.#touch((change.after ?? change.before).id);
+      // A service may end only while another one waits for that.
+      for (const name of awaitedBy(change.before?.spec ?? {}))
+        for (const { id } of tx.by("service", "name", nameKey(name))) this.suspects.add(id);
+    } else if (change.table === "node") {
       this.#changedNodes.add((change.after ?? change.before).id);
       this.#hasOtherNodes ||= countsDifferently(change.before, change.after);
     }

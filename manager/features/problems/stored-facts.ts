@@ -22,6 +22,7 @@ export function serviceFacts(service: Service, isAwaited: boolean): ServiceFacts
     mode,
     role: storedRoleOf(service, isAwaited),
     replicas: isPerNode(mode) ? undefined : replicasOf(service, 0),
+    constraints: servedSpec(service).TaskTemplate?.Placement?.Constraints,
     update: updateStatus && { ...updateStatus, canary: canary?.phase },
     waitsFor,
     heldBy: isHeld(service) ? service.hold?.reason : undefined,
@@ -52,5 +53,5 @@ export function taskFacts(task: Task): TaskFacts {
 export function nodeFacts(node: Node): NodeFacts {
   const { spec, status } = node;
   const name = spec.Name || hostnameOf(node);
-  return { name, state: status.state, availability: spec.Availability ?? "active" };
+  return { name, state: status.state, availability: spec.Availability ?? "active", traits: node };
 }

@@ -3,6 +3,7 @@
 import { HTTP_LABEL } from "../../features/sites/labels.ts";
 import type { Instant } from "../../util/clock.ts";
 import { dependenciesOf } from "../after-labels.ts";
+import type { ConstrainedNode } from "../constraint.ts";
 import { labelOf } from "../label-values.ts";
 import type { NodeState, UpdateState } from "../objects.ts";
 import { isInStack } from "../service-labels.ts";
@@ -28,6 +29,8 @@ export interface ServiceFacts {
   readonly role?: ServiceRole | undefined;
   /** A global service without this number should have as many replicas as it has tasks. */
   readonly replicas?: number | undefined;
+  /** Only those of a global service count: they say which nodes should have a task. */
+  readonly constraints?: readonly string[] | undefined;
   readonly update?: UpdateFacts | undefined;
   /** Why no task has started yet. */
   readonly waitsFor?: string | undefined;
@@ -64,6 +67,8 @@ export interface NodeFacts {
   readonly name: string;
   readonly state: NodeState;
   readonly availability: "active" | "pause" | "drain";
+  /** What constraints read. A node without it meets them all. */
+  readonly traits?: ConstrainedNode | undefined;
 }
 
 /** A command that pauses for longer between its runs is restarted on purpose. */

@@ -2,6 +2,7 @@
 
 import type { Instant } from "../../util/clock.ts";
 import { groupBy } from "../../util/group-by.ts";
+import { nodeMeets } from "../constraint.ts";
 import { NOT_RUN_AGAIN } from "../start-condition.ts";
 import { PULLING } from "../successor.ts";
 import { isTerminal } from "../task-state.ts";
@@ -85,7 +86,7 @@ export function replicasOf(
     ready += 1;
     const failed = own.findLast(hasFailed);
     if (failed !== undefined) failedMs.push(failed.sinceMs);
-    const task = own.findLast((one) => isWanted(one) && one.state !== "running" && !isAway(one));
+    const task = own.findLast((one) => isWanted(one) && !hasArrived(one) && !isAway(one));
     if (task !== undefined) incoming.push({ kind: waitOf(service, task), slot, task });
   }
   const isIdle = ({ kind }: Gap): boolean => kind === "done" || kind === "resting";
@@ -105,12 +106,14 @@ function wantedOf({ mode, role, replicas = 0, update }: ServiceFacts, slots: num
 }
 
 /** False for a slot whose tasks are only history. */
-function isOwed({ mode, role }: ServiceFacts, { task }: Gap, node: NodeFacts | undefined): boolean {
+function isOwed(service: ServiceFacts, { task }: Gap, node: NodeFacts | undefined): boolean {
+  const { mode, role, constraints } = service;
   if (role === "scheduled") return isWanted(task) && !isTerminal(task.state);
   if (!mode.startsWith("global") || isWanted(task)) return true;
   // The managers stop a global service's task where its node does not take part any more.
   const hasEndedByItself = task.state === "complete" || hasFailed(task);
-  return hasEndedByItself && node?.availability === "active" && node.state !== "down";
+  if (!hasEndedByItself || node?.availability !== "active" || node.state === "down") return false;
+  return mode !== "global" || node.traits === undefined || nodeMeets(constraints, node.traits);
 }
 
 function gapOf(
@@ -134,16 +137,19 @@ function gapOf(
   if (task.state === "complete" && role === "periodic") return gap("resting");
   if (isTerminal(task.state) || task.unhealthy) return gap("failed");
   if (isAway(task)) return gap("blocked");
-  const earlier = tasks.filter((one) => !isWanted(one) && !isAway(one));
+  // The completed task of a schedule's earlier run stays wanted.
+  const isOver = (one: TaskFacts): boolean => !isWanted(one) || one.state === "complete";
+  const earlier = tasks.filter((one) => isOver(one) && wasPlaced(one) && !isAway(one));
   // The task that stops may hold what its successor lacks.
   const stopping = earlier.find(({ state }) => !isTerminal(state));
   if (stopping !== undefined) return gap("starting", stopping);
   const before = earlier.at(-1);
   const kind = waitOf(service, task);
-  if (kind === "blocked" || before?.version !== task.version) return gap(kind);
+  if (kind === "blocked" || before === undefined) return gap(kind);
   if (before.state === "complete" && role === "periodic")
     return gap(task.desired === "ready" ? "resting" : "starting");
-  return before.state === "shutdown" ? gap(kind) : gap("failed", before);
+  const isRetry = before.version === task.version && before.state !== "shutdown";
+  return isRetry && !isWanted(before) ? gap("failed", before) : gap(kind);
 }
 
 function waitOf({ waitsFor, heldBy }: ServiceFacts, { state, message = "" }: TaskFacts): GapKind {
@@ -173,6 +179,15 @@ export function describeGap({ kind, task, before }: Gap, nodeOf: NodeOf): string
 
 function isWanted({ desired }: TaskFacts): boolean {
   return desired !== "shutdown" && desired !== "remove";
+}
+
+/** A task that is given up before it has a place never reaches a final state. */
+function wasPlaced({ state }: TaskFacts): boolean {
+  return state !== "new" && state !== "pending";
+}
+
+function hasArrived({ state }: TaskFacts): boolean {
+  return state === "running" || state === "complete";
 }
 
 function hasFailed({ state }: TaskFacts): boolean {

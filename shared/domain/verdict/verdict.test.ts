@@ -109,6 +109,12 @@ test.each([
       ["1 starting", { version: 2 }],
     ],
   ],
+  [
+    "starting",
+    "its task starts on host-a",
+    { role: "scheduled", mode: "replicated-job" },
+    [["0 failed shutdown", CRASH], "0 complete complete", "0 starting complete"],
+  ],
   ["updating", "its task starts on host-a", UPDATING, ["1 running", "1 starting"]],
   [
     "updating",

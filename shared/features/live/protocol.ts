@@ -47,6 +47,8 @@ export interface LiveService {
   readonly role?: ServiceRole;
   /** Absent for global services. */
   readonly replicas?: number;
+  /** Only of a global service. */
+  readonly constraints?: readonly string[];
   readonly image: string;
   /** Counts changes of the spec. Scaling is one, after which older tasks are still up to date. */
   readonly version: number;

@@ -10,7 +10,7 @@ import { describeGap, type NodeOf } from "../../../../shared/domain/verdict/repl
 import { describeEnd, describeWait } from "../../../../shared/domain/verdict/task-words.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
-import { serviceFacts, taskFacts } from "../../../api-verdict.ts";
+import { serviceFacts, taskFacts, wasStopped } from "../../../api-verdict.ts";
 import {
   countArrived,
   type Obstacle,
@@ -117,7 +117,7 @@ export function judgeService(
 function factsOf(service: StackService, isAwaited: boolean): ServiceFacts {
   const facts = serviceFacts(service, service.tasks, isAwaited);
   const mayEnd = facts.role === "server" && mayGiveUp(service.Spec) && !isConnectedTo(service.Spec);
-  return mayEnd ? { ...facts, role: "command" } : facts;
+  return mayEnd && !wasStopped(service.tasks) ? { ...facts, role: "command" } : facts;
 }
 
 function endOf(task: StackTask): string {

@@ -54,6 +54,8 @@ test.each<Row>([
   ["a command that pauses between its runs", () => [service("sync", [task("a", "complete"), task("b", "ready", { DesiredState: "ready" })], restart({ Delay: 60e9 }))], 0, "completed"],
   ["a rollback that skips a migration", () => [service("job", [], JOB, update("completed", NOT_RUN_AGAIN))], 0, "completed before", "update"],
   ["a global service beside a lost node", () => snapshotOf([service("log", [task("a", "running"), task("b", "running", { NodeID: "n2", ...OLD })], GLOBAL)], [node(1), node(2, "down")]), 5, "running"],
+  ["a global service that has failed on a node which it has left", () => [service("log", [task("a", "running"), crashed("b", { NodeID: "n2" })], { ...GLOBAL, TaskTemplate: { Placement: { Constraints: ["node.hostname==host-1"] } } })], 5, "running"],
+  ["a command that was stopped, and has run again", () => [service("seed", [task("a", "complete", { Message: "killed", ...OLD }), task("b", "complete")], restart({ Condition: "on-failure" }))], 0, "completed"],
   ["a global service that no node takes", () => [service("log", [], GLOBAL)], 2, "no node"],
   ["two crashes", (s) => [service("app", loop(s, 12))], 22, "running"],
   ["four crashes beside a new database", (s) => [service("app", loop(s, 24)), running("db")], 34, "running"],
@@ -71,6 +73,8 @@ test.each<Row>([
 // biome-ignore format: a row a case
 test.each<Row>([
   ["a container that crashes a second after each start", (s) => [service("app", loop(s))], 13, "exited with code 3, again and again"],
+  ["a server without ports that somebody has stopped", () => [service("db", [task("t", "complete", { Message: "killed" })], restart({ Condition: "on-failure" }))], 2, "is not restarted", "none"],
+  ["the same with `restart: no`", () => [service("db", [task("t", "complete", { Message: "killed" })], restart({ Condition: "none" }))], 2, "is not restarted", "none"],
   ["a service that goes to zero between two crashes", (s) => [s < 9 ? scaled(1, loop(s)) : scaled(0, [])], 9, "before it was up: its task exited with code 3"],
   ["a service that goes to zero before it has a node", (s) => [s < 9 ? scaled(1, [task("t", "pending", { Err: "no suitable node" })]) : scaled(0, [])], 9, "before it was up: no suitable node"],
   ["crashes beside a new database", (s) => [service("app", loop(s)), running("db")], 31, "again and again"],
