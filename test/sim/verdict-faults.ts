@@ -168,7 +168,7 @@ async function clusterStory(stage: Stage): Promise<void> {
   for (;;) {
     await stage.rest(10, 120);
     const worker = stage.one(...workers);
-    const seconds = world.between(100, 200);
+    const seconds = Math.min(world.between(100, 200), stage.secondsLeft);
     const fault = stage.one("pause", "drain", "limit", "engine", "crash", "cut", "restart");
     const names = (world.chance(0.3) ? workers : [worker]).map(({ name }) => name);
     world.note(`${fault} for ${Math.round(seconds)} s: ${names}`);

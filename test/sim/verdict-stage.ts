@@ -53,6 +53,11 @@ export class Stage {
     if (this.#isOver) await new Promise(() => {});
   }
 
+  /** Until the services are removed. */
+  get secondsLeft(): number {
+    return Math.max(0, PLAY_MS - CLEAN_UP_MS - this.world.now()) / 1_000;
+  }
+
   one<T>(...choices: readonly T[]): T {
     return this.world.pick(choices) as T;
   }
