@@ -116,6 +116,9 @@ async function commandStory(stage: Stage, kind: "job" | "periodic" | "cron"): Pr
 async function chainStory(stage: Stage): Promise<void> {
   const after = (spec: ServiceSpec, what: string): ServiceSpec => ({
     ...spec,
+    // A global task that is released while its node is paused can't start, which is a problem.
+    ...(spec.Mode?.Global && { Mode: { Replicated: { Replicas: 1 } } }),
+    ...(spec.Mode?.GlobalJob && { Mode: { ReplicatedJob: {} } }),
     Labels: { "skep.after": what, "skep.after.updates": "on" },
   });
   await stage.rest(3, 20);
