@@ -1,4 +1,5 @@
 /** How a feature reads the list of problems. */
+import type { Verdict } from "../../shared/domain/verdict/verdict.ts";
 import type { ProblemList } from "../../shared/features/problems/problem.ts";
 import type { Subscription } from "../store/types.ts";
 import type { DutyView } from "../topics/duty-views.ts";
@@ -6,6 +7,8 @@ import type { DutyView } from "../topics/duty-views.ts";
 /** Every manager has one, also a follower and a manager without a quorum. */
 export interface ProblemSource {
   list(): ProblemList;
+  /** Of all services, from this manager's store as it is now. */
+  verdicts(): readonly Verdict[];
   /**
    * False for some seconds after a start and around an election. The list may then lack a problem,
    * or hold one that has healed.

@@ -141,3 +141,10 @@ test("every message fits the limits of ntfy, Slack and Discord, and says what it
     ),
   );
 });
+
+test("an end says which services are not well yet", () => {
+  const unwell = [{ name: "db", state: "starting", reason: "it waits", ready: 0, wanted: 1 }];
+  expect(render("ntfy", { started: [], ended: [ended], open: 0, unwell }).body).toContain(
+    "It lasted 3 minutes.\ndb is starting (0 of 1 replica): it waits.",
+  );
+});

@@ -4,6 +4,7 @@
  */
 
 import type { Deploy, Outbox, TrackedProblem } from "../../../shared/domain/objects.ts";
+import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
 import type { EndedProblem, News } from "../../../shared/features/notify/message.ts";
 import type { Problem } from "../../../shared/features/problems/problem.ts";
 import { backoffMs } from "../../../shared/util/backoff.ts";
@@ -15,6 +16,7 @@ export const BURST = 20;
 export const INTERVAL_MS = 60_000;
 const MAX_ITEMS = 50;
 const MAX_DEPLOYS = 50;
+const MAX_UNWELL = 5;
 const RETRY = { firstMs: 2_000, mostMs: 5 * 60_000 };
 /** A receiver that has refused a message is unlikely to change its mind soon. */
 const REFUSED_RETRY = { firstMs: 30_000, mostMs: 15 * 60_000 };
@@ -41,6 +43,7 @@ export interface Situation {
   readonly problems: readonly Problem[];
   /** How many problems last, if these are not all. */
   readonly open?: number;
+  readonly verdicts?: () => readonly Verdict[];
   /** The deploys after the outbox's index and up to `index`, oldest first. */
   readonly deploys?: { readonly index: number; readonly list: readonly Deploy[] };
 }
@@ -102,6 +105,8 @@ export function compose(outbox: Outbox, situation: Situation, id: string, now: I
     const problem = lasting.get(listedId);
     return problem === undefined ? [] : { ...problem, id };
   };
+  const verdicts = listed("ended").length > 0 ? (situation.verdicts?.() ?? []) : [];
+  const unwell = verdicts.filter(({ isOk, problem }) => !isOk && problem === undefined);
   const news: News = {
     cluster: situation.cluster,
     manager: situation.manager,
@@ -112,6 +117,7 @@ export function compose(outbox: Outbox, situation: Situation, id: string, now: I
     deploys: outbox.deploys,
     omitted: outbox.omitted,
     open: situation.open ?? situation.problems.length,
+    ...(unwell.length > 0 && { unwell: unwell.slice(0, MAX_UNWELL) }),
   };
   return {
     ...outbox,

@@ -1,5 +1,6 @@
 /** Words a message for people. The formats add their own markup, and escape every text. */
 
+import { describeVerdict } from "../../../shared/domain/verdict/verdict.ts";
 import type { DeployNews, EndedProblem, News } from "../../../shared/features/notify/message.ts";
 import {
   type Problem,
@@ -114,12 +115,19 @@ function bullets(texts: readonly string[]): readonly string[] {
 }
 
 /** After an end, a reader wants to know whether all is well. */
-function withStanding(all: readonly Paragraph[], { open }: News): readonly Paragraph[] {
+function withStanding(
+  all: readonly Paragraph[],
+  { open, unwell = [] }: News,
+): readonly Paragraph[] {
   const at = all.findLastIndex(({ tone }) => tone === "resolved");
   const last = all[at];
-  if (last === undefined || open === 0) return all;
-  const standing = open === 1 ? "1 problem is still open." : `${open} problems are still open.`;
-  return all.with(at, { ...last, lines: [...last.lines, standing] });
+  if (last === undefined) return all;
+  const still = open === 1 ? "1 problem is still open." : `${open} problems are still open.`;
+  const standing = [
+    ...(open > 0 ? [still] : []),
+    ...unwell.map((one) => `${describeVerdict(one)}.`),
+  ];
+  return all.with(at, { ...last, lines: [...last.lines, ...standing] });
 }
 
 function tidy({ tone, heading, lines, command, output = [] }: Paragraph): Paragraph {

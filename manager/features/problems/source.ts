@@ -1,6 +1,5 @@
 /** What a manager keeps of the problems, and how it gets them from the leader. */
 
-import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
 import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import type { ProblemList } from "../../../shared/features/problems/problem.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
@@ -28,8 +27,6 @@ export interface ProblemKeeper extends ProblemSource {
   readonly disks: Map<NodeId, readonly NodeDisk[]>;
   /** The nodes that have told this manager, as a leader, that their engine does not answer. */
   readonly silentEngines: Set<NodeId>;
-  /** Of all services, from this manager's store as it is now. */
-  verdicts(): readonly Verdict[];
   noteDisks(nodeId: NodeId, disks: readonly NodeDisk[]): void;
   copy(known: string): LedgerCopy;
 }

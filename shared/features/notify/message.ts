@@ -1,4 +1,5 @@
 /** What a receiver of notifications gets. Users' programs read it, so its fields must stay. */
+import type { Verdict } from "../../domain/verdict/verdict.ts";
 import type { Instant } from "../../util/clock.ts";
 import type { Problem } from "../problems/problem.ts";
 
@@ -29,6 +30,8 @@ export interface News {
   readonly omitted: number;
   /** Counts the problems that last, from the receiver's least severity up. */
   readonly open: number;
+  /** Beside an end: the first few services that are not as they should be, and have no problem. */
+  readonly unwell?: readonly Verdict[];
 }
 
 export interface EndedProblem
