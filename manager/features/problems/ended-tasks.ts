@@ -1,17 +1,18 @@
-/** Finds replicas whose last task has ended, and that get no other. */
+/** Finds replicas whose last task has ended, and that get no other for now. */
 
 import { KILLED } from "../../../shared/domain/interrupted.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
 import { isConnectedTo } from "../../../shared/domain/verdict/facts.ts";
-import type { Gap } from "../../../shared/domain/verdict/replicas.ts";
+import { describeGap, type Gap } from "../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { isJob, restartRulesOf } from "../../orchestrator/policy.ts";
-import { causeOf } from "./failure-cause.ts";
+import { causeOf, readLogs } from "./failure-cause.ts";
 import { failureOf, upMsOf } from "./streak.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
-import { counted } from "./wording.ts";
+import { nodesIn } from "./verdicts.ts";
+import { counted, sentence } from "./wording.ts";
 
 /** A script may create a service to run one command, and remove it soon after the end. */
 const ONE_SHOT_MS = 120_000;
@@ -64,15 +65,17 @@ export function endedTrouble(scene: ServiceScene): Trouble | undefined {
   const served = [...ended, ...tasksOf(scene, done)].find(hasServed);
   const task = served ?? ended[0];
   if (task === undefined) return undefined;
-  const isServer = served !== undefined || isConnectedTo(service.spec);
-  if (!isServer && !scene.hasLasted("missing-replicas", service.id, ONE_SHOT_MS, task.id))
-    return undefined;
   const wasStopped = task.status.message === KILLED;
+  const isServer = wasStopped || isConnectedTo(service.spec);
+  const isSuspect = isServer || served !== undefined;
+  if (!isSuspect && !scene.hasLasted("missing-replicas", service.id, ONE_SHOT_MS, task.id))
+    return undefined;
   const how = wasStopped ? "Somebody stopped its container. " : "";
+  const restart = `skep service restart ${word}`;
   const ifOnce =
     facts.role === "command"
-      ? ' If it should run only once, give it `restart: "no"` in its file.'
-      : " If it should run only once, remove the service, or make it a job.";
+      ? 'give it `restart: "no"` in its file'
+      : "remove the service, or make it a job";
   return {
     kind: "missing-replicas",
     says: ["has ended and is not restarted"],
@@ -80,12 +83,48 @@ export function endedTrouble(scene: ServiceScene): Trouble | undefined {
     sinceMs: task.meta.updatedMs,
     needsAction: true,
     isMild: !isServer,
-    next: {
-      text: `Start it again.${wasStopped ? "" : ifOnce}`,
-      command: `skep service restart ${word}`,
-    },
+    // A command that runs a second time can harm data.
+    next: isServer
+      ? { text: "Start it again.", command: restart }
+      : readLogs(
+          scene,
+          `Read its log. If it is a server, run \`${restart}\`. If it was to run once, ${ifOnce}.`,
+        ),
     evidence: { task: task.id, exitCode: 0 },
     witness: task.id,
     nodeId: task.nodeId,
+  };
+}
+
+/**
+ * An idle service goes to zero replicas whether its task works or not, so its sleep proves nothing.
+ * Call it in every pass.
+ */
+export function failedWakeTrouble(scene: ServiceScene): Trouble | undefined {
+  const { tx, service, tasks, replicas } = scene;
+  if (service.scale?.isPinned !== false) return undefined;
+  const { specVersion } = service;
+  if (replicas.wanted > 0) {
+    const [gap] = replicas.ready > 0 ? [] : replicas.gaps;
+    // A single crash may come just before the sleep of a service that has served well.
+    const hasRun = replicas.ready > 0 || tasks.wake?.reason === "";
+    const reason = hasRun ? "" : gap && describeGap(gap, nodesIn(tx));
+    tasks.wake = reason === undefined ? tasks.wake : { specVersion, reason };
+    return undefined;
+  }
+  const { wake } = tasks;
+  tasks.wake = wake?.specVersion === specVersion && wake.reason !== "" ? wake : undefined;
+  const isInherited = scene.hasStalled(
+    service.id,
+    Number.POSITIVE_INFINITY,
+    `asleep ${specVersion}`,
+  );
+  if (tasks.wake === undefined && (wake !== undefined || !isInherited)) return undefined;
+  return {
+    kind: "missing-replicas",
+    says: ["went to sleep before it was ready"],
+    cause: sentence(tasks.wake?.reason ?? "its last task did not become ready"),
+    sinceMs: service.scale.sinceMs,
+    next: readLogs(scene, "Read its log. The problem ends with the next deploy or wake-up."),
   };
 }

@@ -5,7 +5,7 @@ import { isShort } from "../../../shared/domain/verdict/verdict.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { isJob } from "../../orchestrator/policy.ts";
 import { homedVolumesOf } from "../../volumes/policy.ts";
-import { endedTrouble, givenUpTrouble } from "./ended-tasks.ts";
+import { endedTrouble, failedWakeTrouble, givenUpTrouble } from "./ended-tasks.ts";
 import { isLoop, loopTrouble, scheduleTrouble, slowRecoveryTrouble } from "./failing-tasks.ts";
 import { stalledTrouble } from "./stalled.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
@@ -41,8 +41,9 @@ export function checkService(scene: ServiceScene): CheckedService | undefined {
         slowRecoveryTrouble(scene) ??
         endedTrouble(scene))
       : (scheduleTrouble(scene) ?? loopTrouble(scene) ?? waiting);
-  // It is asked in every pass, so that its time runs also beside a trouble that comes and goes.
-  const stalled = stalledTrouble(scene);
+  // These are asked in every pass, so that they see all of a start, also beside a trouble that comes and goes.
+  const asleep = failedWakeTrouble(scene);
+  const stalled = stalledTrouble(scene) ?? asleep;
   const trouble =
     updateTrouble(scene, ofTasks ?? stalled) ?? ofTasks ?? stuckHoldTrouble(scene) ?? stalled;
   const isWell = tasks.absent.size === 0 && tasks.streaks.size === 0 && trouble === undefined;

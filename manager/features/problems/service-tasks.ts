@@ -56,6 +56,8 @@ export class ServiceTasks {
   backlog: Backlog | undefined;
   /** The most replicas that were ready since the service has lacked some. */
   mostReady = 0;
+  /** Of a service that follows its load: why no task was ready since it woke. Empty if one was. */
+  wake: { readonly specVersion: number; readonly reason: string } | undefined;
 }
 
 export function specOfTask(tx: ReadTx, { serviceId, specVersion }: Task): ServiceSpec {

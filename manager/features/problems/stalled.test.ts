@@ -133,7 +133,7 @@ describe("a task that exits with 0 and is not restarted", () => {
     ["a server", checked, 5, "critical", "critical"],
     ["a service outside of stacks", once, 5, undefined, "warning"],
     ["a stack's command", inStack, 5, undefined, undefined],
-    ["a stack's service that has run for long", inStack, 700, "critical", "critical"],
+    ["a stack's service that has run for long", inStack, 700, "warning", "warning"],
   ])("of %s", async (_name, spec, upSeconds, soon, later) => {
     const { cluster, machine } = await withMachine();
     await cluster.create("web", on("d", spec));
@@ -163,6 +163,44 @@ describe("a task that exits with 0 and is not restarted", () => {
         next: { text: "Start it again." },
       },
     ]);
+  });
+});
+
+describe("a service that scales itself to zero", () => {
+  async function scaled(cluster, replicas, isPinned = false) {
+    await cluster.store.update((tx) => {
+      const [service] = tx.by("service", "name", "web");
+      tx.update("service", { ...service, scale: { replicas, isPinned, sinceMs: 1, reason: "" } });
+    });
+    await cluster.run(15);
+  }
+
+  test("is no problem after a task was ready, or if a person pins it there", async () => {
+    const { cluster, machine } = await withMachine();
+    await cluster.create("web", on("d"));
+    for (const replicas of [1, 0]) await scaled(cluster, replicas);
+    neverHealthy(machine);
+    await scaled(cluster, 1);
+    await scaled(cluster, 0, true);
+    expect([cluster.news, headline(cluster)]).toEqual([[], "All is well"]);
+  });
+
+  test("is a problem if its task was never ready, also after an election, until a deploy", async () => {
+    const { cluster, machine } = await withMachine();
+    await cluster.create("web", on("d"));
+    for (const replicas of [1, 0]) await scaled(cluster, replicas);
+    neverHealthy(machine);
+    for (const replicas of [1, 0]) await scaled(cluster, replicas);
+    expect(cluster.problems()).toMatchObject([{ cause: "Its task starts on host-d." }]);
+    cluster.leader = "b";
+    await cluster.run(30);
+    expect(cluster.news).toEqual(["+ web went to sleep before it was ready"]);
+    await cluster.store.update((tx) => {
+      const [service] = tx.by("service", "name", "web");
+      tx.update("service", { ...service, specVersion: service.specVersion + 1 });
+    });
+    await cluster.run(8);
+    expect(cluster.problems()).toEqual([]);
   });
 });
 

@@ -13,6 +13,7 @@ import type { NextStep } from "../../../shared/features/problems/problem.ts";
 import { isNotListening } from "../../../shared/features/sites/listening.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
+import { restartRulesOf } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
 import { canGiveUp } from "../volume-moves/steps.ts";
 import { readLogs } from "./failure-cause.ts";
@@ -149,6 +150,11 @@ function noTasksTrouble(scene: ServiceScene): Trouble | undefined {
   if (slots >= wanted || isAtWork) return undefined;
   const mark = `no tasks ${service.specVersion} ${slots}`;
   if (!scene.hasStalled(service.id, NO_TASKS_MS, mark)) return undefined;
+  // The verdict takes a global service's stopped task for history.
+  const wasStopped =
+    facts.mode === "global" &&
+    restartRulesOf(service.spec).condition === "none" &&
+    scene.tx.by("task", "service", service.id).some(({ status }) => status.state === "shutdown");
   return {
     kind: "missing-replicas",
     sharedKey: "no tasks",
@@ -156,5 +162,10 @@ function noTasksTrouble(scene: ServiceScene): Trouble | undefined {
     cause: "The managers create no more tasks. The cluster may be at its limit on tasks.",
     sinceMs: service.meta.updatedMs,
     next: { text: "Ask the managers for the reason.", command: `skep why ${word}` },
+    ...(wasStopped && {
+      sharedKey: `stopped ${service.id}`,
+      cause: "A task was stopped, as by a drain of its node. Its restart policy allows no restart.",
+      next: { text: "Start it again.", command: `skep service restart ${word}` },
+    }),
   };
 }

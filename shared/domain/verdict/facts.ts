@@ -91,11 +91,14 @@ export function roleOf(spec: ServiceSpec, isAwaited = false): ServiceRole {
   return isInStack(spec) ? "command" : "server";
 }
 
-/** True if the spec publishes a port, names a site, or has a health check. */
+/** True if the spec publishes a port, names a site, or has a health check and may be restarted. */
 export function isConnectedTo(spec: ServiceSpec): boolean {
-  const [check = "NONE"] = spec.TaskTemplate?.ContainerSpec?.Healthcheck?.Test ?? [];
+  const { ContainerSpec, RestartPolicy } = spec.TaskTemplate ?? {};
+  const [check = "NONE"] = ContainerSpec?.Healthcheck?.Test ?? [];
+  // A container that sets something up may be awaited as healthy.
+  const isChecked = check !== "NONE" && RestartPolicy?.Condition !== "none";
   const hasPorts = (spec.EndpointSpec?.Ports ?? []).length > 0;
-  return hasPorts || check !== "NONE" || labelOf(spec, HTTP_LABEL) !== undefined;
+  return hasPorts || isChecked || labelOf(spec, HTTP_LABEL) !== undefined;
 }
 
 /** Returns the names, in lower case, of the services whose completion this one waits for. */

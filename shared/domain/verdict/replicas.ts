@@ -166,7 +166,10 @@ export function describeGap({ kind, task, before }: Gap, nodeOf: NodeOf): string
   if (kind === "abandoned" || kind === "ended")
     return `its task ${describeEnd(task)}, and is not restarted`;
   if (task.unhealthy) return `its task fails its health check on ${hostname}`;
-  if (isTerminal(task.state)) return `its task ${describeEnd(task)}`;
+  if (isTerminal(task.state)) {
+    const pause = node?.availability === "pause" ? `, and its node ${hostname} is paused` : "";
+    return `its task ${describeEnd(task)}${pause}`;
+  }
   if (task.node !== "" && (node?.state ?? "down") === "down") return `its node ${hostname} is down`;
   if (kind === "failed" && before !== undefined)
     return `its task ${describeEnd(before)}, and starts again`;
