@@ -5,6 +5,7 @@
  * |---|---|
  * | is held, so its node may not start it | is held in the same way |
  * | was told to run, and may run twice for a moment | starts at once |
+ * | is starting in an engine that hangs, and may run twice | starts at once |
  * | was told to run, and is a job's, runs once, or has data or a fixed address | waits until the node reports the task's end |
  *
  * The last row is needed because the engine may wake up and start the task before its node hears of
@@ -31,10 +32,17 @@ const LOOK_AGAIN_MS = 5_000;
 /** A node with a full disk still starts tasks. A task that changed within this time may be starting. */
 const STANDSTILL_MS = 5_000;
 
-export function waitsOnSickNode({ context }: Plan, task: Task): boolean {
-  return (
-    isOnNode(task) && !hasRun(task) && sicknessOf(context.nodes.get(task.nodeId)) !== undefined
-  );
+export function waitsOnSickNode(plan: Plan, task: Task): boolean {
+  return isOnNode(task) && isHeldUp(plan, task);
+}
+
+/** The container of a starting task may run already, and only an engine that hangs holds it up. */
+function isHeldUp({ context, view }: Plan, task: Task): boolean {
+  const sickness = sicknessOf(context.nodes.get(task.nodeId));
+  if (sickness === undefined) return false;
+  if (task.status.state !== "starting") return !hasRun(task);
+  const spec = view.specOf(task.specVersion);
+  return sickness === "engine" && spec !== undefined && !mustRunAlone(spec);
 }
 
 /** True if the task waits on a sick node, may leave it, and has a place on a well one. */
@@ -101,9 +109,8 @@ export function wouldRunTwice(plan: Plan, service: Service, slot: Slot, next: Ta
 }
 
 /** Returns the task that has taken the place of one that has just left a sick node. */
-export function standInOf({ context }: Plan, slot: Slot, task: Task): Task | undefined {
-  if (isWanted(task) || hasRun(task)) return undefined;
-  if (sicknessOf(context.nodes.get(task.nodeId)) === undefined) return undefined;
+export function standInOf(plan: Plan, slot: Slot, task: Task): Task | undefined {
+  if (isWanted(task) || !isHeldUp(plan, task)) return undefined;
   return slot.tasks.findLast((other) => isWanted(other) && other.specVersion === task.specVersion);
 }
 

@@ -288,6 +288,56 @@ describe("a task that has not started on a node whose engine hangs", () => {
   });
 });
 
+describe("a starting task", () => {
+  test("leaves an engine that hangs as its restart delay ends, and uses up no restart", async () => {
+    const { cluster, hang, createOnA } = await start();
+    const RestartPolicy = { Condition: "any", Delay: 5e9, MaxAttempts: 2 };
+    await createOnA("web", app(1, { TaskTemplate: { RestartPolicy } }));
+    await cluster.setAvailability("b", "pause");
+    cluster.machine("a").endAll(1);
+    await cluster.run(3);
+    await cluster.setAvailability("b", "active");
+    const wake = hang("a");
+    await cluster.run(8);
+    const starting = { nodeId: "a", status: { state: "starting" } };
+    expect(cluster.tasks("web").filter(isWanted)).toMatchObject([starting]);
+    await cluster.run(14);
+    expect(cluster.nodesOf("web")).toEqual(["b"]);
+    wake();
+    await cluster.run(10);
+    expect([cluster.nodesOf("web"), cluster.machine("a").running]).toEqual([["b"], []]);
+    cluster.machine("b").endAll(1);
+    await cluster.run(10);
+    expect(cluster.nodesOf("web")).toHaveLength(1);
+  });
+
+  test.each([
+    ["runs once", app(1, { TaskTemplate: { RestartPolicy: { Condition: "none" } } })],
+    ["has data", mounting(["data"], { Labels: { "skep.volume": "anywhere" } })],
+    ["never fails over", app(1, { Labels: { "skep.failover": "never" } })],
+  ])("stays in an engine that hangs if it %s", async (_name, spec) => {
+    const { cluster, hang, createOnA } = await start();
+    hang("a", ["start"]);
+    await createOnA("db", spec);
+    await cluster.run(40);
+    expect(cluster.tasks("db")).toMatchObject([
+      { nodeId: "a", desiredState: "running", status: { state: "starting" } },
+    ]);
+  });
+
+  test("stays on a full disk", async () => {
+    const { cluster, fill, createOnA, node } = await start();
+    const machine = cluster.machine("a");
+    const begin = machine.start.bind(machine);
+    machine.start = (...args) => sleep(cluster.clock, 25_000).then(() => begin(...args));
+    await createOnA("web", app());
+    fill("a", 99);
+    await cluster.run(40);
+    expect(sicknessOf(node("a"))).toBe("disk");
+    expect(cluster.tasks("web")).toMatchObject([{ nodeId: "a", status: { state: "running" } }]);
+  });
+});
+
 test("a job that is about to start on a full disk is not stopped when another node gets room", async () => {
   const { cluster, fill } = await start();
   fill("a", 99);
@@ -337,6 +387,26 @@ describe("an update", () => {
       expect(service("web").updateStatus.state).toBe("completed");
       const running = { nodeId: "b", specVersion: 2, status: { state: "running" } };
       expect(cluster.tasks("web").filter(isWanted)).toMatchObject([running, running]);
+    },
+  );
+
+  test.each(["stop-first", "start-first"])(
+    "completes although a new task hangs in its start: %s",
+    async (Order) => {
+      const { cluster, hang, service } = await withWebOnB({
+        UpdateConfig: { Order, Parallelism: 1 },
+      });
+      const wake = hang("a", ["start"]);
+      await cluster.restart("web");
+      await cluster.run(10);
+      expect(cluster.tasks("web").map(({ status }) => status.state)).toContain("starting");
+      await cluster.run(30);
+      expect(service("web").updateStatus.state).toBe("completed");
+      wake();
+      await cluster.run(10);
+      const running = { nodeId: "b", specVersion: 2, status: { state: "running" } };
+      expect(cluster.tasks("web").filter(isWanted)).toMatchObject([running, running]);
+      expect(cluster.nodesOf("web")).toEqual(["b", "b"]);
     },
   );
 
