@@ -135,11 +135,12 @@ function disk(cluster: FakeCluster, now: Instant): Staged {
       ...NOTHING,
       severity: "warning",
       title: "The disk of manager-2 is almost full",
-      cause: "The file system with the engine's images and volumes (/var/lib/docker) is 93% full.",
+      cause:
+        "The file system with the engine's data (/var/lib/docker) is 93% full: 7.00 GiB of 100 GiB are free.",
       startedMs: now - 3 * 60 * MINUTE,
       next: {
         text: "On manager-2, see what takes the room, and remove it or enlarge the disk.",
-        command: "docker system df",
+        command: "du -x -h -d 2 -- /var/lib/docker",
       },
       nodes: [subject(cluster.nodes, "manager-2")],
     },
