@@ -51,7 +51,14 @@ export interface CapabilityNode {
   readonly holdStop: (taskId: TaskId) => () => void;
   readonly worker: Pick<
     TaskWorker,
-    "running" | "described" | "withSpec" | "statuses" | "unknownTasks"
+    | "running"
+    | "described"
+    | "withSpec"
+    | "statuses"
+    | "onStatus"
+    | "unknownTasks"
+    | "mountsOf"
+    | "pidOf"
   >;
   readonly session: Pick<
     AgentSession,

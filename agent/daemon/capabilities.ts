@@ -9,6 +9,7 @@ import type { MigrationCalls } from "../features/migration/calls-server.ts";
 import { takenOverPorts } from "../features/migration/capability.ts";
 import { disks } from "../features/problems/disks/capability.ts";
 import { engineCheck } from "../features/problems/engine-check/capability.ts";
+import { mountCheck } from "../features/problems/mount-check/capability.ts";
 import { edge } from "../features/sites/capability.ts";
 import { volumeBackups } from "../features/volume-backups/capability.ts";
 import { snapshotFiller } from "../features/volume-backups/restore-driver.ts";
@@ -33,6 +34,7 @@ export function listCapabilities(
     usage,
     disks,
     engineCheck,
+    mountCheck,
     loadSignals,
     containerAttachments,
     volumeTransfers({ snapshot: snapshotFiller }),

@@ -7,7 +7,7 @@ import { isEngineName } from "../../shared/domain/image-volumes.ts";
 import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import { DEFAULT_LOG_LIMIT } from "../../shared/domain/log-limit.ts";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
-import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
+import { DEFAULTS, type Mount, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { deviceNeedsOf, ownDevicesOf } from "../../shared/features/devices/node-devices.ts";
 import { LeasedSlots } from "../../shared/node/leased-slots.ts";
@@ -290,6 +290,15 @@ export class TaskWorker {
   /** Unlike `described`, this also knows a task whose container is being inspected. */
   withSpec(id: TaskId): ReturnType<TaskHost["attachable"]> {
     return this.#assignment.specOf(id) && this.#host.attachable(id);
+  }
+
+  /** With their templates filled in. */
+  mountsOf(id: TaskId): readonly Mount[] {
+    return this.#host.containerOf(id).Mounts ?? [];
+  }
+
+  pidOf(id: TaskId): number | undefined {
+    return this.#loops.get(id)?.observed?.pid;
   }
 
   #assign(id: TaskId): void {

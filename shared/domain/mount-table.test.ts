@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isOnSharedFileSystem, mountAround } from "./mount-table.ts";
+import { hasServer, isOnSharedFileSystem, mountAround, pointOf } from "./mount-table.ts";
 
 const TABLE = `22 1 8:1 / / rw,relatime shared:1 - ext4 /dev/sda1 rw
 30 22 0:40 / /mnt/nas rw - autofs systemd-1 rw
@@ -22,6 +22,17 @@ test.for([
 });
 
 test("gives a mount's point and its own options", () => {
-  const expected = { point: "/", type: "ext4", options: ["rw", "relatime"] };
+  const expected = { device: "8:1", point: "/", type: "ext4", options: ["rw", "relatime"] };
   expect(mountAround(TABLE, "/run/skep")).toEqual(expected);
+});
+
+test("tells the file systems that have a server from local ones", () => {
+  const served = ["nfs4", "cifs", "fuse", "fuse.sshfs"];
+  expect([...served, "ext4", "fuseblk", "fusectl", "autofs"].filter(hasServer)).toEqual(served);
+});
+
+test("finds a device's point, and prefers the one around the path", () => {
+  const table = ["/a", "/b"].map((point) => `9 1 0:52 / ${point} rw - nfs4 nas:/ rw`).join("\n");
+  expect(["/b/pg", "volume"].map((path) => pointOf(table, "0:52", path))).toEqual(["/b", "/a"]);
+  expect(pointOf(table, "0:53", "/b")).toBeUndefined();
 });

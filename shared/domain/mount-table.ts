@@ -9,6 +9,8 @@ const SHARED_TYPES: ReadonlySet<string> = new Set([
 ]);
 
 export interface MountEntry {
+  /** Like "0:52". All mounts of one file system have it, in every namespace. */
+  readonly device: string;
   readonly point: string;
   readonly type: string;
   /** The mount's own options, such as `noexec`. */
@@ -20,18 +22,34 @@ export function isOnSharedFileSystem(mountInfo: string, path: string): boolean {
   return SHARED_TYPES.has(mountAround(mountInfo, path).type.replace(/^fuse\./, ""));
 }
 
+/** True if a server or a program stands behind such a file system. `fuseblk` is a local disk. */
+export function hasServer(type: string): boolean {
+  return SHARED_TYPES.has(type) || /^(fuse(\.|$)|9p$|virtiofs$)/.test(type);
+}
+
+function entriesOf(mountInfo: string): readonly MountEntry[] {
+  return mountInfo.split("\n").flatMap((line) => {
+    const [own = "", ofFileSystem = ""] = line.split(" - ");
+    const [device = "", , point = "", options = ""] = own.split(" ").slice(2);
+    const type = ofFileSystem.split(" ")[0] ?? "";
+    return point === "" ? [] : { device, point: decode(point), type, options: options.split(",") };
+  });
+}
+
 /** @param path without symbolic links */
 export function mountAround(mountInfo: string, path: string): MountEntry {
-  let found: MountEntry = { point: "", type: "", options: [] };
-  for (const line of mountInfo.split("\n")) {
-    const [own = "", ofFileSystem = ""] = line.split(" - ");
-    const [encoded = "", options = ""] = own.split(" ").slice(4);
-    const point = decode(encoded);
+  let found: MountEntry = { device: "", point: "", type: "", options: [] };
+  for (const entry of entriesOf(mountInfo)) {
     // A later mount hides an earlier one at the same point.
-    if (point === "" || point.length < found.point.length || !isAtOrIn(path, point)) continue;
-    found = { point, type: ofFileSystem.split(" ")[0] ?? "", options: options.split(",") };
+    if (entry.point.length >= found.point.length && isAtOrIn(path, entry.point)) found = entry;
   }
   return found;
+}
+
+/** Returns where the device is mounted. Of several points, it prefers one around the path. */
+export function pointOf(mountInfo: string, device: string, path: string): string | undefined {
+  const all = entriesOf(mountInfo).filter((entry) => entry.device === device);
+  return (all.find(({ point }) => isAtOrIn(path, point)) ?? all[0])?.point;
 }
 
 /**

@@ -4,6 +4,10 @@ import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
 import { DISKS_TOPIC, type DiskList } from "../../../shared/features/problems/disks-topic.ts";
 import { SILENT_ENGINE_TOPIC } from "../../../shared/features/problems/engine-topic.ts";
 import {
+  SILENT_MOUNTS_TOPIC,
+  type SilentMount,
+} from "../../../shared/features/problems/mounts-topic.ts";
+import {
   PROBLEM_KINDS,
   type Problem,
   type ProblemList,
@@ -21,6 +25,7 @@ import { json } from "../../api/route.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import type { Symptoms } from "./sickness.ts";
 import { followSickness } from "./sickness-loop.ts";
+import { SILENT_MOUNTS } from "./silent-mounts.ts";
 import { PROBLEMS_VIEW, type ProblemKeeper } from "./source.ts";
 
 export const COPY_PROBLEMS = "copy-problems";
@@ -62,6 +67,13 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
     else if (reports !== undefined) keeper.silentEngines.add(nodeId);
     examine(nodeId);
   });
+  const silentMounts = new Map<NodeId, readonly SilentMount[]>();
+  const mounts = topics.open(SILENT_MOUNTS_TOPIC, (nodeId) => {
+    const reports = mounts.reportsOf(nodeId);
+    if (reports?.size === 0) silentMounts.delete(nodeId);
+    else if (reports !== undefined) silentMounts.set(nodeId, [...reports.values()]);
+  });
+  views.publish(SILENT_MOUNTS, silentMounts, signal);
   const symptomsOf = (nodeId: NodeId): Symptoms | undefined => {
     const disks = topic.reportsOf(nodeId)?.values();
     return disks && { disks: [...disks], isEngineSilent: keeper.silentEngines.has(nodeId) };

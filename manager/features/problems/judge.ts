@@ -11,8 +11,8 @@ import type { Change, ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { recordsOf } from "../../volumes/records.ts";
 import { certificatesOf } from "../sites/certificates/status.ts";
-import { statusOfEdge } from "../sites/edges.ts";
 import { EDGE_REPORTS } from "../sites/edge-reports.ts";
+import { statusOfEdge } from "../sites/edges.ts";
 import { historyOfStack, type StackHistory } from "../stacks/versions.ts";
 import { BACKUPS_VIEW } from "../volume-backups/listings.ts";
 import { COPIES_VIEW } from "../volume-copies/copies-loop.ts";
@@ -41,6 +41,7 @@ import {
   type Troubled,
 } from "./service-findings.ts";
 import { TaskTally } from "./service-tasks.ts";
+import { withSilentMounts } from "./silent-mounts.ts";
 import { stalledMoveFindings } from "./stalled-moves.ts";
 import type { Verdicts } from "./verdicts.ts";
 
@@ -109,7 +110,7 @@ export class Judge {
     const verdicts = this.#checkServices(scene);
     const troubled = verdicts.filter(isTroubled);
     const findings = [
-      ...serviceFindings(scene, verdicts),
+      ...withSilentMounts(scene, serviceFindings(scene, verdicts)),
       ...lostNodeFindings(scene, this.#tally.down.keys(), verdicts, members),
       ...unreachableFindings(scene, members),
       ...engineFindings(scene, seen.silentEngines),

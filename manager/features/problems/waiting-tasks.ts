@@ -17,6 +17,7 @@ import { holdsTasks, isHeldByMove } from "../../volumes/moving.ts";
 import { clusterWaits, waitsFor } from "../../volumes/policy.ts";
 import { MOVES, type Progress } from "../volume-moves/moves-loop.ts";
 import { readLogs } from "./failure-cause.ts";
+import { checkTheMount, mountKeyOf } from "./silent-mounts.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 import { gistOf, reasonText, sentence } from "./wording.ts";
 
@@ -128,13 +129,9 @@ function deadMount(scene: ServiceScene, task: Task, path: string): Trouble | und
   const where = node === undefined ? "its node" : hostnameOf(node);
   return {
     ...waitsForVolume(scene, task, `the path ${path} on ${where} does not answer`),
-    sharedKey: `mount ${task.nodeId} ${path}`,
+    sharedKey: mountKeyOf(scene, task.nodeId, path),
     says: ["waits for a mount", "wait for a mount"],
-    next: {
-      text: `On ${where}, find that path's mount, and check the disk or the server behind it.`,
-      // It reads the kernel's table, so it does not hang too.
-      command: "cat /proc/mounts",
-    },
+    next: checkTheMount(where),
   };
 }
 

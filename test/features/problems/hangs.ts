@@ -1,14 +1,14 @@
 /** A dead mount, commands that hang and killed programs, beside a service that must notice nothing. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { childrenOf } from "../../../agent/runtime/process/task-folder-driver.ts";
 import { silentPathIn } from "../../../shared/domain/silent-path.ts";
 import type { Problem, ProblemList } from "../../../shared/features/problems/problem.ts";
 import { BUSYBOX_IMAGE } from "../../lib/engine.ts";
 import { type Host, type Hosts, startHosts } from "../../lib/hosts.ts";
 import { eventually } from "../../lib/wait.ts";
-import { mountDead } from "./dead-mount.ts";
+import { mountFuse } from "./dead-mount.ts";
 
 const DEAD = "/mnt/dead";
 const IDLE = [BUSYBOX_IMAGE, "sh", "-c", "trap exit TERM; sleep 9999 & wait"];
@@ -78,7 +78,7 @@ async function start(): Promise<void> {
   }
   await host.dockerOk("node", "update", "--availability=pause", hosts.node(1).name);
   await host.runOk("mkdir", "-p", ...[1, 2, 3, 4, 5, 6].map((slot) => `${DEAD}/${slot}`));
-  revive = await mountDead(host, DEAD);
+  revive = (await mountFuse(host, DEAD, "silent")).remove;
   await createWithBackups("sleeper", "good", "--label=skep.backup.command=sleep 1d");
   await createWithBackups("dumper", "good", `--label=skep.backup.command=${SILENT_DUMP}`);
   await createWithBackups("napper", "good", "--label=skep.backup.command=sleep 1d");
@@ -117,6 +117,47 @@ function testMounts(): void {
       expect((await backupProblem("lost", 60_000)).cause).toMatch(
         /mnt\/dead\/backups\/lost.* does not answer/,
       );
+    },
+    TEST_MS,
+  );
+}
+
+function testRunningTasks(): void {
+  test(
+    "reports a mount that dies under running tasks, and stops none",
+    async () => {
+      const folder = "/mnt/dying";
+      await host.runOk("mkdir", "-p", folder);
+      const mount = await mountFuse(host, folder, "answering");
+      onTestFinished(mount.remove);
+      await create("reader", `--mount=type=bind,source=${folder},target=/data`);
+      const bound = `volume-opt=type=none,volume-opt=o=bind,volume-opt=device=${folder}`;
+      await create("writer", `--mount=source=bound,target=/data,volume-nocopy,${bound}`);
+      for (const name of ["reader", "writer"]) await runs(name);
+      const containers = () => host.engine("ps", "-q", "--filter=name=reader|writer");
+      const before = await containers();
+      const ofMount = async () => (await problems()).filter(({ cause }) => cause.includes(folder));
+      const names = (...services: string[]) =>
+        eventually(`one problem names ${services}`, 70_000, async () => {
+          const named = (await ofMount()).map((one) => one.services.map(({ name }) => name));
+          expect(named).toEqual([services]);
+          return true;
+        });
+      mount.become("silent");
+      const sinceMs = Date.now();
+      await names("reader", "writer");
+      console.log(`a problem after ${Date.now() - sinceMs} ms`);
+      const { stdout } = await host.skep("status");
+      expect(stdout).toContain(`The path ${folder} on ${host.name} does not answer`);
+      const { services } = await host.api<ProblemList>("/skep/v1/problems");
+      expect(services?.find(({ name }) => name === "reader")?.state).toBe("degraded");
+      await create("late", `--mount=type=bind,source=${folder}/late,target=/data`);
+      await names("reader", "writer", "late");
+      await host.dockerOk("service", "rm", "late");
+      mount.become("answering");
+      await eventually("the problem ends", WAIT_MS, async () => (await ofMount()).length === 0);
+      expect(await containers()).toBe(before);
+      await host.dockerOk("service", "rm", "reader", "writer");
     },
     TEST_MS,
   );
@@ -221,6 +262,7 @@ export function testHangs(): void {
       hosts?.stop();
     }
   });
+  testRunningTasks();
   testMounts();
   testKills();
   testEnds();

@@ -1,0 +1,77 @@
+import { expect, onTestFinished, test } from "vitest";
+import { silentLogger } from "../../../../shared/util/logger.ts";
+import { HandClock } from "../../../../test/lib/hand-clock.ts";
+import { MountCheck } from "./mount-check-loop.ts";
+
+/** The tasks whose names begin with "nfs" share one mount that has a server. */
+async function start(...running: string[]) {
+  const clock = new HandClock();
+  const life = new AbortController();
+  onTestFinished(() => life.abort());
+  const node = { passes: 0, looks: 0, answer: Promise.resolve(true), reports: new Map() };
+  let onStatus = (_id, _status) => {};
+  const worker = {
+    statuses() {
+      node.passes++;
+      return running.map((id) => [id, { state: "running" }]);
+    },
+    onStatus(listener) {
+      onStatus = listener;
+      return { close() {} };
+    },
+    mountsOf: (id) => [{ Source: id }],
+    pidOf: () => 7,
+  };
+  await new MountCheck({
+    worker,
+    clock,
+    logger: silentLogger,
+    signal: life.signal,
+    servedMountsOf: async (_pid, [{ Source }]) =>
+      Source.startsWith("nfs") ? [{ device: "0:50", path: "/mnt/nfs", entrance: "/x" }] : [],
+    answers() {
+      node.looks++;
+      return node.answer;
+    },
+    report: (key, row) => (row ? node.reports.set(key, row) : node.reports.delete(key)),
+  }).start();
+  const run = async (seconds: number) => {
+    for (let done = 0; done < seconds; done++) await clock.advance(1_000);
+  };
+  const add = (id: string) => {
+    running.push(id);
+    onStatus(id, { state: "running" });
+  };
+  return { node, run, add, running };
+}
+
+test("a node with only local mounts does not wake up, until a task with a served one runs", async () => {
+  const { node, run, add } = await start("local");
+  await run(300);
+  expect(node).toMatchObject({ passes: 1, looks: 0 });
+  add("nfs1");
+  await run(61);
+  expect([node.looks, node.reports.size]).toEqual([2, 0]);
+});
+
+test("a mount that hangs gets one look, and is reported until it answers", async () => {
+  const { node, run } = await start("nfs1", "local", "nfs2");
+  let answer = (_isUp: boolean) => {};
+  node.answer = new Promise((resolve) => (answer = resolve));
+  await run(300);
+  expect(node.looks).toBe(2);
+  expect([...node.reports.values()]).toEqual([{ path: "/mnt/nfs", tasks: ["nfs1", "nfs2"] }]);
+  answer(true);
+  await run(1);
+  expect(node.reports.size).toBe(0);
+});
+
+test("a mount that fails is reported until its last task has ended", async () => {
+  const { node, run, running } = await start("nfs1");
+  node.answer = Promise.resolve(false);
+  await run(31);
+  expect(node.reports.size).toBe(1);
+  running.pop();
+  await run(300);
+  expect([node.reports.size, node.passes]).toEqual([0, 3]);
+});

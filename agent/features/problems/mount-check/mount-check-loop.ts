@@ -1,0 +1,109 @@
+/** Asks the servers behind the running tasks' mounts now and then. Without such mounts it has no timer. */
+import type { Mount } from "../../../../shared/domain/spec.ts";
+import {
+  MAX_MOUNT_PATH,
+  MAX_MOUNT_TASKS,
+  type SilentMount,
+} from "../../../../shared/features/problems/mounts-topic.ts";
+import type { Timer } from "../../../../shared/util/clock.ts";
+import { messageOf } from "../../../../shared/util/errors.ts";
+import { groupBy } from "../../../../shared/util/group-by.ts";
+import type { TaskId } from "../../../../shared/util/ids.ts";
+import type { CapabilityNode } from "../../../capability/capability.ts";
+import { awaitAnswer } from "../../../paths/look-driver.ts";
+import type { ServedMount } from "./served-mounts-driver.ts";
+
+interface MountPorts extends Pick<CapabilityNode, "worker" | "clock" | "logger" | "signal"> {
+  servedMountsOf(pid: number, mounts: readonly Mount[]): Promise<readonly ServedMount[]>;
+  answers(entrance: string, signal: AbortSignal): Promise<boolean>;
+  report(device: string, mount: SilentMount | undefined): void;
+}
+
+type Use = ServedMount & { readonly task: TaskId };
+
+const PERIOD_MS = 30_000;
+
+export class MountCheck {
+  readonly #ports: MountPorts;
+  #ofTasks = new Map<TaskId, readonly ServedMount[]>();
+  /** These three are by device. One look at a time, so a dead mount holds one thread. */
+  #uses: ReadonlyMap<string, readonly Use[]> = new Map();
+  readonly #asked = new Set<string>();
+  readonly #silent = new Set<string>();
+  #timer: Timer | undefined;
+
+  constructor(ports: MountPorts) {
+    this.#ports = ports;
+  }
+
+  start(): Promise<void> {
+    const { worker, signal } = this.#ports;
+    const statuses = worker.onStatus((id, { state }) => {
+      if (state === "running" && !this.#ofTasks.has(id) && worker.mountsOf(id).length > 0)
+        this.#passLater();
+    });
+    signal.addEventListener("abort", () => {
+      statuses.close();
+      this.#timer?.cancel();
+    });
+    return this.#pass();
+  }
+
+  #passLater(): void {
+    if (this.#ports.signal.aborted) return;
+    this.#timer ??= this.#ports.clock.after(PERIOD_MS, () => {
+      this.#timer = undefined;
+      void this.#pass();
+    });
+  }
+
+  async #pass(): Promise<void> {
+    const ofTasks = new Map<TaskId, readonly ServedMount[]>();
+    for (const [id, { state }] of [...this.#ports.worker.statuses()]) {
+      if (state !== "running") continue;
+      const mounts = this.#ofTasks.get(id) ?? (await this.#find(id));
+      if (mounts === undefined || mounts.length > 0) this.#passLater();
+      if (mounts !== undefined) ofTasks.set(id, mounts);
+    }
+    this.#ofTasks = ofTasks;
+    const uses = [...ofTasks].flatMap(([task, all]) => all.map((one) => ({ ...one, task })));
+    this.#uses = groupBy(uses, ({ device }) => device);
+    for (const device of this.#silent) this.#tell(device, true);
+    for (const [device, [use]] of this.#uses) {
+      if (use !== undefined && !this.#asked.has(device)) void this.#ask(use);
+    }
+  }
+
+  /** Undefined while the task's process is not known. */
+  async #find(id: TaskId): Promise<readonly ServedMount[] | undefined> {
+    const { worker, servedMountsOf } = this.#ports;
+    const mounts = worker.mountsOf(id);
+    if (mounts.length === 0) return [];
+    const pid = worker.pidOf(id);
+    return pid ? await servedMountsOf(pid, mounts).catch(this.#failed) : undefined;
+  }
+
+  async #ask({ device, path, entrance }: Use): Promise<void> {
+    const { answers, clock, signal } = this.#ports;
+    this.#asked.add(device);
+    const look = answers(entrance, signal).catch(this.#failed);
+    await awaitAnswer(clock, path, look, (reason) => reason && this.#tell(device, true));
+    this.#asked.delete(device);
+    // A look that has failed, as when its task has just ended, says nothing of the server.
+    const isUp = await look;
+    if (isUp !== undefined) this.#tell(device, !isUp);
+  }
+
+  #tell(device: string, isSilent: boolean): void {
+    const uses = isSilent ? (this.#uses.get(device) ?? []) : [];
+    const path = uses[0]?.path.slice(0, MAX_MOUNT_PATH);
+    const tasks = [...new Set(uses.map(({ task }) => task))].slice(0, MAX_MOUNT_TASKS);
+    if (path === undefined) this.#silent.delete(device);
+    else this.#silent.add(device);
+    this.#ports.report(device, path === undefined ? undefined : { path, tasks });
+  }
+
+  readonly #failed = (error: unknown): undefined => {
+    this.#ports.logger.debug({ error: messageOf(error) }, "cannot look at a task's mount");
+  };
+}
