@@ -70,6 +70,12 @@ function outOfMemory(scene: ServiceScene): Explanation {
   };
 }
 
+/** A task that waits for its port or its health check is not up, however long its process runs. */
+function whenOf(upMs: number | undefined): string {
+  if (upMs === undefined) return "during its start";
+  return upMs < 1_500 ? "right after its start" : `after about ${formatRoundedDuration(upMs)}`;
+}
+
 function endOfRun(scene: ServiceScene, { err, exitCode, upMs, state }: Failure): Explanation {
   if (UNHEALTHY.test(err)) {
     return {
@@ -81,10 +87,7 @@ function endOfRun(scene: ServiceScene, { err, exitCode, upMs, state }: Failure):
       next: readLogs(scene, "Read the health check's output and the log."),
     };
   }
-  const when =
-    (upMs ?? 0) < 1_500
-      ? "right after its start"
-      : `after about ${formatRoundedDuration(upMs ?? 0)}`;
+  const when = whenOf(upMs);
   if (state === "complete") {
     return {
       says: ["keeps restarting"],

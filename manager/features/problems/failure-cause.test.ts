@@ -1,0 +1,11 @@
+import { expect, test } from "vitest";
+import { causeOf } from "./failure-cause.ts";
+
+test.each([
+  [undefined, "during its start"],
+  [200, "right after its start"],
+  [35_000, "after about 35 s"],
+])("a task that was up for %s ms exits %s", (upMs, when) => {
+  const failure = { state: "failed", err: "task: non-zero exit (1)", exitCode: 1, upMs };
+  expect(causeOf({ word: "web" }, failure).cause).toBe(`Its process exits with code 1 ${when}.`);
+});
