@@ -1,15 +1,21 @@
 /** The page, the CLI and a message say what is wrong. See test/features/problems/README.md. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { describeEngineDisks } from "../features/problems/engine-disks.ts";
+import { FAILED_DEPLOYS } from "../features/problems/failed-deploys.ts";
 import { testHangs } from "../features/problems/hangs.ts";
 import { PICTURES } from "../features/problems/pictures.ts";
+import { SHORTFALLS } from "../features/problems/shortfalls.ts";
 import { sickHostsTests } from "../features/problems/sick-hosts.ts";
 import { takeTour } from "../features/problems/tour.ts";
 import { runTrial } from "../features/problems/trial.ts";
 import { TROUBLES } from "../features/problems/troubles.ts";
+import { UPKEEP } from "../features/problems/upkeep.ts";
 import { LONG, startWorld, type TroubleWorld } from "../features/problems/world.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
+
+/** The last one leaves the hosts' `Date` ahead. */
+const TRIALS = Object.entries({ ...FAILED_DEPLOYS, ...SHORTFALLS, ...UPKEEP });
 
 describe.skipIf(unavailable(...HOSTS_NEED, "chromium", "redis", "haproxy"))("troubles:", () => {
   let world: TroubleWorld;
@@ -17,8 +23,10 @@ describe.skipIf(unavailable(...HOSTS_NEED, "chromium", "redis", "haproxy"))("tro
   beforeAll(async () => {
     world = await startWorld();
   }, 600_000);
-  afterEach(({ task }) => {
-    if (task.result?.state === "fail") console.error(world.hosts.words());
+  afterEach(async ({ task }) => {
+    if (task.result?.state !== "fail") return;
+    console.error(world.hosts.words());
+    await world.removeAllButShop();
   });
   afterAll(() => world?.stop());
 
@@ -26,6 +34,7 @@ describe.skipIf(unavailable(...HOSTS_NEED, "chromium", "redis", "haproxy"))("tro
   for (const trouble of TROUBLES.filter(({ isShort }) => LONG || isShort)) {
     test(`explains ${trouble.name}`, () => runTrial(world, trouble), 600_000);
   }
+  for (const [name, play] of LONG ? TRIALS : []) test(name, () => play(world), 900_000);
 
   test("leaves no warning of Node.js in a log", () => {
     for (const host of world.hosts.nodes) expect(host.log()).not.toMatch(/^\(node:\d+\) .*/m);
@@ -33,5 +42,5 @@ describe.skipIf(unavailable(...HOSTS_NEED, "chromium", "redis", "haproxy"))("tro
 });
 
 if (LONG) describeEngineDisks();
-if (LONG) describe.skipIf(unavailable(...HOSTS_NEED))("hangs:", testHangs);
-if (LONG) describe.skipIf(unavailable(...HOSTS_NEED))("sick nodes:", sickHostsTests);
+if (LONG) describe.skipIf(unavailable(...HOSTS_NEED))("H11, hangs:", testHangs);
+if (LONG) describe.skipIf(unavailable(...HOSTS_NEED))("H7, H10, sick nodes:", sickHostsTests);

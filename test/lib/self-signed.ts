@@ -9,11 +9,15 @@ interface SelfSignedOptions {
   readonly names?: readonly string[];
   /** Lets a client take the certificate as a root. */
   readonly isCa?: boolean;
+  /** How many CAs may be below a root. None by default. */
+  readonly pathLength?: number;
+  /** 30 days by default. */
+  readonly validMs?: number;
 }
 
 export async function selfSigned(
   CN: string,
-  { names, isCa = false }: SelfSignedOptions = {},
+  { names, isCa = false, pathLength = 0, validMs = 30 * DAY_MS }: SelfSignedOptions = {},
 ): Promise<{ readonly certificatePem: string; readonly keyPem: string }> {
   const { privateKey: key } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const subject = distinguishedName({ CN });
@@ -21,9 +25,9 @@ export async function selfSigned(
     subject,
     spki: spkiOf(key),
     notBeforeMs: Date.now() - DAY_MS,
-    notAfterMs: Date.now() + 30 * DAY_MS,
+    notAfterMs: Date.now() + validMs,
     keyUsage: KEY_USAGE.digitalSignature | (isCa ? KEY_USAGE.keyCertSign : 0),
-    ...(isCa && { pathLength: 0 }),
+    ...(isCa && { pathLength }),
     ...(names && { names }),
   };
   const keyPem = key.export({ type: "pkcs8", format: "pem" }).toString();

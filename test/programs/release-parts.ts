@@ -38,7 +38,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     sites: { args: [], minutes: 12 },
     stacks: { args: [], minutes: 8 },
     autoscale: { args: [], minutes: 5 },
-    problems: { args: [], minutes: 10 },
+    problems: { args: [], minutes: 35 },
     entrusted: { args: seeded, minutes: 7 },
     sequences: { args: [], minutes: 45 },
     "volume-moves": { args: seeded, minutes: 12 },

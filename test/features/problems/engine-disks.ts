@@ -183,7 +183,7 @@ async function volumesAreNotMadeAgain(): Promise<void> {
 const dataOf = (host: Host): string => join(host.folder, "engine", "data");
 
 export function describeEngineDisks(): void {
-  describe.skipIf(unavailable(...HOSTS_NEED))("engines' disks:", () => {
+  describe.skipIf(unavailable(...HOSTS_NEED))("H8, H9, engines' disks:", () => {
     beforeAll(async () => {
       hosts = await startHosts({ count: 3, engine: ["docker-28", "docker-20", "podman"] });
       await onAll(async (host) => {

@@ -1,4 +1,4 @@
-/** Stages one trouble, and compares what the page, `skep status` and the webhook say about it. */
+/** Stages troubles, and compares what the page, `skep status` and the webhook say about them. */
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import type { Problem } from "../../../shared/features/problems/problem.ts";
@@ -7,58 +7,97 @@ import { pictureTrouble } from "./pictures.ts";
 import type { Trouble } from "./troubles.ts";
 import { type TroubleWorld, WAIT_MS } from "./world.ts";
 
-export async function runTrial(world: TroubleWorld, trouble: Trouble): Promise<void> {
+/** Tests by their names. */
+export type Trials = Readonly<Record<string, (world: TroubleWorld) => Promise<void>>>;
+
+/** Up to four troubles can be staged side by side. More do not fit on the first screen. */
+export async function runTrial(
+  world: TroubleWorld,
+  ...troubles: readonly Trouble[]
+): Promise<void> {
+  const name = troubles.map((one) => one.name).join(", ");
   const { messages } = world.receiver;
   await allIsWell(world);
   const earlier = messages.length;
+  const told = (what: "started" | "ended") =>
+    messages.slice(earlier).flatMap((message) => message[what].map(({ id }) => id));
   const tookS = stopwatch();
-  await trouble.cause(world);
-  let problem: Problem;
+  const causes = troubles.map((trouble) => trouble.cause(world));
+  await Promise.allSettled(causes);
+  let problems: readonly Problem[];
   try {
-    problem = await eventually("the page and the CLI explain it", WAIT_MS, () =>
-      explanation(world, trouble),
+    await Promise.all(causes);
+    const waitMs = WAIT_MS + Math.max(...troubles.map(({ takesMs = 0 }) => takesMs));
+    problems = await eventually("the page and the CLI explain it", waitMs, () =>
+      explanation(world, troubles),
     );
-    console.log(`${trouble.name}: explained after ${tookS()} s`);
-    await eventually("a message has come", WAIT_MS, () => messages.length > earlier);
-  } finally {
-    await pictureTrouble(world, trouble.name);
-    await trouble.heal(world);
+    console.log(`${name}: explained after ${tookS()} s`);
+    for (const trouble of troubles) await trouble.check?.(world, problemOf(trouble, problems));
+    await eventually(
+      "a message has come",
+      WAIT_MS,
+      () => told("started").length >= problems.length,
+    );
+  } catch (error) {
+    await cure(world, name, troubles).catch((also) => console.error("The cure failed too:", also));
+    throw error;
   }
+  await cure(world, name, troubles);
   const healedS = stopwatch();
   await allIsWell(world);
-  console.log(`${trouble.name}: ended ${healedS()} s after the cure`);
-  const told = () =>
-    messages.slice(earlier).map(({ started, ended }) => ({
-      started: started.map(({ id }) => id),
-      ended: ended.map(({ id }) => id),
-    }));
-  await eventually("the end is told", WAIT_MS, () => told().some(({ ended }) => ended.length > 0));
-  expect(told(), JSON.stringify(messages.slice(earlier))).toEqual([
-    { started: [problem.id], ended: [] },
-    { started: [], ended: [problem.id] },
-  ]);
+  console.log(`${name}: ended ${healedS()} s after the cure`);
+  await eventually("the end is told", WAIT_MS, () => told("ended").length >= problems.length);
+  const ids = problems.map(({ id }) => id).sort();
+  const all = JSON.stringify(messages.slice(earlier));
+  expect([told("started").sort(), told("ended").sort()], all).toEqual([ids, ids]);
+  expect(messages.length - earlier, all).toBeLessThanOrEqual(2 * ids.length);
 }
 
-/** Returns the cluster's only problem, and throws until everybody says the same about it. */
-async function explanation(world: TroubleWorld, { kind, says }: Trouble): Promise<Problem> {
+async function cure(world: TroubleWorld, name: string, troubles: readonly Trouble[]) {
+  await pictureTrouble(world, name);
   const { problems } = await world.problems();
-  expect(problems).toMatchObject([{ kind }]);
-  const [problem] = problems;
-  const { title, cause, next, severity } = problem;
-  const wanted = [title, cause, next.text, next.command ?? "", ...says];
-  const screen = await firstScreen(world.page);
-  for (const text of wanted) expect(screen).toMatch(text);
-  expect(await world.page.locator(`[data-verdict="${severity}"]`).count()).toBeGreaterThan(0);
-  const { code, stdout } = await world.manager.skep("status");
-  for (const text of wanted) expect(stdout.replace(/\s+/g, " ")).toMatch(text);
-  expect(code).not.toBe(0);
+  for (const trouble of troubles) {
+    await trouble.heal(world, () =>
+      world.paste(problemOf(trouble, problems).next.command ?? "false"),
+    );
+  }
+}
+
+function problemOf({ kind, says }: Trouble, problems: readonly Problem[]): Problem {
+  const problem = problems.find(
+    (one) => one.kind === kind && (problems.length === 1 || one.title.match(says[0] ?? "")),
+  );
+  if (problem === undefined)
+    throw new Error(`no ${kind} of ${says[0]}: ${JSON.stringify(problems)}`);
   return problem;
 }
 
-async function allIsWell(world: TroubleWorld): Promise<void> {
+/** Returns the cluster's problems, and throws until everybody says the same about each trouble. */
+async function explanation(
+  world: TroubleWorld,
+  troubles: readonly Trouble[],
+): Promise<readonly Problem[]> {
+  const { problems } = await world.problems();
+  expect(problems.map(({ kind }) => kind).sort()).toEqual(troubles.map(({ kind }) => kind).sort());
+  const wanted = troubles.flatMap((trouble) => {
+    const { title, cause, next } = problemOf(trouble, problems);
+    return [title, cause, next.text, next.command ?? "", ...trouble.says];
+  });
+  const screen = await firstScreen(world.page);
+  for (const text of wanted) expect(screen).toMatch(text);
+  const worst = world.page.locator(`[data-verdict="${problems[0]?.severity}"]`);
+  expect(await worst.count()).toBeGreaterThan(0);
+  const { code, stdout } = await world.manager.skep("status");
+  for (const text of wanted) expect(stdout.replace(/\s+/g, " ")).toMatch(text);
+  expect(code).not.toBe(0);
+  return problems;
+}
+
+export async function allIsWell(world: TroubleWorld): Promise<void> {
   await eventually("no problem is left", WAIT_MS, async () => {
     expect((await world.problems()).problems).toEqual([]);
-    return (await world.manager.skep("status")).code === 0;
+    expect(await world.manager.skepOk("status")).toContain("All is well");
+    return true;
   });
   await world.page.locator('[data-verdict="ok"]').first().waitFor({ timeout: WAIT_MS });
 }

@@ -1,5 +1,7 @@
 /** Each trouble: how it is caused and healed, and what an operator must learn about it. */
-import type { ProblemKind } from "../../../shared/features/problems/problem.ts";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Problem, ProblemKind } from "../../../shared/features/problems/problem.ts";
 import { eventually } from "../../lib/wait.ts";
 import { type TroubleWorld, WAIT_MS } from "./world.ts";
 
@@ -8,19 +10,27 @@ export interface Trouble {
   readonly kind: ProblemKind;
   /** True if CI stages it too. */
   readonly isShort?: true;
-  /** The first screen and `skep status` must both say each of these. */
+  /** How long Skep waits on purpose before this is a problem, if that is more than a minute. */
+  readonly takesMs?: number;
+  /**
+   * The first screen and `skep status` must both say each of these. Beside other troubles, the
+   * first one must be in the title.
+   */
   readonly says: readonly (string | RegExp)[];
   cause(world: TroubleWorld): Promise<unknown>;
-  heal(world: TroubleWorld): Promise<unknown>;
+  /** Runs while the problem is shown. */
+  check?(world: TroubleWorld, problem: Problem): Promise<unknown>;
+  /** @param paste runs the command of the problem's next step, and returns its output */
+  heal(world: TroubleWorld, paste: () => Promise<string>): Promise<unknown>;
 }
 
-const IMAGE = "shop/worker:2.0.1";
-const IDLE = "trap exit TERM; sleep 9999 & wait";
+export const IMAGE = "shop/worker:2.0.1";
+export const IDLE = "trap exit TERM; sleep 9999 & wait";
 const QUICKLY = ["--restart-delay=1s", "--update-monitor=1s"];
 const PORTS = [7001, 7002, 7003];
 
 /** The script runs while the variable BROKEN is set. */
-function failing(script: string): readonly string[] {
+export function failing(script: string): readonly string[] {
   const line = `if [ -n "$BROKEN" ]; then ${script}; fi; ${IDLE}`;
   return [...QUICKLY, IMAGE, "sh", "-c", line];
 }
@@ -175,9 +185,22 @@ async function powerOn(world: TroubleWorld, ...names: readonly string[]): Promis
   });
 }
 
+function signalEngine({ hosts }: TroubleWorld, signal: string): Promise<string> {
+  const host = hosts.named("host-2");
+  const pid = readFileSync(join(host.folder, "engine/dockerd.pid"), "utf8").trim();
+  return host.runOk("kill", signal, pid);
+}
+
 const OF_MACHINES: readonly Trouble[] = [
   {
-    name: "a disk that fills",
+    name: "an engine that hangs (H7)",
+    kind: "engine",
+    says: ["engine of host-2", "New tasks go to host-2 only if"],
+    cause: (world) => signalEngine(world, "-STOP"),
+    heal: (world) => signalEngine(world, "-CONT"),
+  },
+  {
+    name: "a disk that fills (H9)",
     kind: "disk",
     says: ["host-3", /9[456] ?%/],
     cause: (world) => resizeDisk(world, true),

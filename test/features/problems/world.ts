@@ -94,15 +94,51 @@ export class TroubleWorld {
   }
 
   async deploy(file: string, stack: string, variables = ""): Promise<void> {
-    const envFile = this.#write("variables", variables);
+    const envFile = this.write("variables", variables);
     await this.manager.skepOk("up", "-c", file, "--env-file", envFile, stack);
   }
 
   async setSecret(name: string, text: string): Promise<void> {
-    await this.manager.skepOk("secret", "set", name, this.#write(name, text));
+    await this.manager.skepOk("secret", "set", name, this.write(name, text));
   }
 
-  #write(name: string, text: string): string {
+  /** Runs a line in a shell on the manager, in the folder of `write`. It must succeed. */
+  paste(line: string): Promise<string> {
+    const { manager, hosts } = this;
+    const skep = `skep() { ${process.execPath} ${SKEP} -H ${manager.host} "$@"; }`;
+    const script = `${skep}; export DOCKER_HOST=${manager.host}; exec 2>&1; cd ${hosts.folder} && ${line}`;
+    return manager.runOk("sh", "-c", script);
+  }
+
+  /** Runs `skep up` with these services, which may mount the volume `data`. It may fail. */
+  async up(stack: string, services: object): Promise<{ code: number; output: string }> {
+    const file = this.write(`${stack}.yaml`, JSON.stringify({ services, volumes: { data: {} } }));
+    const { code, stdout, stderr } = await this.manager.skep("up", "-c", file, stack);
+    return { code, output: stdout + stderr };
+  }
+
+  /** Waits until the service's only container runs on the host, and returns its id. */
+  container(service: string, host: Host): Promise<string> {
+    const filter = `--filter=label=com.docker.swarm.service.name=${service}`;
+    return eventually(`${service} runs on ${host.name}`, WAIT_MS, async () => {
+      const id = await host.engine("ps", "-q", filter);
+      return /^\w+$/.test(id) && id;
+    });
+  }
+
+  async exec(service: string, host: Host, script: string): Promise<string> {
+    return host.engine("exec", await this.container(service, host), "sh", "-c", script);
+  }
+
+  /** Keeps what a failed test has left from failing the next ones. */
+  async removeAllButShop(): Promise<void> {
+    const names = (await this.docker("service", "ls", "--format", "{{.Name}}")).split("\n");
+    const others = names.filter((name) => !name.startsWith("shop_"));
+    if (others.length > 0) await this.docker("service", "rm", ...others);
+  }
+
+  /** Returns the path of the file, which all hosts see. */
+  write(name: string, text: string): string {
     const file = join(this.hosts.folder, name);
     writeFileSync(file, text);
     return file;
