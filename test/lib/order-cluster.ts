@@ -9,6 +9,7 @@ import { explainName } from "../../manager/features/plan/why.ts";
 import { deployStack } from "../../manager/features/stacks/deploy.ts";
 import { rollBackStack } from "../../manager/features/stacks/rollback.ts";
 import { FEATURES } from "../../manager/process/features.ts";
+import { DutyViews } from "../../manager/topics/duty-views.ts";
 import type { WriteTx } from "../../manager/store/types.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
@@ -72,7 +73,7 @@ export class OrderCluster extends VirtualCluster {
   }
 
   async #actOnStack(act: ClusterAct): Promise<readonly string[]> {
-    const context = { ...this.context, subject: "s", client: "" };
+    const context = { ...this.context, subject: "s", client: "", views: new DutyViews() };
     const { answer } = await this.store.update((tx) => act(tx, this.clock.now(), context));
     const { Changes } = answer as StackResult;
     return Changes.filter(({ Action }) => Action !== "none")
