@@ -3,6 +3,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import { nodeForTest } from "../../gateway/testing/gateway.ts";
+import { finished, withStatus } from "../../orchestrator/update-status.ts";
 import { storeForTest } from "../../store/testing.ts";
 import { forgetRemovedStacks } from "./forget-loop.ts";
 import { app, changesOf, config, file, NETWORK, replicas, secret, shopForTest } from "./testing.ts";
@@ -109,6 +110,34 @@ describe("a rollback", () => {
       );
     }
     expect((await shop.rollBack()).To).toBe(3);
+  });
+
+  test("skips no deploy because new data of an outside secret was still on its way", async () => {
+    const shop = await shopForTest();
+    const cert = (text: string) => ({ Name: "cert", Data: btoa(text) });
+    const change = (how) =>
+      shop.store.update((tx) => tx.update("service", how(shop.service("shop_web"))));
+    await shop.ok("POST", "/secrets/create", cert("old"));
+    const stack = (v: number) => ({
+      Services: [app("web", { Env: [`V=${v}`], ...secret("cert") })],
+    });
+    for (const v of [1, 2]) await shop.deploy(stack(v));
+    await change(finished);
+    const { Version } = await shop.ok("GET", "/secrets/cert");
+    await shop.ok("POST", `/skep/v1/secrets/cert/update?version=${Version.Index}`, cert("new"));
+    await change((service) => withStatus(service, "updating", "update in progress", 1));
+    await shop.deploy(stack(3));
+    expect((await shop.rollBack()).To).toBe(2);
+  });
+
+  test("skips a deploy that had no running task when the next one came", async () => {
+    const shop = await shopForTest();
+    for (const v of [1, 2]) await shop.deploy({ Services: [web(v)] });
+    await shop.store.update((tx) =>
+      tx.update("service", withStatus(shop.service("shop_web"), "updating", "in progress", 1)),
+    );
+    await shop.deploy({ Services: [web(3)] });
+    expect((await shop.rollBack()).To).toBe(1);
   });
 
   test("has the same versions in a snapshot or a backup", async () => {

@@ -42,7 +42,8 @@ export interface StackHistory {
 
 type Origin = Pick<StackVersion, "cause" | "client" | "sinceMs">;
 
-type IsFailing = (service: Service) => boolean;
+/** @param running the last version */
+export type IsFailing = (service: Service, running: StackVersion | undefined) => boolean;
 
 /** @param isFailing knows of the failures that have paused no update */
 export function historyOfStack(
@@ -79,7 +80,9 @@ export function historyOfStack(
     versions,
     stored: kept.length,
     endsUndeployed: versions.length > deployed,
-    endsUnfinished: isUnfinished(services, versions[Math.max(kept.length, 2) - 2], isFailing),
+    endsUnfinished: isUnfinished(services, versions[Math.max(kept.length, 2) - 2], (one) =>
+      isFailing(one, versions.at(-1)),
+    ),
   };
 }
 
@@ -87,7 +90,7 @@ export function historyOfStack(
 function isUnfinished(
   services: readonly Service[],
   before: StackVersion | undefined,
-  isFailing: IsFailing,
+  isFailing: (service: Service) => boolean,
 ): boolean {
   const hasHolds = services.some(({ hold }) => hold !== undefined);
   return services.some((service) => {
