@@ -2,6 +2,7 @@
 
 import { KILLED } from "../../../shared/domain/interrupted.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
+import { rangeOf } from "../../../shared/domain/replica-range.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
 import { isConnectedTo } from "../../../shared/domain/verdict/facts.ts";
 import { describeGap, type Gap } from "../../../shared/domain/verdict/replicas.ts";
@@ -102,8 +103,12 @@ export function endedTrouble(scene: ServiceScene): Trouble | undefined {
  */
 export function failedWakeTrouble(scene: ServiceScene): Trouble | undefined {
   const { tx, service, tasks, replicas } = scene;
-  if (service.scale?.isPinned !== false) return undefined;
-  const { specVersion } = service;
+  const { specVersion, scale, spec } = service;
+  // A new service has no scale until its count first changes.
+  if (scale === undefined ? rangeOf(spec) === undefined : scale.isPinned) {
+    tasks.wake = undefined;
+    return undefined;
+  }
   if (replicas.wanted > 0) {
     const [gap] = replicas.ready > 0 ? [] : replicas.gaps;
     // A single crash may come just before the sleep of a service that has served well.
@@ -124,7 +129,7 @@ export function failedWakeTrouble(scene: ServiceScene): Trouble | undefined {
     kind: "missing-replicas",
     says: ["went to sleep before it was ready"],
     cause: sentence(tasks.wake?.reason ?? "its last task did not become ready"),
-    sinceMs: service.scale.sinceMs,
+    sinceMs: scale?.sinceMs ?? service.meta.updatedMs,
     next: readLogs(scene, "Read its log. The problem ends with the next deploy or wake-up."),
   };
 }

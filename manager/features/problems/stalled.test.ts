@@ -185,6 +185,29 @@ describe("a service that scales itself to zero", () => {
     expect([cluster.news, headline(cluster)]).toEqual([[], "All is well"]);
   });
 
+  test("is no problem after a failed wake-up if a pinned task has run since", async () => {
+    const { cluster, machine } = await withMachine();
+    const { start } = machine;
+    neverHealthy(machine);
+    await cluster.create("web", on("d"));
+    for (const replicas of [1, 0]) await scaled(cluster, replicas);
+    expect(cluster.problems()).toHaveLength(1);
+    machine.start = start;
+    for (const replicas of [1, 0]) await scaled(cluster, replicas, true);
+    await scaled(cluster, 0);
+    expect(cluster.problems()).toEqual([]);
+  });
+
+  test("is a problem if its very first task was never ready", async () => {
+    const { cluster, machine } = await withMachine();
+    neverHealthy(machine);
+    const Labels = { "skep.scale": "0..1", "skep.http": "web.example.com:80" };
+    await cluster.create("web", on("d", { Labels }));
+    await cluster.run(5);
+    await scaled(cluster, 0);
+    expect(cluster.news).toContain("+ web went to sleep before it was ready");
+  });
+
   test("is a problem if its task was never ready, also after an election, until a deploy", async () => {
     const { cluster, machine } = await withMachine();
     await cluster.create("web", on("d"));
