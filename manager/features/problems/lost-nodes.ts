@@ -14,6 +14,7 @@ import { copiesOf } from "../../volumes/copies.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { marginOf } from "./quorum.ts";
 import type { CheckedService } from "./service-check.ts";
+import { waitersOf, waitOf } from "./service-findings.ts";
 import { namesOf, sentence } from "./wording.ts";
 
 /** A short break of the network heals by itself. */
@@ -53,7 +54,19 @@ export function lostNodeFindings(
       if (groups.length === 1 && groupOf.has(id)) break;
     }
   }
-  return [...harmed].map(([nodes, hit]) => findingOf(scene, nodes, [...hit], members));
+  return [...harmed].map(([nodes, hit]) => {
+    const short = [...hit].filter(({ shortage }) => shortage !== undefined);
+    const waiters = waitersOf(short, verdicts).filter((one) => !hit.has(one));
+    return withWaiters(findingOf(scene, nodes, [...hit], members), waiters);
+  });
+}
+
+function withWaiters(finding: Finding, waiters: readonly CheckedService[]): Finding {
+  return {
+    ...finding,
+    consequences: [...finding.consequences, ...waiters.map(waitOf)],
+    services: [...finding.services, ...waiters.map(({ service }) => serviceSubject(service))],
+  };
 }
 
 /** An operator has drained the node or taken it out, and so expects it to be down. */

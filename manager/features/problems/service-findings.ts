@@ -59,6 +59,21 @@ export function serviceFindings(scene: EvidenceScene, all: readonly CheckedServi
   });
 }
 
+/** Returns the services without a trouble that wait for one of `short`, also through others. */
+export function waitersOf(
+  short: readonly CheckedService[],
+  all: readonly CheckedService[],
+): readonly CheckedService[] {
+  const waits = all
+    .filter((one) => isWaiting(one.service) && !isTroubled(one))
+    .flatMap((one) => dependenciesOf(one.service.spec).map(({ service }) => ({ one, service })));
+  const byAwaited = groupBy(waits, ({ service }) => nameKey(service));
+  const reached = new Set(short);
+  for (const awaited of reached)
+    for (const { one } of byAwaited.get(nameKey(nameOf(awaited))) ?? []) reached.add(one);
+  return [...reached].slice(short.length);
+}
+
 /** Follows a chain of waiting services to the troubled one that they all wait for. */
 function awaitedBy(
   one: CheckedService,
@@ -144,7 +159,7 @@ function ownConsequences(one: Troubled): readonly Consequence[] {
   return texts.flatMap((text) => (text === undefined ? [] : { text, service: service.id }));
 }
 
-function waitOf(one: CheckedService): Consequence {
+export function waitOf(one: CheckedService): Consequence {
   const what = one.service.waitsFor === undefined ? "its update" : "its start";
   return { text: `${nameOf(one)} waits with ${what}`, service: one.service.id };
 }

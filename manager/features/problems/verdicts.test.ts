@@ -87,6 +87,31 @@ test("the drain of a lost node does not hide a service that is not restarted", a
   expect(cluster.problems()).toMatchObject([{ title: "web was stopped and is not restarted" }]);
 });
 
+test("a lost node's problem names the services that wait for one of its own", async () => {
+  const cluster = await ProblemCluster.withManagers();
+  const machine = cluster.machine("d");
+  for (const name of ["start", "inspect"]) {
+    const call = machine[name].bind(machine);
+    machine[name] = async (id) => {
+      const observed = await call(id);
+      return observed?.state === "running" ? { ...observed, health: "starting" } : observed;
+    };
+  }
+  await cluster.create("db", on("d"));
+  await cluster.createAfter("app", "db");
+  await cluster.createAfter("proxy", "app");
+  await cluster.run(3);
+  await cluster.setState("d", "down");
+  await cluster.run(140);
+  expect(cluster.news).toEqual(["+ The node host-d is down"]);
+  expect(cluster.problems()[0].consequences.map(({ text }) => text)).toEqual([
+    "db runs 0 of 1 replicas",
+    "app waits with its start",
+    "proxy waits with its start",
+  ]);
+  expect(cluster.manager().verdicts()).toMatchObject(Array(3).fill({ state: "down" }));
+});
+
 test("a service that has ended is judged anew once no other waits for its end", async () => {
   const cluster = await ProblemCluster.withManagers();
   await cluster.add("seed", on("d", restarting({ Condition: "on-failure" })));
