@@ -2,7 +2,7 @@
 import { expect } from "vitest";
 import type { Host } from "../../lib/hosts.ts";
 import { eventually } from "../../lib/wait.ts";
-import { mountDead } from "./dead-mount.ts";
+import { type FuseMount, mountFuse } from "./dead-mount.ts";
 import { allIsWell, runTrial, type Trials } from "./trial.ts";
 import { IDLE, IMAGE, type Trouble } from "./troubles.ts";
 import { type TroubleWorld, WAIT_MS } from "./world.ts";
@@ -186,7 +186,7 @@ const STUCK_MOVE: Trouble = {
 };
 
 function deadMount(): Trouble {
-  let revive: (() => Promise<void>) | undefined;
+  let mount: FuseMount | undefined;
   return {
     name: "six tasks on a dead mount",
     kind: "waiting-volume",
@@ -194,13 +194,13 @@ function deadMount(): Trouble {
     async cause(world) {
       const host = world.hosts.first;
       await host.runOk("mkdir", "-p", DEAD);
-      revive = await mountDead(host, DEAD);
+      mount = await mountFuse(host, DEAD, "silent");
       await world.create(
         ...["archive", "--replicas=6", `--constraint=node.hostname==${host.name}`],
         ...[`--mount=type=bind,source=${DEAD},target=/data,ro`, IMAGE, "sh", "-c", IDLE],
       );
     },
-    heal: async () => revive?.(),
+    heal: async () => mount?.remove(),
   };
 }
 

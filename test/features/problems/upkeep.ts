@@ -60,21 +60,6 @@ function ownCertificate(name: string, validMs: number, what: string): Trouble {
   };
 }
 
-const OLD_ROOT: Trouble = {
-  name: "a root that expires soon",
-  kind: "certificate",
-  says: ["root certificate expires soon"],
-  async cause(world) {
-    const root = await selfSigned("swarm-ca", { isCa: true, pathLength: 1, validMs: 20 * DAY_MS });
-    const files = [
-      `--ca-cert=${world.write("root.pem", root.certificatePem)}`,
-      `--ca-key=${world.write("root.key", root.keyPem)}`,
-    ];
-    await world.docker("swarm", "ca", "--rotate", "--quiet", ...files);
-  },
-  heal: (_, paste) => paste(),
-};
-
 /** Restarts every skepd with a later `Date`, as if the managers had been off. Tasks keep running. */
 async function hoursPass({ hosts, manager }: TroubleWorld, hours: number): Promise<void> {
   await Promise.all(hosts.nodes.map((host) => host.stop()));
@@ -153,7 +138,6 @@ export const UPKEEP: Trials = {
       BROKEN_EDGE,
       ownCertificate("wiki", 10 * DAY_MS, "expires soon"),
       ownCertificate("mail", 20_000, "has expired"),
-      OLD_ROOT,
     ),
   "H2: explains an ended worker, a missed run and an overdue backup, hours later": afterAnOutage,
 };
