@@ -111,14 +111,17 @@ const ENDED_WORKER: Trouble = {
   name: "a worker that exits with 0",
   kind: "missing-replicas",
   takesMs: STALL_MS,
-  says: ["importer has ended", "code 0"],
+  says: ["importer has ended", "code 0", "skep service restart importer"],
   async cause(world) {
     const host = world.hosts.first;
     const flags = ["--restart-condition=on-failure", `--constraint=node.hostname==${host.name}`];
     await world.create("importer", ...flags, IMAGE, ...WORKER);
     await world.exec("importer", host, "touch /end");
   },
-  heal: (_, paste) => paste(),
+  async heal(world, paste) {
+    await paste();
+    await world.manager.skepOk("service", "restart", "importer");
+  },
 };
 
 const STOPPED_DATABASE: Trouble = {

@@ -126,7 +126,10 @@ async function afterAnOutage(world: TroubleWorld): Promise<void> {
         await later();
         await world.exec("office_worker", host, "touch /end");
       },
-      heal: (_, paste) => paste(),
+      async heal(_, paste) {
+        await paste();
+        await world.manager.skepOk("service", "restart", "office_worker");
+      },
     },
   );
 }
