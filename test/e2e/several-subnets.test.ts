@@ -3,9 +3,9 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { addressFlags, formSwarm } from "../lib/cluster.ts";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
-import { LONG } from "../lib/later.ts";
 
 const BOUND_MS = 20_000;
 const SUBNETS = ["10.61.0.0/29", "10.62.0.0/29"];
@@ -160,23 +160,27 @@ describe.skipIf(unavailable(...HOSTS_NEED))("several subnets", { timeout: 8 * BO
     }
   });
 
-  test("work without the agent, which restores removed devices and firewall rules", LONG, async () => {
-    const { first } = hosts;
-    const places = await placesOf("web", 5);
-    await first.crash();
-    await allReachAll(places);
-    await first.start();
-    for (const device of await devices(first)) {
-      if (device.startsWith("skx")) await first.runOk("ip", "link", "del", device);
-    }
-    await first.runOk("iptables", "-F", "SKEP-FORWARD");
-    await first.runOk("iptables", "-t", "raw", "-F", "SKEP-SEGMENTS");
-    await eventually("devices and rules are there again", 2 * BOUND_MS, async () => {
-      const raw = await first.runOk("iptables", "-t", "raw", "-S", "SKEP-SEGMENTS");
-      return raw.includes("-j ACCEPT") && (await devices(first)).length === 4;
-    });
-    await allReachAll(places);
-  });
+  test(
+    "work without the agent, which restores removed devices and firewall rules",
+    LONG,
+    async () => {
+      const { first } = hosts;
+      const places = await placesOf("web", 5);
+      await first.crash();
+      await allReachAll(places);
+      await first.start();
+      for (const device of await devices(first)) {
+        if (device.startsWith("skx")) await first.runOk("ip", "link", "del", device);
+      }
+      await first.runOk("iptables", "-F", "SKEP-FORWARD");
+      await first.runOk("iptables", "-t", "raw", "-F", "SKEP-SEGMENTS");
+      await eventually("devices and rules are there again", 2 * BOUND_MS, async () => {
+        const raw = await first.runOk("iptables", "-t", "raw", "-S", "SKEP-SEGMENTS");
+        return raw.includes("-j ACCEPT") && (await devices(first)).length === 4;
+      });
+      await allReachAll(places);
+    },
+  );
 
   test("docker run gets the address that it asks for", LONG, async () => {
     const { first } = hosts;

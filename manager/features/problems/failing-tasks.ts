@@ -1,6 +1,6 @@
 import { isJob, modeOf } from "../../orchestrator/policy.ts";
 import { causeOf, readLogs } from "./failure-cause.ts";
-import { type Streak } from "./streak.ts";
+import type { Streak } from "./streak.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 
 /** After a single failure, the replacement has this long to run. */
