@@ -71,11 +71,13 @@ export function maybeLeave(plan: Plan, service: Service, task: Task, goal: Goal)
     return false;
   }
   if (!mayLeave(plan, service, task)) return false;
-  const standIn = (heldUntil?: number): Task =>
-    plan.newTask({ ...service, spec, specVersion }, key, goal, heldUntil);
-  let after: Task;
-  if (isHeld) after = { ...standIn(startAfterMs ?? now), ...(replaces && { replaces }) };
-  else after = awaitsEnd ? { ...standIn(now), replaces: task.id } : standIn();
+  const seen = { ...service, spec, specVersion };
+  const standIn = plan.newTask(seen, key, goal, isHeld || awaitsEnd ? now : undefined);
+  const { startAfterMs: _, ...untimed } = standIn;
+  const timed = startAfterMs === undefined ? untimed : { ...untimed, startAfterMs };
+  let after: Task = standIn;
+  if (isHeld) after = { ...timed, ...(replaces && { replaces }) };
+  else if (awaitsEnd) after = { ...untimed, replaces: task.id };
   // With REMOVE, the task is no part of the slot's history, and uses up no restart.
   const stop = desire(task, awaitsEnd ? "shutdown" : "remove");
   plan.act(stop, { table: "task", kind: "create", after });
@@ -87,10 +89,14 @@ function mustRunAlone(spec: ServiceSpec): boolean {
   return restartRulesOf(spec).condition !== "any" || writesData(spec) || hasFixedAddress(spec);
 }
 
-/** True if `next` is to do the very work of `old`, which it names. An update's task is not. */
+/**
+ * True if `next` is to do the very work of `old`, which it names. An update's task is not. Nor is the
+ * task after a volume's move, which must run although `old` has: only a stand-in has no time to start.
+ */
 export function standsInFor(next: Task, old: Task): boolean {
   return (
     next.replaces === old.id &&
+    next.startAfterMs === undefined &&
     next.specVersion === old.specVersion &&
     next.jobIteration === old.jobIteration &&
     old.desiredState === "shutdown"
