@@ -38,7 +38,7 @@ describe.skipIf(unavailable("chromium"))("the page's sites", () => {
   test("lead to the service, which links to its addresses", async () => {
     await page.getByLabel("Find routes").fill("/api");
     await expect.poll(rows).toEqual([expect.stringMatching(/5% to the canary.*Expires in 54 d/)]);
-    await page.getByRole("link", { name: "shop_api" }).click();
+    await page.getByRole("link", { name: "shop_api", exact: true }).click();
     await page.getByRole("heading", { name: "shop_api" }).waitFor();
     const address = page.getByRole("link", { name: "shop.example.com/api" });
     expect(await address.getAttribute("href")).toBe("https://shop.example.com/api");
