@@ -77,6 +77,7 @@ interface Wait {
   /** The steps at the last look. */
   last: readonly string[];
   dueMs: number;
+  wasAway?: boolean;
 }
 
 export class VerdictWitness {
@@ -140,6 +141,12 @@ export class VerdictWitness {
         wait.steps.add(key);
         wait.dueMs = Math.max(wait.dueMs, now + declaredMs + STALL_MS + SLACK_MS);
       }
+      const isAway = shortfall.tasks.some(
+        ({ nodeId }) => tx.get("node", nodeId)?.status.state === "down",
+      );
+      // While the node is down, its problem must name the service. Its return is progress.
+      if (wait.wasAway && !isAway) wait.dueMs = Math.max(wait.dueMs, now + STALL_MS + SLACK_MS);
+      wait.wasAway = isAway;
       if (awaitsAnother(tx, service)) wait.dueMs = Math.max(wait.dueMs, now + STALL_MS + SLACK_MS);
       if (now > wait.dueMs) overdue.set(service.id, shortfall);
     }
