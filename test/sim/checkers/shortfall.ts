@@ -79,7 +79,8 @@ function isDone(tx: Tx, service: Service, tasks: readonly Task[]): boolean {
   const spec = servedSpec(service);
   const { Condition = "any", Delay = 0 } = spec.TaskTemplate?.RestartPolicy ?? {};
   const isServer =
-    spec.TaskTemplate?.ContainerSpec?.Healthcheck !== undefined ||
+    (spec.TaskTemplate?.ContainerSpec?.Healthcheck !== undefined &&
+      spec.TaskTemplate.RestartPolicy?.Condition !== "none") ||
     (spec.EndpointSpec?.Ports ?? []).length > 0;
   const isOneOff =
     Condition !== "any" && ((isInStack(spec) && !isServer) || isAwaited(tx, service));
