@@ -98,7 +98,7 @@ function findingOf(scene: Scene, mount: UsedMount, waiting?: Finding): Finding |
       })),
       ...(waiting?.consequences ?? []),
     ],
-    next: { ...next, text: `${next.text} If you mount it anew, restart the tasks that use it.` },
+    next: { ...next, text: `${next.text} If you mount it again, restart the tasks that use it.` },
     services: [...all.values()],
     nodes: [host],
   };

@@ -112,7 +112,7 @@ test("a lost node's problem names the services that wait for one of its own", as
   expect(cluster.manager().verdicts()).toMatchObject(Array(3).fill({ state: "down" }));
 });
 
-test("a service that has ended is judged anew once no other waits for its end", async () => {
+test("a service that has ended is judged again once no other waits for its end", async () => {
   const cluster = await ProblemCluster.withManagers();
   await cluster.add("seed", on("d", restarting({ Condition: "on-failure" })));
   await cluster.create("app", on("a", { Labels: { "skep.after": "seed:completed" } }));

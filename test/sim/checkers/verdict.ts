@@ -114,7 +114,7 @@ export class VerdictWitness {
   /** Follows the leader's store. Returns the shortfalls that must be problems by now. */
   overdue(tx: Tx, now: number): ReadonlyMap<ServiceId, Shortfall> {
     const overdue = new Map<ServiceId, Shortfall>();
-    // The operator has asked for a drain, so the node's later tasks begin anew.
+    // The operator has asked for a drain, so the node's later tasks begin again.
     for (const { id, spec } of tx.all("node")) {
       if (spec.Availability !== "drain") continue;
       for (const { steps } of this.#waits.values()) {
