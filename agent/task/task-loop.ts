@@ -33,10 +33,10 @@ const MAX_ATTEMPTS = 3;
  * If it died while its containers run, new tasks must not wait for ever.
  */
 const MAX_FIRST_INSPECTIONS = 7;
-const LONG_START_MS = 60_000;
 /** The same for attempts that a clean-up command spoils. One prune can spoil several. */
 const MAX_REMOVALS = 10;
 const AFTER_REMOVAL: Backoff = { firstMs: 100, mostMs: 1_000 };
+const LONG_START_MS = 60_000;
 /** A task that has not started ends after this time without its engine, which may hang. */
 const UNSTARTED_STOP_MS = 3_000;
 const RETRY: Backoff = { firstMs: 250, mostMs: 10_000 };

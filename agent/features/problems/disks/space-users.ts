@@ -18,7 +18,7 @@ interface ListedMount {
   readonly RW?: boolean;
 }
 
-/** `GET /system/df`. The totals exist from API 1.52, and the lists before that. */
+/** `GET /system/df`. Engines with API 1.52 or later send totals; others send lists. */
 export interface EngineUsage {
   readonly ImageUsage?: { readonly TotalSize?: number };
   readonly BuildCacheUsage?: { readonly Reclaimable?: number };
