@@ -3,6 +3,7 @@ import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import {
   describeVerdict,
   headlineOf,
+  isUnexplained,
   SERVICE_STATES,
   type Verdict,
 } from "../../../shared/domain/verdict/verdict.ts";
@@ -44,7 +45,7 @@ export function statusLines(status: ClusterStatus, style: Style): readonly strin
 
 /** Returns the services that are not as they should be, and that no problem explains. */
 export function unexplained({ services = [] }: ProblemList): readonly Verdict[] {
-  return services.filter(({ isOk, problem }) => !isOk && problem === undefined);
+  return services.filter(isUnexplained);
 }
 
 /** The worst come first. */

@@ -1,7 +1,8 @@
 /** Decides what the cluster's problems mean for a command that waits for services. */
 
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
-import type { Problem, ProblemKind } from "../../../shared/features/problems/problem.ts";
+import { PROBLEMS_OF_TASKS } from "../../../shared/domain/verdict/verdict.ts";
+import type { Problem } from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ApiService } from "../../commands/api-types.ts";
 import type { Obstacle } from "../../rollout.ts";
@@ -24,17 +25,6 @@ export interface Blocker {
   readonly serviceId: string;
   readonly problem: Problem;
 }
-
-/** Tasks that run can end these. They don't end a lost node, or a failed backup. */
-const OF_TASKS: readonly ProblemKind[] = [
-  "crash-loop",
-  "rejected-tasks",
-  "waiting-tasks",
-  "waiting-volume",
-  "missing-replicas",
-  "failed-job",
-  "update",
-];
 
 export function names({ services }: Problem, serviceId: string): boolean {
   return services.some(({ id }) => id === serviceId);
@@ -82,7 +72,8 @@ export function hindering(problems: readonly Problem[], services: readonly Await
   const late = new Set(services.filter(({ hasArrived }) => !hasArrived).map(({ id }) => id));
   return problems.filter(
     ({ kind, services: named }) =>
-      [...OF_TASKS, "lost-node", "engine"].includes(kind) && named.some(({ id }) => late.has(id)),
+      [...PROBLEMS_OF_TASKS, "lost-node", "engine"].includes(kind) &&
+      named.some(({ id }) => late.has(id)),
   );
 }
 
@@ -96,7 +87,7 @@ export function leftOver(
 ): readonly { readonly problem: Problem; readonly waitMs: number }[] {
   return problems.flatMap((problem) => {
     const named = services.filter(({ ID }) => names(problem, ID));
-    if (named.length === 0 || !OF_TASKS.includes(problem.kind)) return [];
+    if (named.length === 0 || !PROBLEMS_OF_TASKS.includes(problem.kind)) return [];
     if (!named.some((service) => mayEnd(problem, service))) return { problem, waitMs: 0 };
     // Time does not cure what needs a person: either the deploy has ended it, or it stays.
     return { problem, waitMs: problem.needsAction ? 2 * LINGER_MS : OUTLAST_MS };

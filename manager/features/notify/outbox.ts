@@ -4,7 +4,7 @@
  */
 
 import type { Deploy, Outbox, TrackedProblem } from "../../../shared/domain/objects.ts";
-import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
+import { isUnexplained, type Verdict } from "../../../shared/domain/verdict/verdict.ts";
 import type { EndedProblem, News } from "../../../shared/features/notify/message.ts";
 import type { Problem } from "../../../shared/features/problems/problem.ts";
 import { backoffMs } from "../../../shared/util/backoff.ts";
@@ -106,7 +106,7 @@ export function compose(outbox: Outbox, situation: Situation, id: string, now: I
     return problem === undefined ? [] : { ...problem, id };
   };
   const verdicts = listed("ended").length > 0 ? (situation.verdicts?.() ?? []) : [];
-  const unwell = verdicts.filter(({ isOk, problem }) => !isOk && problem === undefined);
+  const unwell = verdicts.filter(isUnexplained);
   const news: News = {
     cluster: situation.cluster,
     manager: situation.manager,

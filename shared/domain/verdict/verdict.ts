@@ -41,16 +41,24 @@ type Judgement = readonly [state: ServiceState, reason: string, isOk?: boolean];
 
 const MAX_REASON = 400;
 
-/** These kinds count also while all tasks run. Any other kind can only explain a shortfall. */
-const OF_RUNNING_TASKS: Readonly<Partial<Record<ProblemKind, true>>> = {
-  "crash-loop": true,
-  "rejected-tasks": true,
-  "waiting-tasks": true,
-  "waiting-volume": true,
-  "missing-replicas": true,
-  "failed-job": true,
-  update: true,
-};
+/**
+ * Tasks that run can end these kinds, which count also while all tasks run. Any other kind, such as
+ * a lost node, can only explain a shortfall.
+ */
+export const PROBLEMS_OF_TASKS: readonly ProblemKind[] = [
+  "crash-loop",
+  "rejected-tasks",
+  "waiting-tasks",
+  "waiting-volume",
+  "missing-replicas",
+  "failed-job",
+  "update",
+];
+
+/** The service is not as it should be, and no problem says why. */
+export function isUnexplained({ isOk, problem }: Verdict): boolean {
+  return !isOk && problem === undefined;
+}
 
 /**
  * It reads no clock: the managers make a problem of a start that does not advance, and that problem
@@ -101,7 +109,7 @@ function problemOf(
     // The problem of an update that has rolled itself back only tells that the deploy has failed.
     const isOver = kind === "update" && update?.state === "rollback_completed";
     if (kind === "lost-node" || kind === "engine" || isOver) return isShort(replicas);
-    return OF_RUNNING_TASKS[kind] === true;
+    return PROBLEMS_OF_TASKS.includes(kind);
   });
 }
 
