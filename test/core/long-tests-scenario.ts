@@ -6,7 +6,8 @@ import { declare } from "../programs/program.ts";
 export const program = declare({
   options: {},
   async run(_options, run) {
-    const env = { ...process.env, SKEP_TEST_LONG: "1" };
+    // With CI set, a test that this machine cannot run fails instead of being skipped.
+    const env = { ...process.env, CI: "true", SKEP_TEST_LONG: "1" };
     const args = ["--import", "tsx", "test/verify.ts"];
     // In a group of its own, so that one signal ends all its processes.
     const verify = spawn(process.execPath, args, {
