@@ -22,8 +22,9 @@ import {
   type MapName,
   removeEntry,
 } from "./haproxy/commands.ts";
-import { type FrameSummary, readSummary, SETTING } from "./haproxy/configuration.ts";
+import { type FrameSummary, readSummary } from "./haproxy/configuration.ts";
 import { type AdminSocket, CommandRefused } from "./haproxy/socket-driver.ts";
+import { SETTING } from "./haproxy/terms.ts";
 import { fitsCommand, missingFiles, planRemovals } from "./plan-certificates.ts";
 import type { RunningFacts } from "./plan-launch.ts";
 import {
@@ -231,7 +232,9 @@ export class Instance implements RunningFacts {
   }
 
   async #readMap(map: MapName): Promise<ReadonlyMap<string, string>> {
-    return readMap(await this.socket.ask(`show map ${map}.map`));
+    const answer = await this.socket.ask(`show map ${map}.map`);
+    // A process that an older Skep has started lacks the newer maps, until it is reloaded.
+    return readMap(answer.startsWith("Unknown map identifier") ? "" : answer);
   }
 
   async #readMaps(): Promise<Maps> {

@@ -1,6 +1,8 @@
 /** Decides which pool has which backend and where the routes lead, and plans the maps' changes. */
 import { addEntry, type Command, type MapName, removeEntry, setEntry } from "./haproxy/commands.ts";
-import { backendName, type Content, SETTING } from "./haproxy/configuration.ts";
+import { backendName, type Content } from "./haproxy/configuration.ts";
+import { routeEntry } from "./haproxy/route-entry.ts";
+import { SETTING } from "./haproxy/terms.ts";
 import { type PoolKey, REDIRECT, type Wanted } from "./wanted.ts";
 
 export type Maps = Content["maps"];
@@ -41,9 +43,9 @@ export function mapsOf(
   const { redirects, accessLog, tls } = wanted;
   const backends = new Map([...owners].map(([backend, pool]) => [pool, backend]));
   const routes = new Map<string, string>();
-  for (const [prefix, pool] of wanted.routes) {
-    const backend = pool === REDIRECT ? REDIRECT : backends.get(pool);
-    if (backend !== undefined) routes.set(prefix, backend);
+  for (const [prefix, { key, settings }] of wanted.routes) {
+    const backend = key === REDIRECT ? REDIRECT : backends.get(key);
+    if (backend !== undefined) routes.set(prefix, routeEntry(backend, settings));
   }
   const thumbprint = tls === undefined ? observedSettings.get(SETTING.thumbprint) : tls.thumbprint;
   const settings = new Map<string, string>();

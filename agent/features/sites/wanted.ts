@@ -14,7 +14,9 @@ import {
 import type { SiteOrder } from "../../../shared/features/sites/sites-topic.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Branded, ServiceId } from "../../../shared/util/ids.ts";
+import type { RouteSettings } from "./haproxy/route-entry.ts";
 import type { Orders } from "./orders.ts";
+import { routeSettingsOf } from "./route-settings.ts";
 
 /** One port of one service's tasks, as `SERVICE_ID:PORT:PROTOCOL`. It gets a backend of HAProxy. */
 export type PoolKey = Branded<string, "PoolKey">;
@@ -39,6 +41,11 @@ export function poolOf(key: PoolKey): Pool {
 /** The backend that answers with redirects. */
 export const REDIRECT = "redirect";
 
+export interface RouteTarget {
+  readonly key: PoolKey | typeof REDIRECT;
+  readonly settings: RouteSettings;
+}
+
 /** An entry of HAProxy's list of certificates. Its content never changes under its name. */
 export interface CertificateFile {
   /** `ROW-HOSTS-DIGEST.pem`, where the first two parts are hashes. */
@@ -60,7 +67,7 @@ export interface Wanted {
   readonly scaled: readonly ServiceId[];
   readonly pools: ReadonlySet<PoolKey>;
   /** The keys have the form `host/path/`. The last slash keeps `/api` from matching `/apis`. */
-  readonly routes: ReadonlyMap<string, PoolKey | typeof REDIRECT>;
+  readonly routes: ReadonlyMap<string, RouteTarget>;
   readonly redirects: ReadonlyMap<HostName, HostName>;
   readonly hosts: ReadonlySet<HostName>;
   readonly accessLog: boolean;
@@ -72,7 +79,7 @@ export function wantedOf(orders: Orders): Wanted {
   const sites = new Map<ServiceId, SiteOrder>();
   const scaled: ServiceId[] = [];
   const pools = new Set<PoolKey>();
-  const routes = new Map<string, PoolKey | typeof REDIRECT>();
+  const routes = new Map<string, RouteTarget>();
   const redirects = new Map<HostName, HostName>();
   const hosts = new Set<HostName>();
   let accessLog = false;
@@ -83,13 +90,13 @@ export function wantedOf(orders: Orders): Wanted {
     }
     sites.set(order.id, order);
     if (order.scales) scaled.push(order.id);
-    for (const { host, prefix, key } of cached(routesByOrder, order, () => keyedRoutesOf(order))) {
-      pools.add(key);
-      routes.set(prefix, key);
-      hosts.add(host);
+    for (const route of cached(routesByOrder, order, () => keyedRoutesOf(order))) {
+      pools.add(route.key);
+      routes.set(route.prefix, route);
+      hosts.add(route.host);
     }
     for (const { host, to } of order.redirects) {
-      routes.set(prefixOf(host, ROOT_PATH), REDIRECT);
+      routes.set(prefixOf(host, ROOT_PATH), { key: REDIRECT, settings: {} });
       redirects.set(host, to);
       hosts.add(host);
     }
@@ -99,7 +106,7 @@ export function wantedOf(orders: Orders): Wanted {
   return { sites, scaled, pools, routes, redirects, hosts, accessLog, tls };
 }
 
-interface KeyedRoute {
+interface KeyedRoute extends RouteTarget {
   readonly host: HostName;
   readonly prefix: string;
   readonly key: PoolKey;
@@ -108,11 +115,12 @@ interface KeyedRoute {
 /** Every change of one site leads to a pass over all of them, which then makes no new strings. */
 const routesByOrder: WeakMap<SiteOrder, readonly KeyedRoute[]> = new WeakMap();
 
-function keyedRoutesOf({ id, routes }: SiteOrder): readonly KeyedRoute[] {
-  return routes.map(({ host, path, port, protocol }) => ({
-    host,
-    prefix: prefixOf(host, path),
-    key: `${id}:${port}:${protocol}` as PoolKey,
+function keyedRoutesOf(site: SiteOrder): readonly KeyedRoute[] {
+  return site.routes.map((route) => ({
+    host: route.host,
+    prefix: prefixOf(route.host, route.path),
+    key: `${site.id}:${route.port}:${route.protocol}` as PoolKey,
+    settings: routeSettingsOf(site, route),
   }));
 }
 

@@ -11,7 +11,7 @@ import { messageOf } from "../../../../shared/util/errors.ts";
 import type { ServiceId, TaskId } from "../../../../shared/util/ids.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
 import type { Dial } from "../../../sockets/dial/dial-driver.ts";
-import { NOT_READY_PAGE } from "../haproxy/configuration.ts";
+import { NOT_READY_PAGE } from "../haproxy/global.ts";
 import type { UsedTask } from "../plan-servers.ts";
 import { type Pool, type PoolKey, shortHash } from "../wanted.ts";
 

@@ -1,0 +1,61 @@
+/** Writes the settings of the whole process, and those that all frontends and backends share. */
+import type { Frame } from "./configuration.ts";
+import { quoted } from "./terms.ts";
+
+export function globalSection(
+  { user, jail, adminSocket, threads }: Frame,
+  description: string,
+): string {
+  return `global
+  description ${description}
+  chroot ${quoted(jail)}
+  uid ${user.uid}
+  gid ${user.gid}
+  nbthread ${threads}
+  # HAProxy sizes its tables by the limit on open files, which systemd sets to a million.
+  fd-hard-limit 131072
+  # With SO_REUSEPORT, another HAProxy could share the ports unnoticed.
+  noreuseport
+  # Most clients resume their sessions from tickets, which need no cache.
+  tune.ssl.cachesize 5000
+  max-spread-checks 100ms
+  stats socket ${quoted(adminSocket)} mode 600 level admin expose-fd listeners
+  stats timeout 24d
+
+ring access
+  format raw
+  maxlen 2048
+  size 1048576
+`;
+}
+
+export const NOT_READY_PAGE =
+  "503 Service Unavailable\nThis site is not ready. Try again in a moment.\n";
+
+export const DEFAULTS: string = `defaults
+  mode http
+  balance roundrobin
+  # A failed connect goes to another task. A request that was sent is never sent again.
+  retries 5
+  option redispatch 1
+  option abortonclose
+  # During a reload, a client's idle connection gets one more answer before it is closed.
+  option idle-close-on-response
+  timeout connect 1s
+  timeout check 1s
+  timeout http-request 20s
+  timeout http-keep-alive 75s
+  timeout client-fin 30s
+  # Streams and WebSockets may be silent for long. TCP's probes find the peers that are gone.
+  timeout client 1h
+  timeout server 1h
+  timeout tunnel 24d
+  option tcpka
+  clitcpka-idle 60s
+  clitcpka-intvl 15s
+  clitcpka-cnt 4
+  srvtcpka-idle 15s
+  srvtcpka-intvl 5s
+  srvtcpka-cnt 3
+  http-error status 503 content-type text/plain hdr retry-after 5 string ${JSON.stringify(NOT_READY_PAGE)}
+`;

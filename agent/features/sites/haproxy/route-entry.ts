@@ -1,0 +1,31 @@
+/**
+ * Writes and reads the values of the map `routes`: `BACKEND`, or `BACKEND:SETTING:SETTING…`. A
+ * route's backend and its settings change in one command, so no request sees one without the other.
+ */
+import { HOST, WILDCARD } from "./terms.ts";
+
+/** The order is that of the fields. A running process reads them by position: add new ones last. */
+const FIELDS = ["allow", "auth", "rate", "sticky", "strip"] as const;
+type Field = (typeof FIELDS)[number];
+
+/** Each value is a word without a colon. */
+export type RouteSettings = { readonly [Name in Field]?: string | undefined };
+
+export function routeEntry(backend: string, settings: RouteSettings): string {
+  return [backend, ...FIELDS.map((name) => settings[name] ?? "")].join(":").replace(/:+$/, "");
+}
+
+const LOOKUP = "concat(,txn.path,/),map_beg(routes.map)";
+
+/** The expressions below work after these rules, in the frontend and in a backend. */
+export const FIND_ROUTE: string = `http-request set-var(txn.route) ${HOST},${LOOKUP}
+  http-request set-var(txn.route) ${WILDCARD},${LOOKUP} unless { var(txn.route) -m found }`;
+
+export const ROUTE_BACKEND = "var(txn.route),field(1,:)";
+
+/** Returns the expression for a setting of the request's route. */
+export const routeSetting = (name: Field): string =>
+  `var(txn.route),field(${FIELDS.indexOf(name) + 2},:)`;
+
+/** Returns the condition that the request's route has the setting. */
+export const routeHas = (name: Field): string => `{ ${routeSetting(name)} -m len 1: }`;
