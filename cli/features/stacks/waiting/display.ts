@@ -8,6 +8,8 @@ export interface Terminal {
   readonly rows: number;
 }
 
+type Line = Pick<ServiceProgress, "state" | "name" | "count" | "text">;
+
 const MARKS: Readonly<Record<ServiceProgress["state"], string>> = {
   done: "✔",
   settling: "·",
@@ -26,7 +28,7 @@ const [NO_WRAP, WRAP] = ["\u001b[?7l", "\u001b[?7h"];
 export class ProgressDisplay {
   readonly #write: (text: string) => void;
   readonly #terminal: Terminal | false;
-  #services: readonly ServiceProgress[] = [];
+  #services: readonly Line[] = [];
   #warnings: readonly string[] = [];
   #shown: readonly string[] = [];
   #isFinished = false;
@@ -37,7 +39,7 @@ export class ProgressDisplay {
   }
 
   /** @param warnings stand below the services */
-  show(services: readonly ServiceProgress[], warnings: readonly string[] = []): void {
+  show(services: readonly Line[], warnings: readonly string[] = []): void {
     this.#services = services;
     this.#warnings = warnings.slice(0, MAX_WARNINGS);
     this.#draw();
@@ -73,7 +75,7 @@ export class ProgressDisplay {
   /** The cursor can't go back to rows that have scrolled away, so unfinished services come first. */
   #fitted({ columns, rows }: Terminal): readonly string[] {
     const room = Math.max(1, (rows || 24) - 2 - Math.max(1, this.#warnings.length));
-    const isDone = ({ state }: ServiceProgress): number => Number(state === "done");
+    const isDone = ({ state }: Line): number => Number(state === "done");
     const hidden = this.#services.length - room;
     const first = this.#services.toSorted((a, b) => isDone(a) - isDone(b)).slice(0, room);
     const lines =
@@ -86,11 +88,12 @@ export class ProgressDisplay {
     return `\r${up}${CLEAR_BELOW}`;
   }
 
-  #lines(services: readonly ServiceProgress[]): readonly string[] {
+  #lines(services: readonly Line[]): readonly string[] {
     const width = Math.max(0, ...services.map(({ name }) => name.length));
+    const hasCounts = services.some(({ count }) => count !== "");
     const lines = services.map(
       ({ state, name, count, text }) =>
-        `${MARKS[state]} ${name.padEnd(width)}  ${count.padEnd(3)}  ${text}`,
+        `${MARKS[state]} ${name.padEnd(width)}  ${hasCounts ? `${count.padEnd(3)}  ` : ""}${text}`,
     );
     return [...lines, ...this.#warnings].map((line) => plainLine(line, MAX_TEXT));
   }

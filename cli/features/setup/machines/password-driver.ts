@@ -1,0 +1,33 @@
+/** Gets sudo's password from a file, or from a person. */
+import { readFile } from "node:fs/promises";
+import { createInterface } from "node:readline";
+import { Writable } from "node:stream";
+import { text as readText } from "node:stream/consumers";
+import type { CliContext } from "../../../context.ts";
+import { CliError, EXIT } from "../../../exit.ts";
+
+/** The first line of a file, or of standard input for `-`. */
+export async function readPassword(file: string): Promise<string> {
+  const text = file === "-" ? await readText(process.stdin) : await readFile(file, "utf8");
+  const [line = ""] = text.split(/\r?\n/, 1);
+  if (line !== "") return line;
+  throw new CliError(EXIT.usage, "--sudo-password-file: expected a password on the first line");
+}
+
+/** Reads a line from the terminal without showing it. */
+export function askPassword(context: CliContext, prompt: string): Promise<string> {
+  const { stdin: input } = process;
+  const output = new Writable({ write: (_chunk, _encoding, done) => done() });
+  const lines = createInterface({ input, output, terminal: true, signal: context.signal });
+  context.note(prompt);
+  return new Promise((resolve, reject) => {
+    lines.once("line", (line) => {
+      resolve(line);
+      lines.close();
+    });
+    lines.once("close", () => {
+      context.note("\n");
+      reject(new CliError(EXIT.interrupted, "interrupted"));
+    });
+  });
+}
