@@ -6,15 +6,10 @@ import {
   NAME_LABEL,
   NAME_RULE,
 } from "../../shared/domain/cluster-name.ts";
-import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { CLUSTER_NAME } from "../../shared/domain/swarm-spec.ts";
 import type { CliContext } from "../context.ts";
 import { usageError } from "../units.ts";
-
-interface Swarm {
-  readonly Version: { readonly Index: number };
-  readonly Spec: SwarmSpec;
-}
+import { readSwarm, setClusterLabel } from "./cluster-label.ts";
 
 export function registerClusterName(program: Command, context: CliContext): void {
   program
@@ -23,15 +18,8 @@ export function registerClusterName(program: Command, context: CliContext): void
     .argument("[name]", "The new name; default removes it")
     .action(async (name: string | undefined) => {
       if (name !== undefined && !isClusterName(name)) throw usageError("name", name, NAME_RULE);
-      const { Version, Spec } = await context.api().call<Swarm>("/swarm");
-      if (name !== undefined) {
-        const { [NAME_LABEL]: _old, ...others } = Spec.Labels ?? {};
-        const Labels = name === CLUSTER_NAME ? others : { ...others, [NAME_LABEL]: name };
-        const query = { version: Version.Index };
-        await context
-          .api()
-          .call("/swarm/update", { method: "POST", query, body: { ...Spec, Labels } });
-      }
-      context.write(`${name ?? clusterNameOf(Spec)}\n`);
+      const value = name === CLUSTER_NAME ? undefined : name;
+      if (name !== undefined) await setClusterLabel(context, NAME_LABEL, value);
+      context.write(`${name ?? clusterNameOf((await readSwarm(context)).Spec)}\n`);
     });
 }

@@ -1,8 +1,15 @@
 /** `skep network`: commands that the docker CLI lacks. */
-import type { Command } from "commander";
+import { Argument, type Command } from "commander";
+import {
+  INGRESS_ACCESS,
+  INGRESS_LABEL,
+  type IngressAccess,
+  ingressAccessOf,
+} from "../../shared/domain/network/ingress-access.ts";
 import { type CliContext, withOutput } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { type OutputOptions, renderRows } from "../output.ts";
+import { readSwarm, setClusterLabel } from "./cluster-label.ts";
 
 interface Finding {
   readonly level: "ok" | "warning" | "problem";
@@ -20,6 +27,17 @@ export function registerNetwork(program: Command, context: CliContext): void {
       .description("Say what is wrong with this machine's networks; exit code 1 if something is"),
     false,
   ).action((options: OutputOptions) => doctor(context, options));
+  network
+    .command("ingress")
+    .description(
+      "Print or set whether tasks on the ingress network reach all of each other's ports",
+    )
+    .addArgument(new Argument("[access]").choices(INGRESS_ACCESS))
+    .action(async (wanted: IngressAccess | undefined) => {
+      const value = wanted === "open" ? wanted : undefined;
+      if (wanted !== undefined) await setClusterLabel(context, INGRESS_LABEL, value);
+      context.write(`${wanted ?? ingressAccessOf((await readSwarm(context)).Spec)}\n`);
+    });
 }
 
 async function doctor(context: CliContext, options: OutputOptions): Promise<void> {

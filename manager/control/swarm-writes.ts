@@ -1,4 +1,5 @@
 /** Changes the cluster object: its spec, join tokens and unlock key. */
+import { checkIngressLabel } from "../../shared/domain/network/ingress-access.ts";
 import type { Cluster, RootCa } from "../../shared/domain/objects.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { mergeSwarmSpec } from "../../shared/domain/swarm-spec.ts";
@@ -41,6 +42,7 @@ export function updateCluster(
 ): void {
   const cluster = find(tx, "cluster", change.id);
   const spec = mergeSwarmSpec(cluster.spec, change.spec);
+  checkIngressLabel(spec, cluster.spec);
   tx.update("cluster", {
     ...cluster,
     ...unlockKeyOf(cluster, spec, change.rotateManagerUnlockKey, fresh.unlockKey),
