@@ -14,6 +14,8 @@ export const CONDA = {
   "docker-cli-28": { spec: "docker-cli=28", folder: "docker-cli-28", command: "docker" },
   "docker-cli": { spec: "docker-cli=29", folder: "docker-cli-29", command: "docker" },
   node: { spec: "nodejs=26", folder: "conda-node-26", command: "node" },
+  // The line of the runtime that the packages bring.
+  "node-lts": { spec: "nodejs=24", folder: "conda-node-24", command: "node" },
   rclone: { spec: "rclone", folder: "conda-rclone", command: "rclone" },
   traefik: { spec: "traefik=3", folder: "conda-traefik-3", command: "traefik" },
 } as const satisfies Record<string, CondaPackage>;

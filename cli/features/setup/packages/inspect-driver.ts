@@ -1,0 +1,113 @@
+/** Finds out what a Debian package of Skep is for, and refuses any other file. */
+import { spawnSync } from "node:child_process";
+import { readFile, stat } from "node:fs/promises";
+import { resolve } from "node:path";
+import { promisify } from "node:util";
+import { gunzip } from "node:zlib";
+import { reasonOf } from "../../../errors/system-errors.ts";
+import { CliError, EXIT } from "../../../exit.ts";
+import { decodeAr, decodeTar, type Tree, textOf } from "./archives.ts";
+import { sha256Of } from "./cache-driver.ts";
+import { ARCHITECTURES, type Architecture, INSTALLED } from "./layout.ts";
+
+/** Skep's files take a fifth of it. */
+const MAX_BYTES = 2 ** 30;
+const UNPACK_TIMEOUT_MS = 120_000;
+const START_OF_SKEPD = `${INSTALLED.root.slice(1)}/cli/bin/skepd.js`;
+/** dpkg-deb compresses with them, and Node.js 20 can read neither. */
+const UNPACKERS: Readonly<Record<string, string>> = { xz: "xz", zst: "zstd" };
+
+export interface ServerPackage {
+  /** An absolute path. */
+  readonly file: string;
+  /** Like "skep_0.4.0_amd64.deb", whatever the file is called. It is safe in a shell. */
+  readonly name: string;
+  /** As `skep --version` prints it. */
+  readonly version: string;
+  /** As dpkg prints it. */
+  readonly debianVersion: string;
+  /** The package for "all" has no runtime, and needs the system's Node.js. */
+  readonly architecture: Architecture | "all";
+  readonly sha256: string;
+  /** In bytes. */
+  readonly size: number;
+}
+
+export async function inspectPackage(file: string): Promise<ServerPackage> {
+  const refusal = (reason: string): CliError =>
+    new CliError(EXIT.failed, `cannot use the package ${file}: ${reason}`);
+  const bytes = await read(file).catch((error: unknown) => {
+    throw refusal(reasonOf(error));
+  });
+  const parts = await unpack(bytes, refusal).catch((error: unknown) => {
+    if (error instanceof CliError) throw error;
+    throw refusal(`it is damaged (${reasonOf(error)}). Copy or build it again`);
+  });
+  const field = (name: string): string =>
+    new RegExp(`^${name}:[ \\t]*(.*?)\\s*$`, "im").exec(parts.control)?.[1] ?? "";
+  const wrong = (name: string, expected: string): CliError =>
+    refusal(`its field ${name} is ${JSON.stringify(field(name))}, expected ${expected}`);
+
+  if (field("Package") !== "skep") throw wrong("Package", '"skep"');
+  if (!parts.data.has(START_OF_SKEPD)) throw refusal(`it lacks /${START_OF_SKEPD}`);
+  const debianVersion = field("Version");
+  if (!/^\d[A-Za-z0-9.+~-]*$/.test(debianVersion)) throw wrong("Version", "one such as 0.4.0");
+  const architecture = [...ARCHITECTURES, "all" as const].find(
+    (one) => one === field("Architecture"),
+  );
+  if (architecture === undefined) throw wrong("Architecture", "amd64, arm64 or all");
+  return {
+    file: resolve(file),
+    name: `skep_${debianVersion}_${architecture}.deb`,
+    version: debianVersion.replace("~", "-"),
+    debianVersion,
+    architecture,
+    sha256: sha256Of(bytes),
+    size: bytes.length,
+  };
+}
+
+async function read(file: string): Promise<Buffer> {
+  const found = await stat(file);
+  // A pipe could be read only once.
+  if (!found.isFile()) throw new Error("it is not a regular file");
+  if (found.size > MAX_BYTES) throw new Error("it has more than 1 GiB");
+  return readFile(file);
+}
+
+/** Unpacks all of it, so that the compression's checksums show any damage. */
+async function unpack(
+  bytes: Buffer,
+  refusal: (reason: string) => CliError,
+): Promise<{ readonly control: string; readonly data: Tree }> {
+  const members = decodeAr(bytes);
+  if (members === undefined || !members.has("debian-binary")) {
+    throw refusal("it is not a Debian package. Expected a file such as skep_VERSION_amd64.deb");
+  }
+  const part = async (start: string, wanted: string): Promise<Tree> => {
+    const [name, packed] = [...members].find(([one]) => one.startsWith(start)) ?? [];
+    if (name === undefined || packed === undefined) throw new Error(`it lacks ${start}`);
+    const tar = await decompress(packed, name.slice(start.length + 1), refusal);
+    return decodeTar(tar, (path) => path === wanted);
+  };
+  const control = textOf(await part("control.tar", "control"), "control");
+  return { control, data: await part("data.tar", START_OF_SKEPD) };
+}
+
+async function decompress(
+  packed: Buffer,
+  ending: string,
+  refusal: (reason: string) => CliError,
+): Promise<Buffer> {
+  if (ending === "") return packed;
+  if (ending === "gz") return promisify(gunzip)(packed, { maxOutputLength: MAX_BYTES });
+  const program = Object.hasOwn(UNPACKERS, ending) ? UNPACKERS[ending] : undefined;
+  if (program === undefined) throw refusal(`it is compressed as ${ending}, expected gz, xz or zst`);
+  const options = { input: packed, maxBuffer: MAX_BYTES, timeout: UNPACK_TIMEOUT_MS };
+  const { status, stdout, error } = spawnSync(program, ["--decompress", "--stdout"], options);
+  if (error !== undefined && "code" in error && error.code === "ENOENT") {
+    throw refusal(`it is compressed with ${program}. Install ${program} on this machine`);
+  }
+  if (status !== 0) throw new Error(`${program} cannot unpack it`);
+  return stdout;
+}
