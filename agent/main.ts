@@ -1,6 +1,7 @@
 /** The skepd process: its options, its log, its signals and its exit status. */
 
 import { SKEP_VERSION } from "../shared/domain/version.ts";
+import { waitForFarServers } from "../shared/node/far-servers.ts";
 import { closeInheritedFiles } from "../shared/node/inherited-files.ts";
 import { createLogger } from "../shared/node/logger.ts";
 import { compactHeapAtRest } from "../shared/node/resting-heap.ts";
@@ -91,6 +92,7 @@ async function main(): Promise<void> {
   const refusal = raiseThreadPriority("above-normal");
   if (refusal !== undefined) logger.info({ reason: refusal }, "cannot raise skepd's priority");
   compactHeapAtRest(logger);
+  waitForFarServers();
   try {
     stopOn(["SIGTERM", "SIGINT"], logger, await startDaemon(config, logger));
   } catch (error) {

@@ -3,6 +3,7 @@ import type { Worker } from "node:worker_threads";
 import { formatUnlockKey } from "../../shared/domain/join-token.ts";
 import type { FromManager, ManagerStart, ToManager } from "../../shared/domain/manager-ipc.ts";
 import { systemClock, systemRng } from "../../shared/node/clock.ts";
+import { waitForFarServers } from "../../shared/node/far-servers.ts";
 import { createLogger, type LogLevel } from "../../shared/node/logger.ts";
 import { compactHeapAtRest } from "../../shared/node/resting-heap.ts";
 import { sourceStack } from "../../shared/node/source-stack.ts";
@@ -47,6 +48,7 @@ async function start(message: ManagerStart, raftThread: Worker): Promise<void> {
     logger.info({ reason: refusal }, "cannot raise the manager's priority");
   // The raft thread's heap is small, and that thread must not pause.
   compactHeapAtRest(logger);
+  waitForFarServers();
   try {
     running = await startManager({
       start: message,
