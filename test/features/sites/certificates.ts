@@ -114,7 +114,7 @@ export function certificates(use: () => World): void {
         return host.log().includes("/before");
       });
     }
-    const directory = `--directory=https://${BYSTANDER}/limited?status=429`;
+    const directory = `--directory=https://${BYSTANDER}/limited?status=429&retry-after=3600`;
     const ca = `--ca=${world.internet.pebble.rootFile}`;
     const named = await world.manager.skep("http", "acme", directory, ca);
     expect(named.code, named.stdout).not.toBe(0);

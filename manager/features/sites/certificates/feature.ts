@@ -13,7 +13,8 @@ import { adoptLocalCa, CERTIFICATE_ROUTES } from "./routes.ts";
 function network(clock: Clock): AcmePorts {
   return {
     connect: (account, signal) => new AcmeAuthority(account, clock, signal),
-    selfCheck: (host, thumbprint, signal) => selfCheck(host, thumbprint, { clock, signal }),
+    selfCheck: (host, thumbprint, signal, onDoubt) =>
+      selfCheck(host, thumbprint, { clock, signal, onDoubt }),
   };
 }
 

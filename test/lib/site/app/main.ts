@@ -42,6 +42,7 @@ async function answer(request: IncomingMessage, response: ServerResponse): Promi
   const body = `${JSON.stringify(await echo(request))}\n`;
   response.setHeader("Content-Type", "application/json");
   response.statusCode = number("status") || (request.url === "/health" && !isHealthy ? 503 : 200);
+  if (query.has("retry-after")) response.setHeader("Retry-After", number("retry-after"));
   if (query.has("burn")) burn(number("burn"));
   for (let part = 0; part < number("parts"); part++) {
     response.write("\n");

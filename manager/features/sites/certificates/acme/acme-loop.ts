@@ -12,7 +12,7 @@ import { recordOf } from "../records.ts";
 import { askRenewal, register } from "./account-driver.ts";
 import type { AcmePorts } from "./acme-ports.ts";
 import { runOrder } from "./order-driver.ts";
-import { accountDueMs, currentOf, orderDueMs } from "./schedule.ts";
+import { accountDueMs, currentOf, failureOf, orderDueMs } from "./schedule.ts";
 import { AcmeSession } from "./session-driver.ts";
 
 export interface AcmeLoopOptions extends DutyPorts {
@@ -29,6 +29,8 @@ interface Job {
   readonly dueMs: Instant;
   /** Of the jobs that are due, those with the lowest rank start first. */
   readonly rank: number;
+  /** True if the CA was busy or away at the last try. */
+  readonly isRetry?: boolean;
   readonly run: () => Promise<void>;
 }
 
@@ -41,6 +43,8 @@ interface HostMemory {
 
 const ACCOUNT = "";
 const MAX_JOBS = 8;
+/** Hosts that a busy CA has turned away together would otherwise all come back together. */
+const RETRY_GAP_MS = 3_000;
 /** The edges answer challenges only for routed hosts, and get this long to route a new one. */
 const ROUTE_MS = 2_000;
 /** A job that could not store its outcome has no stored pause, and must not repeat at once. */
@@ -54,6 +58,7 @@ export class AcmeLoop {
   #account: AcmeAccount | undefined;
   #session: AcmeSession | undefined;
   #challengesDueMs: Instant = Number.POSITIVE_INFINITY;
+  #retriedMs: Instant = Number.NEGATIVE_INFINITY;
   /** Of the stored key, so that no edge answers for a key that the next leader lacks. */
   thumbprint: string | undefined;
 
@@ -91,10 +96,19 @@ export class AcmeLoop {
     const jobs = store
       .view((tx) => this.#jobs(tx, now))
       .filter(({ key }) => !this.#running.has(key));
-    const dueOf = ({ key, dueMs }: Job): Instant =>
-      Math.max(dueMs, this.#pausedUntil.get(key) ?? 0);
+    this.#retriedMs = Math.min(this.#retriedMs, now);
+    const dueOf = ({ key, dueMs, isRetry }: Job): Instant =>
+      Math.max(
+        dueMs,
+        this.#pausedUntil.get(key) ?? 0,
+        isRetry ? this.#retriedMs + RETRY_GAP_MS : 0,
+      );
     const due = jobs.filter((job) => dueOf(job) <= now).sort((a, b) => a.rank - b.rank);
-    for (const job of due.slice(0, MAX_JOBS - this.#running.size)) void this.#run(job);
+    for (const job of due) {
+      if (this.#running.size >= MAX_JOBS || dueOf(job) > now) continue;
+      if (job.isRetry) this.#retriedMs = now;
+      void this.#run(job);
+    }
     return jobs.map(dueOf).reduce((next, ms) => (ms > now ? Math.min(next, ms) : next), Infinity);
   }
 
@@ -111,7 +125,8 @@ export class AcmeLoop {
       const dueMs = Math.max(orderDueMs(record, account, now), routedMs, this.#challengesDueMs);
       // Renewals come first, so that new hosts whose orders fail can't let a certificate end.
       const rank = record.issued?.notAfterMs ?? Number.MAX_SAFE_INTEGER - 1;
-      const order = { key: host, dueMs, rank, run: () => runOrder(session, host) };
+      const isRetry = failureOf(record, account, now)?.cause === "unreachable";
+      const order = { key: host, dueMs, rank, isRetry, run: () => runOrder(session, host) };
       const issued = currentOf(record, account);
       if (issued === undefined || issued.renewAtMs <= now) return order;
       const { receivedMs } = issued;

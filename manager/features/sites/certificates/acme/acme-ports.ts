@@ -6,8 +6,16 @@ import type { RenewalWindow, Setback } from "./schedule.ts";
 export interface AcmePorts {
   /** Sends nothing yet. The signal ends all later requests. */
   connect(account: AcmeAccount & { readonly keyPem: string }, signal: AbortSignal): Authority;
-  /** Fetches a challenge as the CA would. Returns what is wrong, or undefined. */
-  selfCheck(host: HostName, thumbprint: string, signal: AbortSignal): Promise<string | undefined>;
+  /**
+   * Fetches a challenge as the CA would. Returns what is wrong, or undefined.
+   * @param onDoubt is told why the CA may fail although the check has passed
+   */
+  selfCheck(
+    host: HostName,
+    thumbprint: string,
+    signal: AbortSignal,
+    onDoubt: (doubt: string) => void,
+  ): Promise<string | undefined>;
 }
 
 /** A CA that speaks RFC 8555. Each call is bounded, is not retried, and rejects with an AcmeError. */

@@ -12,7 +12,7 @@ import { covers, namesOf, readBundle } from "../pem-bundle.ts";
 import { accountOf, changeRecord, type RecordChange, recordOf, withIssued } from "../records.ts";
 import { AcmeError, type OrderState } from "./acme-ports.ts";
 import { atStep, withoutCertificate, withSetback } from "./order-steps.ts";
-import { accountDueMs, currentOf, openOrderOf, pausedBy } from "./schedule.ts";
+import { accountDueMs, currentOf, isLimitOfDomain, openOrderOf, pausedBy } from "./schedule.ts";
 import { type AcmeSession, putAccount } from "./session-driver.ts";
 
 const POLL = { firstMs: 250, mostMs: 10_000 };
@@ -26,9 +26,12 @@ export async function runOrder(session: AcmeSession, host: HostName): Promise<vo
   } catch (error) {
     if (!(error instanceof AcmeError)) throw error;
     await session.write((tx, account, now) => {
+      const before = error.setback.cause === "limited" ? [...tx.all("hostCertificate")] : [];
       changeRecord(tx, host, (record) => withSetback(record, error.setback, account, now));
       const { failure } = recordOf(tx, host);
-      if (failure?.cause === "limited") putAccount(tx, pausedBy(account, failure));
+      if (failure?.cause === "limited" && !isLimitOfDomain(host, failure, before, account)) {
+        putAccount(tx, pausedBy(account, failure));
+      }
       // The CA has lost its data, so the leader registers the key again.
       const { url, ...unregistered } = account;
       if (error.type === "accountDoesNotExist") putAccount(tx, unregistered);
@@ -41,6 +44,8 @@ class OrderRun {
   readonly #session: AcmeSession;
   readonly #host: HostName;
   #hasChecked = false;
+  /** What the self-check has seen that may explain a failed validation. */
+  #doubt = "";
   /** The requests that this run has sent, each with the CA's refusal of it. */
   readonly #sent = new Map<"validating" | "finalizing", AcmeError | undefined>();
 
@@ -103,7 +108,7 @@ class OrderRun {
     const authorization = await authority.readAuthorization(state.authorizationUrl);
     if (state.status === "invalid" || authorization.status === "failed") {
       const why = authorization.error ?? state.error ?? "it gave no reason";
-      throw new AcmeError("refused", `the CA has declined the order: ${why}`);
+      throw new AcmeError("refused", `the CA has declined the order: ${why}${this.#doubt}`);
     }
     if (authorization.status === "unanswered") {
       await this.#checkOnce();
@@ -137,7 +142,10 @@ class OrderRun {
   async #checkOnce(): Promise<void> {
     const { account, ports, signal } = this.#session;
     if (this.#hasChecked || account.skipsSelfCheck || account.keyPem === undefined) return;
-    const problem = await ports.outside.selfCheck(this.#host, thumbprintOf(account.keyPem), signal);
+    const thumbprint = thumbprintOf(account.keyPem);
+    const problem = await ports.outside.selfCheck(this.#host, thumbprint, signal, (doubt) => {
+      this.#doubt = `. ${doubt}`;
+    });
     if (problem !== undefined) throw new AcmeError("self-check", problem);
     this.#hasChecked = true;
   }

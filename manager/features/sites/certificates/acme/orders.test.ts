@@ -5,6 +5,7 @@ import { type Call, mostWithin } from "../testing/model-ca.ts";
 import { ACCOUNT, virtualWorld } from "../testing/virtual-world.ts";
 import { ACME_PATH } from "../testing/world.ts";
 import { AcmeError } from "./acme-ports.ts";
+import { errorOfReply } from "./replies.ts";
 
 const HOST = "shop.example.com";
 const MINUTE_MS = 60_000;
@@ -191,6 +192,53 @@ describe("after a 429", () => {
     await world.until(() => world.certificateRow("blog.example.com"));
     expect(world.served()).toBeUndefined();
   });
+});
+
+const hostsBelow = (domain: string, count: number): string[] =>
+  Array.from({ length: count }, (_, at) => `h${at}.${domain}`);
+
+test("ten hosts get their certificates in minutes from a CA that takes five calls a second", async () => {
+  const world = await virtualWorld();
+  await world.nameAccount(ACCOUNT);
+  const hosts = hostsBelow("example.com", 10);
+  await world.createSite("many", `${hosts.join(",")}:80`);
+  const { ca, clock } = world;
+  ca.before = () => {
+    const recent = ca.requests.filter(({ atMs }) => atMs > clock.now() - 1_000);
+    if (recent.length > 5) throw errorOfReply(429, "<html>");
+  };
+  world.elect();
+  await world.pass(3 * MINUTE_MS, 500);
+  expect(hosts.filter((host) => !world.certificateRow(host))).toEqual([]);
+  expect(ca.orders).toHaveLength(10);
+});
+
+test.each([
+  ["names the domain", 'too many certificates already issued for "example.com"', MINUTE_MS],
+  ["does not name it", "too many", 2 * HOUR_MS],
+])("a domain at its limit soon delays no other, if the CA %s", async (_how, message, afterMs) => {
+  const world = await virtualWorld();
+  await world.nameAccount(ACCOUNT);
+  await world.createSite("many", `${hostsBelow("example.com", 30).join(",")}:80`);
+  world.ca.before = (call, host) => {
+    if (call !== "placeOrder" || !String(host).endsWith("example.com")) return;
+    throw new AcmeError("limited", message, { retryAfterMs: 202 * MINUTE_MS });
+  };
+  world.elect();
+  await world.pass(afterMs, afterMs / 30);
+  await world.createSite("blog", "blog.example.org:80");
+  await world.pass(MINUTE_MS, 1_000);
+  expect(world.certificateRow("blog.example.org")).toBeDefined();
+});
+
+test("a failed validation names the address that was silent in the self-check", async () => {
+  const world = await shop();
+  world.ca.halfDead.add(HOST);
+  world.elect();
+  await world.until(() => world.recordOf(HOST)?.failure);
+  expect(world.status(HOST)?.Problem).toBe(
+    `the CA has declined the order: connection refused. ${HOST} has a silent address`,
+  );
 });
 
 describe("renewal", () => {

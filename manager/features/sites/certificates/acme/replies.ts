@@ -116,14 +116,25 @@ export function parseRetryAfter(header: unknown, now: Instant): number | undefin
   return Number.isNaN(ms) ? undefined : Math.max(0, ms);
 }
 
-/** Describes an answer that is no success. Its body may be any page, such as a proxy's. */
-export function errorOfReply(status: number, body: unknown, retryAfterMs?: number): AcmeError {
+/**
+ * Describes an answer that is no success. Its body may be any page, such as a proxy's.
+ * @param namesPause is true if the answer has Retry-After, also one that is unreadable
+ */
+export function errorOfReply(
+  status: number,
+  body: unknown,
+  retryAfterMs?: number,
+  namesPause: boolean = retryAfterMs !== undefined,
+): AcmeError {
   const { type: urn, detail }: { type?: unknown; detail?: unknown } = Object(body);
   const type = typeof urn === "string" ? (urn.split(":").at(-1) ?? "") : "";
   const said = (typeof detail === "string" && lineOf(detail)) || `HTTP status ${status}`;
-  if (status === 429 || type === "rateLimited" || (status >= 500 && retryAfterMs !== undefined)) {
+  const isPause = status === 429 ? namesPause : status >= 500 && retryAfterMs !== undefined;
+  if (isPause || type === "rateLimited") {
     return new AcmeError("limited", `the CA asks for a pause: ${said}`, { type, retryAfterMs });
   }
+  // A bare 429 comes from a web server that counts requests a second, and is no quota.
+  if (status === 429) return new AcmeError("unreachable", `the CA is busy: ${said}`, { type });
   const isFinal = status >= 400 && status < 500 && status !== 408 && type !== "badNonce";
   return isFinal
     ? new AcmeError("refused", `the CA refuses: ${said}`, { type })

@@ -88,8 +88,29 @@ export function nextFailure(
   return { cause, message, count, atMs: now, nextMs: now + pauseMs, directory, namedMs };
 }
 
+/** Without a list of public suffixes, this takes all of `co.uk` for one domain. */
+const domainOf = (host: string): string => host.split(".").slice(-2).join(".");
+
 /**
- * A 429 does not say whether it is about one name or the whole account. So all hosts pause, but
+ * True if the host's long pause concerns only its domain: the CA names the domain, or has limited it
+ * before. Each waiting host meets such a limit again and again, and must not pause the others again.
+ * @param before are all records, without this failure
+ */
+export function isLimitOfDomain(
+  host: string,
+  { message, atMs, nextMs }: AcmeFailure,
+  before: readonly HostCertificate[],
+  account: AcmeAccount,
+): boolean {
+  if (nextMs - atMs < 10 * MINUTE_MS) return false;
+  const domain = domainOf(host);
+  const isLimited = (record: HostCertificate): boolean =>
+    domainOf(record.id) === domain && failureOf(record, account, atMs)?.cause === "limited";
+  return message.includes(`${domain}"`) || before.some(isLimited);
+}
+
+/**
+ * A 429 need not say whether it is about one name or the whole account. So all hosts pause, but
  * only for an hour: a week's limit on one domain must not hold back the renewals of the others.
  */
 export function pausedBy(account: AcmeAccount, failure: AcmeFailure): AcmeAccount {

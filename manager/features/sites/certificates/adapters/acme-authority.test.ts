@@ -56,6 +56,8 @@ test.each([
   ["a 429 with seconds", "order", answer(429, "", { "retry-after": "120" }), limited(120_000)],
   ["a 429 with a date", "order", answer(429, "", { "retry-after": inAnHour }), limited(3_600_000)],
   ["a 429 with nonsense", "order", answer(429, "", { "retry-after": "soon" }), limited()],
+  ["a bare 429", "order", answer(429, "<html>"), saying("unreachable", "the CA is busy")],
+  ["a quota without a time", "order", answer(429, problem("rateLimited", "no")), limited()],
   ["a 429 for a nonce", "nonce", answer(429, "", { "retry-after": "7" }), limited(7_000)],
   ["a 503 with a pause", "dir", answer(503, "", { "retry-after": "9" }), limited(9_000)],
   ["a proxy's page", "order", answer(502, "<html>"), saying("unreachable", "HTTP status 502")],
@@ -94,6 +96,23 @@ test("gives up on a CA that takes no nonce, without ending the order", async () 
     setback: { cause: "unreachable" },
   });
   expect(asked.filter((path) => path === "order")).toHaveLength(11);
+});
+
+test("signs with the nonce of the last answer, unless that is old", async () => {
+  const nonces: string[] = [];
+  const { authority, clock } = await authorityWith({
+    order: async (request, response) => {
+      const signed = JSON.parse((await request.toArray()).join(""));
+      nonces.push(JSON.parse(Buffer.from(signed.protected, "base64url").toString()).nonce);
+      const headers = { location: "https://127.0.0.1/1", "replay-nonce": `after${nonces.length}` };
+      answer(201, {}, headers)(request, response);
+    },
+  });
+  for (const pauseMs of [0, 0, 0, 60_000]) {
+    await clock.advance(pauseMs);
+    await authority.placeOrder(HOST);
+  }
+  expect(nonces).toEqual(["nonce", "after1", "after2", "nonce"]);
 });
 
 test("orders without `replaces` if the CA refuses that", async () => {

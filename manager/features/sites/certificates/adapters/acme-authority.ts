@@ -5,7 +5,7 @@ import { SKEP_VERSION } from "../../../../../shared/domain/version.ts";
 import type { HostName } from "../../../../../shared/features/sites/host-name.ts";
 import { bounded } from "../../../../../shared/node/with-timeout.ts";
 import { renewalIdOf } from "../../../../../shared/node/x509.ts";
-import type { Clock } from "../../../../../shared/util/clock.ts";
+import type { Clock, Instant } from "../../../../../shared/util/clock.ts";
 import { show } from "../../../../../shared/util/document.ts";
 import { ClusterError, messageOf } from "../../../../../shared/util/errors.ts";
 import { plainLine } from "../../../../../shared/util/plain-text.ts";
@@ -31,6 +31,8 @@ import { newSigner, type Reply, type Signer } from "./acme-library.ts";
 const REQUEST_MS = 30_000;
 const MAX_REPLY_BYTES = 256 << 10;
 const BAD_NONCE_RETRIES = 10;
+/** A CA forgets its nonces, so an old one would only cost a refused request. */
+const NONCE_LIFE_MS = 60_000;
 const UNTRUSTED = /self.signed|unable to (?:verify|get)/i;
 
 type KeyedAccount = AcmeAccount & { readonly keyPem: string };
@@ -40,6 +42,8 @@ export class AcmeAuthority implements Authority {
   readonly #clock: Clock;
   readonly #signal: AbortSignal;
   readonly #signer: Signer;
+  /** The unused nonces of the CA's answers, oldest first. Each saves a request. */
+  #nonces: { readonly nonce: string; readonly atMs: Instant }[] = [];
 
   constructor(account: KeyedAccount, clock: Clock, signal: AbortSignal) {
     const { directory, keyPem, binding, caPem } = account;
@@ -50,6 +54,8 @@ export class AcmeAuthority implements Authority {
       ...(binding && { externalAccountBinding: { kid: binding.keyId, hmacKey: binding.hmacKey } }),
     });
     this.#signer.maxBadNonceRetries = BAD_NONCE_RETRIES;
+    const askForNonce = this.#signer.getNonce.bind(this.#signer);
+    this.#signer.getNonce = async () => this.#takeNonce() ?? askForNonce();
     const send = this.#signer.request.bind(this.#signer);
     const transport = {
       httpsAgent: new Agent(caPem === undefined ? {} : { ca: caPem }),
@@ -137,7 +143,15 @@ export class AcmeAuthority implements Authority {
 
   async #post(url: string, payload: object | null): Promise<Reply> {
     const options = { kid: this.#account.url };
-    return this.#accepted(await this.#signer.signedRequest(url, payload, options));
+    const reply = this.#accepted(await this.#signer.signedRequest(url, payload, options));
+    const nonce = reply.headers["replay-nonce"];
+    if (typeof nonce === "string") this.#nonces.push({ nonce, atMs: this.#clock.now() });
+    return reply;
+  }
+
+  #takeNonce(): string | undefined {
+    this.#nonces = this.#nonces.filter(({ atMs }) => this.#clock.now() < atMs + NONCE_LIFE_MS);
+    return this.#nonces.pop()?.nonce;
   }
 
   #read<Value extends object>(
@@ -169,7 +183,8 @@ export class AcmeAuthority implements Authority {
 
   #accepted(reply: Reply): Reply {
     if (reply.status >= 200 && reply.status < 300) return reply;
-    throw errorOfReply(reply.status, reply.data, this.#retryAfterOf(reply));
+    const namesPause = reply.headers["retry-after"] !== undefined;
+    throw errorOfReply(reply.status, reply.data, this.#retryAfterOf(reply), namesPause);
   }
 
   #retryAfterOf({ headers }: Reply): number | undefined {

@@ -18,6 +18,7 @@ export interface Signer {
   /** Sends every request of the other members. The options are those of axios. */
   request(url: string, method: string, options?: object): Promise<Reply>;
   getDirectory(): Promise<unknown>;
+  getNonce(): Promise<string>;
   /** A payload of null reads the resource. Without `kid`, the request carries the public key. */
   signedRequest(
     url: string,

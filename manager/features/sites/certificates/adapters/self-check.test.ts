@@ -1,17 +1,19 @@
 import { once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
+import { createServer as createTlsServer } from "node:https";
 import { expect, onTestFinished, test } from "vitest";
 import { HandClock } from "../../../../../test/lib/hand-clock.ts";
-import { type Probe, selfCheckProblem } from "../acme/self-check-verdict.ts";
+import { selfSigned } from "../../../../../test/lib/self-signed.ts";
+import { type Probe, selfCheckDoubt, selfCheckProblem } from "../acme/self-check-verdict.ts";
 import { selfCheck } from "./self-check.ts";
 
-async function check(listener: RequestListener, clock = new HandClock()) {
+async function check(listener: RequestListener, clock = new HandClock(), httpsPort?: number) {
   const server = createServer(listener).listen(0, "127.0.0.1");
   await once(server, "listening");
   onTestFinished(() => void server.close().closeAllConnections());
   const { signal } = new AbortController();
   // An address stands for itself in a lookup, so that the test asks no name server.
-  return selfCheck("127.0.0.1", "print", { clock, signal, port: server.address().port });
+  return selfCheck("127.0.0.1", "print", { clock, signal, port: server.address().port, httpsPort });
 }
 
 const edge =
@@ -25,6 +27,37 @@ test("accepts this cluster's edge, and not another cluster's", async () => {
     "another server answers on port 80 (HTTP status 200)",
   );
 });
+
+const redirect =
+  (to: string): RequestListener =>
+  ({ url }, response) =>
+    void response.writeHead(301, { location: to + url }).end();
+
+async function checkCdn(listener: RequestListener, to = "https://127.0.0.1") {
+  const { certificatePem: cert, keyPem: key } = await selfSigned("cdn");
+  const server = createTlsServer({ cert, key }, listener).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  onTestFinished(() => void server.close().closeAllConnections());
+  return check(redirect(to), new HandClock(), server.address().port);
+}
+
+test("follows a CDN's redirect to HTTPS, whatever the certificate", async () => {
+  expect(await checkCdn(edge("print"))).toBeUndefined();
+  expect(await checkCdn(edge("print"), "https://127.0.0.1:443")).toBeUndefined();
+});
+
+test("advises an exception where the CDN refuses the edge's first certificate", async () => {
+  expect(await checkCdn((_request, response) => void response.writeHead(526).end())).toMatch(
+    /on port 443, to which port 80 redirects \(HTTP status 526\): let the CDN .* without a redirect/,
+  );
+});
+
+test.each(["https://127.0.0.2", "https://127.0.0.1:8443", "ftp://127.0.0.1", "https://[", ""])(
+  "gives up at a redirect to '%s'",
+  async (to) => {
+    expect(await checkCdn(edge("print"), to)).toContain("on port 80 (HTTP status 301)");
+  },
+);
 
 test("stops reading an answer without an end", async () => {
   const problem = await check((_request, response) => void response.write("x".repeat(5_000)));
@@ -57,4 +90,6 @@ test.each([
 
 test("accepts a dead edge beside a live one", () => {
   expect(selfCheckProblem("shop.example.com", [SILENT, EDGE])).toBeUndefined();
+  expect(selfCheckDoubt("shop.example.com", [SILENT, EDGE])).toContain("resolves to 192.0.2.2,");
+  expect(selfCheckDoubt("shop.example.com", [EDGE])).toBeUndefined();
 });

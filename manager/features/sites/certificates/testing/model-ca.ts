@@ -24,9 +24,11 @@ export class ModelCa {
   lifeMs = 90 * DAY_MS;
   /** The hosts whose DNS leads somewhere else. */
   readonly astray = new Set<string>();
+  /** The hosts that pass the self-check, but whose dead address the CA chooses. */
+  readonly halfDead = new Set<string>();
   suggest: () => Suggestion | undefined = () => undefined;
   /** Runs before the CA acts on a request, and may throw its answer. */
-  before: (call: Call) => void = () => {};
+  before: (call: Call, first: unknown) => void = () => {};
   /** Runs after the CA has acted, and before the leader gets the answer. */
   after: (call: Call) => void = () => {};
 
@@ -41,7 +43,7 @@ export class ModelCa {
         const call = name as Call;
         signal.throwIfAborted();
         this.requests.push({ call, atMs: this.#clock.now() });
-        this.before(call);
+        this.before(call, given[0]);
         const answer = await act(...given);
         this.after(call);
         signal.throwIfAborted();
@@ -72,7 +74,8 @@ export class ModelCa {
           : { status: "unanswered", challengeUrl: url },
       validate: async (url) => {
         const order = orderAt(url);
-        order.status = this.astray.has(order.host) ? "invalid" : "ready";
+        const fails = this.astray.has(order.host) || this.halfDead.has(order.host);
+        order.status = fails ? "invalid" : "ready";
         if (order.status === "invalid") this.failedValidationsMs.push(this.#clock.now());
       },
       finalize: async (url, request) => {

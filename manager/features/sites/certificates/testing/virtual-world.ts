@@ -38,8 +38,9 @@ export async function virtualWorld() {
   const checked: string[] = [];
   const world = await worldForTest(clock, {
     connect: ({ directory, keyPem }, signal) => caAt(directory).connect(keyPem, signal),
-    selfCheck: async (host) => {
+    selfCheck: async (host, _thumbprint, _signal, onDoubt) => {
       checked.push(host);
+      if (ca.halfDead.has(host)) onDoubt(`${host} has a silent address`);
       return ca.astray.has(host) ? `${host} leads astray` : undefined;
     },
   });
