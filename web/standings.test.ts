@@ -30,3 +30,17 @@ test("a global service lacks no replica on a node that its constraints exclude",
   set(nodes, liveNode({ labels: { agent: "no" } }));
   expect(rowOf(agent, []).verdict).toMatchObject({ isOk: true, wanted: 0 });
 });
+
+test("a global service is not well while a node that should have its task has none", () => {
+  const description = { hostname: "a", os: "linux", architecture: "x86_64", engineLabels: {} };
+  const constraints = ["node.platform.arch!=aarch64"];
+  const agent = liveService({ id: "s4", mode: "global", replicas: undefined, constraints });
+  const verdict = () => rowOf(agent, []).verdict;
+  set(nodes, liveNode({ description }));
+  set(tasks, liveTask({ id: "t4", service: "s4" }));
+  set(nodes, liveNode({ id: "arm", description: { ...description, architecture: "aarch64" } }));
+  set(nodes, liveNode({ id: "paused", availability: "pause", description }));
+  expect(verdict()).toMatchObject({ state: "well", wanted: 1 });
+  set(nodes, liveNode({ id: "new", description }));
+  expect(verdict()).toMatchObject({ state: "starting", ready: 1, wanted: 2 });
+});

@@ -45,6 +45,12 @@ export function liveNode({ id, spec, role, status, description }: Node): LiveNod
     cpus: nanoCpus / NANOS,
     engine: engineOf(description),
     skep: description?.skepVersion ?? "",
+    description: {
+      hostname: description?.hostname ?? "",
+      os: description?.os ?? "",
+      architecture: description?.architecture ?? "",
+      engineLabels: description?.engineLabels ?? NO_LABELS,
+    },
   };
 }
 
@@ -69,7 +75,7 @@ function liveService(service: Service, known: readonly Label[]): LiveService {
     ...(labels[STACK_LABEL] !== undefined && { stack: labels[STACK_LABEL] }),
     mode,
     ...(replicas !== undefined && { replicas }),
-    ...(mode === "global" && constraints.length > 0 && { constraints }),
+    ...(mode.startsWith("global") && constraints.length > 0 && { constraints }),
     ...(role !== undefined && role !== "server" && { role }),
     image: spec.TaskTemplate?.ContainerSpec?.Image ?? "",
     version: specVersion,

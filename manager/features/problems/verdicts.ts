@@ -1,14 +1,17 @@
 /** Gives the stored services their verdicts. A service's tasks are counted again only after a change. */
 
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
-import { isWanted } from "../../../shared/domain/task-state.ts";
 import { awaitedBy, type ServiceFacts } from "../../../shared/domain/verdict/facts.ts";
-import { type NodeOf, type Replicas, replicasOf } from "../../../shared/domain/verdict/replicas.ts";
+import {
+  countOwedNodes,
+  type NodeOf,
+  type Replicas,
+  replicasOf,
+} from "../../../shared/domain/verdict/replicas.ts";
 import { type Verdict, verdictOf } from "../../../shared/domain/verdict/verdict.ts";
 import type { Problem } from "../../../shared/features/problems/problem.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
-import { participation } from "../../orchestrator/global.ts";
 import { isPerNode } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
@@ -48,9 +51,14 @@ export class Verdicts {
   standingOf(tx: ReadTx, service: Service): Standing {
     return cached(this.#standings, service.id, () => {
       const own = serviceFacts(service, this.isAwaited(tx, service));
-      const tasks = tx.by("task", "service", service.id).filter((task) => counts(service, task));
-      const facts = isPerNode(own.mode) ? { ...own, replicas: nodesFor(tx, service, tasks) } : own;
-      return { facts, replicas: replicasOf(facts, tasks.map(taskFacts), nodesIn(tx)) };
+      const stored = tx.by("task", "service", service.id);
+      const tasks = stored.filter((task) => counts(service, task)).map(taskFacts);
+      const nodeOf = nodesIn(tx);
+      const ids = (): string[] => Array.from(tx.all("node"), ({ id }) => id);
+      const facts = isPerNode(own.mode)
+        ? { ...own, replicas: countOwedNodes(own, tasks, ids(), nodeOf) }
+        : own;
+      return { facts, replicas: replicasOf(facts, tasks, nodeOf) };
     });
   }
 
@@ -70,17 +78,6 @@ export function nodesIn(tx: ReadTx): NodeOf {
 /** The earlier run of a job says nothing of the present one. */
 function counts({ jobIteration, schedule }: Service, task: Task): boolean {
   return task.jobIteration === jobIteration || schedule !== undefined;
-}
-
-/** A global job does not run on a node that comes after its start. */
-function nodesFor(tx: ReadTx, service: Service, tasks: readonly Task[]): number {
-  const hasBegun = service.spec.Mode?.GlobalJob !== undefined && tasks.length > 0;
-  const own = hasBegun ? new Set(tasks.map(({ nodeId }) => nodeId)) : undefined;
-  const takesPart = (node: Node): boolean =>
-    participation(node, service) === "full" && own?.has(node.id) !== false;
-  const ids = [...tx.all("node")].filter(takesPart).map(({ id }) => id);
-  // A task on a paused node does not stand in for one that another node lacks.
-  return new Set([...ids, ...tasks.filter(isWanted).map(({ nodeId }) => nodeId)]).size;
 }
 
 /** After an election every node is written twice, and that changes no count. */

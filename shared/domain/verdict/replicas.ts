@@ -105,6 +105,25 @@ function wantedOf({ mode, role, replicas = 0, update }: ServiceFacts, slots: num
   return mode.startsWith("global") ? Math.max(replicas, slots) : replicas;
 }
 
+/** Counts the nodes that should have a task of a global service, also before its task is made. */
+export function countOwedNodes(
+  { mode, constraints }: ServiceFacts,
+  tasks: readonly TaskFacts[],
+  nodeIds: readonly string[],
+  nodeOf: NodeOf,
+): number {
+  // A global job does not run on a node that comes after its start.
+  const hasBegun = mode === "global-job" && tasks.length > 0;
+  const takesPart = (id: string): boolean => {
+    const { availability, state, traits } = nodeOf(id) ?? {};
+    if (availability !== "active" || state === "down") return false;
+    return traits !== undefined && nodeMeets(constraints, traits);
+  };
+  const owed = (hasBegun ? tasks.map(({ node }) => node) : nodeIds).filter(takesPart);
+  // A task on a paused node does not stand in for one that another node lacks.
+  return new Set([...owed, ...tasks.filter(isWanted).map(({ node }) => node)]).size;
+}
+
 /** False for a slot whose tasks are only history. */
 function isOwed(service: ServiceFacts, { task }: Gap, node: NodeFacts | undefined): boolean {
   const { mode, role, constraints } = service;

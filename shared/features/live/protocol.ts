@@ -25,6 +25,15 @@ export interface LiveNode {
   /** "Docker 28.5.2", or "processes". */
   readonly engine: string;
   readonly skep: string;
+  /** What constraints read beside the fields above. A manager of 0.3.0 has not recorded it. */
+  readonly description?: LiveDescription;
+}
+
+export interface LiveDescription {
+  readonly hostname: string;
+  readonly os: string;
+  readonly architecture: string;
+  readonly engineLabels: Readonly<Record<string, string>>;
 }
 
 export interface LiveUpdate {
@@ -47,7 +56,7 @@ export interface LiveService {
   readonly role?: ServiceRole;
   /** Absent for global services. */
   readonly replicas?: number;
-  /** Only of a global service. */
+  /** Only of a global service or job. */
   readonly constraints?: readonly string[];
   readonly image: string;
   /** Counts changes of the spec. Scaling is one, after which older tasks are still up to date. */
