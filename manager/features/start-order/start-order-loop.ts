@@ -28,6 +28,7 @@ export function releaseWaitingServices(options: DutyOptions, signal: AbortSignal
     },
     apply: ({ table, before, after }) => {
       if (table === "task") return awaited.has(nameKey((after ?? before).serviceName));
+      if (table === "node") return awaited.size > 0 && before?.status.state === "down";
       if (table !== "service") return false;
       if (after === undefined) waiting.delete(before.id);
       else put(after);

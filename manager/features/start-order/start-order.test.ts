@@ -5,7 +5,7 @@ import { newId, type ServiceId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
 import { HandClock, settle } from "../../../test/lib/hand-clock.ts";
-import { service, task } from "../../../test/lib/objects.ts";
+import { node, service, task } from "../../../test/lib/objects.ts";
 import { updateRequest } from "../../api/requests.ts";
 import { createService, updateService } from "../../control/service-writes.ts";
 import { FEATURES } from "../../process/features.ts";
@@ -46,6 +46,13 @@ describe("a service waits", () => {
     ["until a task has started", "db:started", {}, [task("t", "db")], true],
     ["no longer than that", "db:started", {}, [task("t", "db", { state: "starting" })], false],
     ["until it is healthy", "db:healthy", {}, [task("t", "db", { state: "starting" })], true],
+    [
+      "while the healthy task stops",
+      "db:healthy",
+      {},
+      [task("t", "db", { ...running, desired: "shutdown" })],
+      true,
+    ],
     ["for every replica", "db:healthy", two, [task("t", "db", running)], true],
     [
       "for every slot, not for every task",
@@ -79,6 +86,29 @@ describe("a service waits", () => {
     expect(cluster.named("shop_web").waitsFor).toBe(
       "waits for shop_db: healthy, shop_mail: started",
     );
+  });
+
+  test("while the healthy task's node is down, and no longer", async () => {
+    const cluster = new Cluster();
+    const { store } = cluster;
+    const abort = new AbortController();
+    releaseWaitingServices({ store, clock: new HandClock(), logger: silentLogger }, abort.signal);
+    await store.update((tx) => {
+      tx.create("node", node("a", { state: "down" }));
+      tx.create("service", service("db"));
+      tx.create("task", task("t", "db", { ...running, nodeId: "a" }));
+    });
+    await cluster.create(specAfter("web", "db:healthy"));
+    await settle();
+    expect(cluster.named("web").waitsFor).toBe("waits for db: healthy");
+    await store.update((tx) => {
+      const lost = tx.get("node", "a");
+      tx.update("node", { ...lost, status: { ...lost.status, state: "ready" } });
+    });
+    await settle();
+    await settle();
+    expect(cluster.named("web").waitsFor).toBeUndefined();
+    abort.abort();
   });
 
   test("once: it stays released, whatever happens to the other", async () => {

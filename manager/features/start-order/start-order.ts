@@ -45,7 +45,9 @@ export function isMetBy(
   const tasks = tx
     .by("task", "service", service.id)
     .filter((task) => task.jobIteration === service.jobIteration);
-  const meeting = tasks.filter((task) => meets(task, service, condition) && counts(task));
+  const meeting = tasks.filter(
+    (task) => meets(task, service, condition) && isStillSo(tx, task, condition) && counts(task),
+  );
   const places = new Set(meeting.map(placeOf));
   const current = new Set(tasks.filter(isWanted).map(placeOf));
   return places.size >= Math.max(1, neededOf(service, condition, current.size));
@@ -61,6 +63,13 @@ function meets({ status }: Task, { spec }: Service, condition: StartCondition): 
   // A short job may be over before anyone looks.
   const isOver = isJob(modeOf(spec)) && status.state === "complete";
   return isOver || MET_BY[condition].has(status.state);
+}
+
+/** A task keeps the state `running` on a lost node, while it is unhealthy, and while it stops. */
+function isStillSo(tx: ReadTx, task: Task, condition: StartCondition): boolean {
+  if (condition !== "healthy" || task.status.state === "complete") return true;
+  const isLost = tx.get("node", task.nodeId)?.status.state === "down";
+  return isWanted(task) && !task.status.withdrawn && !isLost;
 }
 
 /** A job runs its tasks one after the other, so its first one shows that it has started. */
