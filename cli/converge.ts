@@ -9,7 +9,7 @@ import { isJob, nodesAmong, serviceFacts } from "./api-verdict.ts";
 import type { ApiNode, ApiService } from "./commands/api-types.ts";
 import type { CliContext } from "./context.ts";
 import { CliError, EXIT } from "./exit.ts";
-import { adviceLines, noticeOf } from "./features/problems/problem-text.ts";
+import { adviceLines } from "./features/problems/problem-text.ts";
 import { outlastProblems, WaitProblems } from "./features/problems/wait-driver.ts";
 import { countArrived, type MarkedTask, type Obstacle, obstacleOf, rolloutOf } from "./rollout.ts";
 import { readTasks } from "./rollout-driver.ts";
@@ -177,15 +177,15 @@ async function follow(
     stableSince = done ? (stableSince ?? now) : undefined;
     if (stableSince !== undefined && now - stableSince >= STABLE_MS) return service;
     const awaited = { id: service.ID, hasArrived: done, obstacle };
-    const { problems, blocker } = await listed.look([awaited], now);
+    const { problems, blocker, notices } = await listed.look([awaited], now);
     if (blocker !== undefined) throw failure(`${Name} cannot converge.`, [blocker.problem]);
     if (now >= deadline) {
       const next = `The cluster keeps trying: see \`skep why ${Name}\``;
       throw failure(`not converged within the time given${why}. ${next}`, problems);
     }
-    for (const problem of problems.filter((one) => !told.has(one.id))) {
-      told.add(problem.id);
-      line.say(noticeOf(problem));
+    for (const notice of notices.filter((one) => !told.has(one.id))) {
+      told.add(notice.id);
+      line.say(notice.text);
     }
     await sleep(POLL_MS, undefined, { signal: context.signal });
   }

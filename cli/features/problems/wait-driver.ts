@@ -5,7 +5,8 @@ import type { Problem, ProblemList } from "../../../shared/features/problems/pro
 import type { Instant } from "../../../shared/util/clock.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { CliContext } from "../../context.ts";
-import { asCliError } from "../../exit.ts";
+import { asCliError, EXIT } from "../../exit.ts";
+import { noticeOf } from "./problem-text.ts";
 import {
   type Awaited,
   type Blocker,
@@ -26,12 +27,24 @@ export interface Outlook {
   /** Those of the services that have not arrived. */
   readonly problems: readonly Problem[];
   readonly blocker?: Blocker | undefined;
+  /** One line for each problem, or one that says why the list could not be read. */
+  readonly notices: readonly Notice[];
+}
+
+interface Notice {
+  readonly id: string;
+  readonly text: string;
+}
+
+interface Reading {
+  readonly problems: readonly Problem[];
+  readonly warning?: string;
 }
 
 export class WaitProblems {
   readonly #context: CliContext;
   #standstills: Standstills = new Map();
-  #listed: readonly Problem[] = [];
+  #listed: Reading = { problems: [] };
   /** Until the first reading, the list may still have what the command has cured. */
   #readAt: Instant | undefined;
 
@@ -43,12 +56,19 @@ export class WaitProblems {
     this.#readAt ??= now + LINGER_MS;
     this.#standstills = nextStandstills(this.#standstills, services, now);
     if (now < this.#readAt || services.every(({ hasArrived }) => hasArrived)) {
-      return { problems: hindering(this.#listed, services) };
+      return this.#outlook(services);
     }
     this.#readAt = now + READ_MS;
     this.#listed = await readProblems(this.#context);
-    const blocker = blockerOf(this.#listed, services, this.#standstills, now);
-    return { problems: hindering(this.#listed, services), blocker };
+    const blocker = blockerOf(this.#listed.problems, services, this.#standstills, now);
+    return { ...this.#outlook(services), blocker };
+  }
+
+  #outlook(services: readonly Awaited[]): Outlook {
+    const { warning } = this.#listed;
+    const problems = hindering(this.#listed.problems, services);
+    if (warning !== undefined) return { problems, notices: [{ id: "", text: warning }] };
+    return { problems, notices: problems.map((one) => ({ id: one.id, text: noticeOf(one) })) };
   }
 }
 
@@ -67,7 +87,9 @@ export async function outlastProblems(
   const began = context.now();
   const said = new Set<string>();
   while (true) {
-    const left = leftOver(await readProblems(context), services);
+    const { problems, warning } = await readProblems(context);
+    if (warning !== undefined) say(warning);
+    const left = leftOver(problems, services);
     const now = context.now();
     const ending = left.filter(({ waitMs }) => now - began < waitMs).map(({ problem }) => problem);
     if (ending.length === 0 || now >= deadline) {
@@ -84,13 +106,17 @@ export async function outlastProblems(
   }
 }
 
-/** A wait works without the list: the manager may be older, or refuse this client the route. */
-async function readProblems({ api, signal }: CliContext): Promise<readonly Problem[]> {
+/** A wait works without the list, and says so unless the manager is too old to keep one. */
+async function readProblems({ api, signal }: CliContext): Promise<Reading> {
   try {
     const options = { signal, timeoutMs: ANSWER_MS };
-    return (await api().call<ProblemList>("/skep/v1/problems", options)).problems;
+    const { problems } = await api().call<ProblemList>("/skep/v1/problems", options);
+    return { problems };
   } catch (error) {
-    if (signal.aborted || asCliError(error) === undefined) throw error;
-    return [];
+    const failure = asCliError(error);
+    if (signal.aborted || failure === undefined) throw error;
+    if (failure.exitCode === EXIT.notFound) return { problems: [] };
+    const warning = `warning: cannot read the cluster's problems: ${plainLine(failure.message)}`;
+    return { problems: [], warning };
   }
 }

@@ -5,7 +5,7 @@ import type { Problem } from "../../../shared/features/problems/problem.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { type CliContext, warn } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
-import { adviceLines, noticeOf } from "../problems/problem-text.ts";
+import { adviceLines } from "../problems/problem-text.ts";
 import { outlastProblems, WaitProblems } from "../problems/wait-driver.ts";
 import { names } from "../problems/wait-rules.ts";
 import { addressLines } from "./waiting/addresses.ts";
@@ -86,7 +86,7 @@ async function follow(
       const { snapshot } = read;
       watch = applySnapshot(watch, snapshot, now);
       const progress = judgeStack(watch, snapshot, now);
-      const { problems, blocker } = await listed.look(awaitedOf(progress), now);
+      const { problems, blocker, notices } = await listed.look(awaitedOf(progress), now);
       if (blocker !== undefined && progress.outcome !== "failed") {
         const failed = failedBy(blocker, progress);
         display.show(failed.services);
@@ -95,7 +95,7 @@ async function follow(
       // Tasks that began to run in time are watched to the end.
       const goesOn =
         progress.outcome === "settling" || (progress.outcome === "waiting" && now < deadline);
-      display.show(progress.services, goesOn ? problems.map(noticeOf) : []);
+      display.show(progress.services, goesOn ? notices.map(({ text }) => text) : []);
       // Any other failure has its own explanation.
       const untold = progress.outcome === "waiting" ? problems : [];
       if (!goesOn) return { snapshot, progress, problems: untold };

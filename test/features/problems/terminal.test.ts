@@ -3,6 +3,7 @@ import { createServer } from "node:http";
 import { expect, onTestFinished, test } from "vitest";
 import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
 import { waitUntilConverged } from "../../../cli/converge.ts";
+import { CliError, EXIT } from "../../../cli/exit.ts";
 import { readStatus } from "../../../cli/features/problems/read-driver.ts";
 import { statusLines } from "../../../cli/features/problems/status-text.ts";
 import { awaitStack } from "../../../cli/features/stacks/await-stack.ts";
@@ -16,7 +17,7 @@ const NAME = "shop_db";
 const STACK = { Labels: { "com.docker.stack.namespace": "shop" } };
 const TIMEOUT_MS = 600_000;
 
-async function terminal() {
+async function terminal(listFailure) {
   const cluster = await ProblemCluster.withManagers();
   const signal = new AbortController().signal;
   cluster.views.publish(PROBLEMS_VIEW, cluster.manager(), signal);
@@ -29,6 +30,7 @@ async function terminal() {
   // Each round of a wait asks for one of these, and takes a second of the cluster's time.
   const call = async (path, options) => {
     if (path === "/nodes" || path === "/skep/v1/problems") await cluster.run(1);
+    if (path === "/skep/v1/problems" && listFailure !== undefined) throw listFailure;
     return client.call(path, options);
   };
   const said = [];
@@ -90,4 +92,11 @@ test.each(COMMANDS)("all is well right after %s has ended a crash loop", async (
   expect(cluster.problems()).toEqual([]);
   expect(said).toContain("Waiting for the end of an earlier problem: shop_db keeps crashing\n");
   expect(await status()).toContain("All is well");
+});
+
+test.each(COMMANDS)("%s says so if it cannot read the problems", async (command) => {
+  const { cluster, said, ...commands } = await terminal(new CliError(EXIT.failed, "forbidden"));
+  await cluster.add(NAME, STACK);
+  await commands[command]();
+  expect(said.join("")).toContain("cannot read the cluster's problems: forbidden");
 });
