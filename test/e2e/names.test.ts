@@ -181,22 +181,18 @@ describe.skipIf(unavailable(...HOSTS_NEED))("DNS names", { ...LONG, timeout: 6 *
     for (const host of hosts.nodes) await found(host, "later", 1);
   });
 
-  test(
-    "a restarted agent keeps one name server, and replaces it when it is killed",
-    LONG,
-    async () => {
-      const worker = hosts.node(1);
-      const onlyServer = (): Promise<string> =>
-        eventually("exactly one name server runs", WAIT_MS, async () => {
-          const { stdout } = await worker.run("pgrep", "-f", "name-server/[m]ain.js");
-          return /^\d+$/.exec(stdout.trim())?.[0];
-        });
-      const killed = await onlyServer();
-      await worker.runOk("kill", "-KILL", killed);
-      await found(worker, "later", 1);
-      expect(await onlyServer()).not.toBe(killed);
-    },
-  );
+  test("a restarted agent keeps one name server, and replaces it when it is killed", async () => {
+    const worker = hosts.node(1);
+    const onlyServer = (): Promise<string> =>
+      eventually("exactly one name server runs", WAIT_MS, async () => {
+        const { stdout } = await worker.run("pgrep", "-f", "name-server/[m]ain.js");
+        return /^\d+$/.exec(stdout.trim())?.[0];
+      });
+    const killed = await onlyServer();
+    await worker.runOk("kill", "-KILL", killed);
+    await found(worker, "later", 1);
+    expect(await onlyServer()).not.toBe(killed);
+  });
 
   test("skep network doctor names a blocked port, and nothing when all is well", async () => {
     const { first } = hosts;

@@ -10,8 +10,9 @@ import { takeTour } from "../features/problems/tour.ts";
 import { runTrial } from "../features/problems/trial.ts";
 import { TROUBLES } from "../features/problems/troubles.ts";
 import { UPKEEP } from "../features/problems/upkeep.ts";
-import { LONG, startWorld, type TroubleWorld } from "../features/problems/world.ts";
+import { startWorld, type TroubleWorld } from "../features/problems/world.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
+import { LONG, longIf } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 
 /** The last one leaves the hosts' `Date` ahead. */
@@ -31,16 +32,17 @@ describe.skipIf(unavailable(...HOSTS_NEED, "chromium", "redis", "haproxy"))("tro
   afterAll(() => world?.stop());
 
   if (PICTURES !== "") test("takes a tour of the views", () => takeTour(world), 1_200_000);
-  for (const trouble of TROUBLES.filter(({ isShort }) => LONG || isShort)) {
-    test(`explains ${trouble.name}`, () => runTrial(world, trouble), 600_000);
+  for (const trouble of TROUBLES) {
+    const options = { ...longIf(!trouble.isShort), timeout: 600_000 };
+    test(`explains ${trouble.name}`, options, () => runTrial(world, trouble));
   }
-  for (const [name, play] of LONG ? TRIALS : []) test(name, () => play(world), 900_000);
+  for (const [name, play] of TRIALS) test(name, { ...LONG, timeout: 900_000 }, () => play(world));
 
   test("leaves no warning of Node.js in a log", () => {
     for (const host of world.hosts.nodes) expect(host.log()).not.toMatch(/^\(node:\d+\) .*/m);
   });
 });
 
-if (LONG) describeEngineDisks();
-if (LONG) describe.skipIf(unavailable(...HOSTS_NEED))("H11, hangs:", testHangs);
-if (LONG) describe.skipIf(unavailable(...HOSTS_NEED))("H7, H10, sick nodes:", sickHostsTests);
+describeEngineDisks();
+describe.skipIf(unavailable(...HOSTS_NEED))("H11, hangs:", LONG, testHangs);
+describe.skipIf(unavailable(...HOSTS_NEED))("H7, H10, sick nodes:", LONG, sickHostsTests);

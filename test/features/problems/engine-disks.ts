@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { BUSYBOX_IMAGE } from "../../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../../lib/hosts.ts";
+import { LONG } from "../../lib/later.ts";
 import { unavailable } from "../../lib/machine.ts";
 import { eventually } from "../../lib/wait.ts";
 
@@ -183,7 +184,7 @@ async function volumesAreNotMadeAgain(): Promise<void> {
 const dataOf = (host: Host): string => join(host.folder, "engine", "data");
 
 export function describeEngineDisks(): void {
-  describe.skipIf(unavailable(...HOSTS_NEED))("H8, H9, engines' disks:", () => {
+  describe.skipIf(unavailable(...HOSTS_NEED))("H8, H9, engines' disks:", LONG, () => {
     beforeAll(async () => {
       hosts = await startHosts({ count: 3, engine: ["docker-28", "docker-20", "podman"] });
       await onAll(async (host) => {

@@ -14,8 +14,6 @@ import { openBrowser } from "../../lib/page/browser.ts";
 import { eventually } from "../../lib/wait.ts";
 import { Receiver } from "./receiver.ts";
 
-/** `npm run scenario -- problems` sets it. CI stages only a few troubles. */
-export const LONG: boolean = process.env["SKEP_TEST_LONG"] === "1";
 export const WAIT_MS = 45_000;
 export const SCREEN = { width: 1440, height: 900 } as const;
 const SHOP = fileURLToPath(new URL("shop.yaml", import.meta.url));
