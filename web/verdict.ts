@@ -1,6 +1,11 @@
 /** Sums the cluster up in a few words, and says where the page tells more about each problem. */
 
-import { type Headline, headlineOf, type Verdict } from "../shared/domain/verdict/verdict.ts";
+import {
+  type Headline,
+  headlineOf,
+  isSilent,
+  type Verdict,
+} from "../shared/domain/verdict/verdict.ts";
 import type { LiveNode } from "../shared/features/live/protocol.ts";
 import type { Problem, ProblemKind, Severity } from "../shared/features/problems/problem.ts";
 import type { Instant } from "../shared/util/clock.ts";
@@ -47,12 +52,6 @@ export function clusterVerdict(facts: ClusterFacts): ClusterVerdict {
   const headline = headlineOf(services);
   if (headline.kind !== "ok" || !nodes.some(isSilent)) return headline;
   return { kind: "unsure", text: "A node is not answering" };
-}
-
-/** The list waits some seconds before it calls such a node a problem. */
-function isSilent({ state, availability, reachability }: LiveNode): boolean {
-  const isExpected = availability === "drain" || state === "down";
-  return !isExpected && (state !== "ready" || reachability === "unreachable");
 }
 
 export function lastedAt({ startedMs, endedMs }: Problem, at: Instant): boolean {

@@ -3,6 +3,7 @@ import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import {
   describeVerdict,
   headlineOf,
+  isSilent,
   isUnexplained,
   SERVICE_STATES,
   type Verdict,
@@ -82,7 +83,7 @@ export function verdictLine({ list, summary }: ClusterStatus, style: Style): str
   })).filter(({ count }) => count > 0);
   const [worst] = counts;
   if (worst === undefined) {
-    return calmLine(name, list.services ?? [], summary?.nodes.some(isSilent) === true, style);
+    return calmLine(name, list.services ?? [], summary?.nodes.some(isSilentNode) === true, style);
   }
   const parts = counts.map(({ severity, count }) =>
     counted(count, severity === "critical" ? "critical problem" : "warning"),
@@ -110,10 +111,9 @@ function calmLine(
     : painted(style, "cyan", `… ${text} in ${name}.`);
 }
 
-/** The list waits some seconds before it calls such a node a problem. */
-function isSilent({ Spec, Status, ManagerStatus }: ApiNode): boolean {
-  const isExpected = Spec.Availability === "drain" || Status.State === "down";
-  return !isExpected && (Status.State !== "ready" || ManagerStatus?.Reachability === "unreachable");
+function isSilentNode({ Spec, Status, ManagerStatus }: ApiNode): boolean {
+  const reachability = ManagerStatus?.Reachability;
+  return isSilent({ state: Status.State, availability: Spec.Availability, reachability });
 }
 
 /** A drained node may be down without being a problem. */

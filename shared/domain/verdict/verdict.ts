@@ -184,6 +184,16 @@ const VERBS: Readonly<Record<ServiceState, readonly [one: string, several: strin
   well: ["is well", "are well"],
 };
 
+/** The list waits some seconds before it calls such a node a problem. All is not well meanwhile. */
+export function isSilent(node: {
+  readonly state: string;
+  readonly availability?: string | undefined;
+  readonly reachability?: string | undefined;
+}): boolean {
+  const isExpected = node.availability === "drain" || node.state === "down";
+  return !isExpected && (node.state !== "ready" || node.reachability === "unreachable");
+}
+
 export interface Headline {
   /** `busy`: services start or update. `unsure`: one is short, but is no problem so far. */
   readonly kind: "ok" | "busy" | "unsure";

@@ -1,4 +1,5 @@
 /** Adds up what was measured on the engine's disk, by kind and service. */
+import { isAtOrIn, overlap } from "../../../../shared/domain/folders.ts";
 import { largestUsers, type SpaceUser } from "../../../../shared/features/problems/space-users.ts";
 import { parseCopyName } from "../../../../shared/features/volume-copies/copy-names.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
@@ -54,9 +55,6 @@ const serviceOf = (container: ListedContainer | undefined): string =>
 
 const sum = (sizes: readonly number[]): number => sizes.reduce((a, b) => a + Math.max(0, b), 0);
 
-const isWithin = (path: string, folder: string): boolean =>
-  folder === "/" || `${path}/`.startsWith(`${folder}/`);
-
 /** The host's folders that tasks may write. None overlaps another, or one of `counted`. */
 export function boundFolders(
   containers: readonly ListedContainer[],
@@ -66,9 +64,9 @@ export function boundFolders(
     .filter((container) => serviceOf(container) !== "")
     .flatMap(({ Mounts }) => Mounts ?? [])
     .flatMap(({ Type, Source, RW }) => (Type === "bind" && RW && Source ? [Source] : []))
-    .filter((path) => !counted.some((other) => isWithin(path, other) || isWithin(other, path)));
+    .filter((path) => !counted.some((other) => overlap(path, other)));
   const all = [...new Set(paths)].sort();
-  return all.filter((path) => !all.some((other) => other !== path && isWithin(path, other)));
+  return all.filter((path) => !all.some((other) => other !== path && isAtOrIn(path, other)));
 }
 
 export function spaceUsers(measures: Measures): readonly SpaceUser[] {
