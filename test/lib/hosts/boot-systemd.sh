@@ -10,11 +10,12 @@ if [ -z "${JOINED:-}" ]; then
   mkdir -p "$disk/cgroup"
   mount -t cgroup2 cgroup2 "$disk/cgroup"
   for old in "$disk"/cgroup/skep-box-*; do
-    if grep -qs '^populated 0' "$old/cgroup.events"; then find "$old" -depth -type d -exec rmdir {} +; fi
+    if grep -qs '^populated 0' "$old/cgroup.events"; then find "$old" -depth -type d -exec rmdir {} + || :; fi
   done
-  own=$disk/cgroup/${folder##*/}
-  mkdir -p "$own"
-  echo $$ >"$own/cgroup.procs"
+  own=$disk/cgroup/${folder##*/}-$(basename "${disk%/*}")
+  # A system that boots beside this one may remove the cgroup while it is empty.
+  join() { mkdir -p "$own" && echo $$ >"$own/cgroup.procs"; }
+  join || join || join
   umount "$disk/cgroup"
   JOINED=1 exec unshare --cgroup "$0" "$@"
 fi
@@ -27,11 +28,12 @@ mount -t sysfs -o ro sysfs "$root/sys" # so systemd leaves devices and kernel se
 mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
 mount -t tmpfs -o mode=755 tmpfs "$root/run"
 mount -t tmpfs -o mode=755 tmpfs "$root/dev"
-mkdir "$root/dev/pts" "$root/dev/shm"
+mkdir "$root/dev/pts" "$root/dev/shm" "$root/dev/net"
 mount -t devpts -o newinstance,ptmxmode=0666,mode=620 devpts "$root/dev/pts"
 ln -s pts/ptmx "$root/dev/ptmx"
 ln -s /proc/self/fd "$root/dev/fd"
-for device in null zero full random urandom tty; do
+for device in null zero full random urandom tty net/tun; do
+  [ -e "/dev/$device" ] || continue
   : >"$root/dev/$device"
   mount --bind "/dev/$device" "$root/dev/$device"
 done
@@ -41,7 +43,9 @@ for data in docker containerd; do
   mount --bind "$disk/$data" "$root/var/lib/$data"
 done
 ln -sf /dev/null "$root/etc/systemd/system/tmp.mount" # it would hide the folder
-ln -sf /dev/null "$root/etc/systemd/system/systemd-modules-load.service" # not its kernel
+for unit in modules-load sysctl binfmt; do
+  ln -sf /dev/null "$root/etc/systemd/system/systemd-$unit.service" # not its kernel
+done
 mkdir -p "$root$folder"
 mount --rbind "$folder" "$root$folder"
 enter_root

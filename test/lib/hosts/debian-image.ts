@@ -21,8 +21,10 @@ export interface DebianImage {
   readonly changes: readonly string[];
 }
 
+export type WithEngine = Pick<Host, "folder" | "file" | "engine">;
+
 export async function loadDebianImage(
-  hosts: readonly Host[],
+  hosts: readonly WithEngine[],
   name: string,
   { programs, files = [], scripts = {}, folders = {}, changes }: DebianImage,
 ): Promise<void> {

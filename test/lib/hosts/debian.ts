@@ -6,13 +6,25 @@ import { runCommand } from "../cluster.ts";
 import type { DebianRelease } from "./engines.ts";
 
 export const CACHE = process.env["SKEP_TEST_CACHE"] ?? "/var/cache/skep-test";
-const BUILD_TIMEOUT_MS = 900_000;
+export const BUILD_TIMEOUT_MS = 900_000;
 
 /** Ends with this process and leaves no mounts. */
 const ALONE = [
   ...["--pdeathsig=KILL", "unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"],
   "--propagation=private",
 ];
+
+/** Shell commands that set `mirror`. */
+export const FIND_MIRROR = `
+# Of Debian's own packages: a machine may have other sources besides.
+mirror() {
+  apt-get indextargets --format '$(LABEL) $(REPO_URI)' 'Created-By: Packages' |
+    sed -n 's/^Debian //p' | head -n 1
+}
+mirror=$(mirror)
+[ -n "$mirror" ] || { apt-get -qq update >&2; mirror=$(mirror); }
+[ -n "$mirror" ] || { echo 'apt knows no mirror of Debian' >&2; exit 1; }
+`;
 
 /**
  * Arguments: root, suite, packages, and a command that checks them. Complete roots get their final
@@ -23,14 +35,7 @@ runs() { chroot "$1" sh -c "$2"; }
 if runs "$1" "$4" >/dev/null 2>&1; then touch "$1"; exit; fi
 echo "building Debian $2 with what tests need" >&2
 rm -rf "$1" "$1.partial"
-# Of Debian's own packages: a machine may have other sources besides.
-mirror() {
-  apt-get indextargets --format '$(LABEL) $(REPO_URI)' 'Created-By: Packages' |
-    sed -n 's/^Debian //p' | head -n 1
-}
-mirror=$(mirror)
-[ -n "$mirror" ] || { apt-get -qq update >&2; mirror=$(mirror); }
-[ -n "$mirror" ] || { echo 'apt knows no mirror of Debian' >&2; exit 1; }
+${FIND_MIRROR}
 # The clock may be ahead of a mirror that stands still.
 mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --include="$3" \
   --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/locale/*' \

@@ -59,16 +59,32 @@ export const FORKY: DebianRelease = {
   works: ENGINE_WORKS,
 };
 
+/** What a hoster's image has. boot-systemd.sh needs busybox, and a wrong clock needs libfaketime. */
+const BARE = [
+  ...["ca-certificates", "dbus", "iproute2", "openssh-server", "procps", "sudo", "systemd-sysv"],
+  ...["util-linux", "busybox-static", "libfaketime"],
+];
+const BARE_WORKS = "test -x /usr/sbin/sshd && ! command -v node && ! command -v dockerd";
+export const BARE_BOOKWORM: DebianRelease = {
+  suite: "bookworm",
+  packages: BARE,
+  works: BARE_WORKS,
+};
+export const BARE_TRIXIE: DebianRelease = { suite: "trixie", packages: BARE, works: BARE_WORKS };
+
+/** What Skep's package depends on or recommends, by the names that Debian 12 and 13 share. */
+export const FOR_SKEP: readonly string[] = [
+  ...["docker.io", "haproxy", "iptables", "libatomic1", "libstdc++6", "mount", "nftables"],
+  ...["restic", "rsync", "wireguard-go", "wireguard-tools"],
+];
+
 /**
- * A machine before Skep's installation, with its package's dependencies: Docker 26.1, nftables
- * 1.1.3.
+ * A machine before Skep's installation, with its package's dependencies, and the Node.js that older
+ * releases need: Docker 26.1, nftables 1.1.3.
  */
 export const TRIXIE: DebianRelease = {
   suite: "trixie",
-  packages: [
-    ...["ca-certificates", "curl", "dbus", "docker.io", "docker-cli", "iproute2", "iptables"],
-    ...["nftables", "nodejs", "procps", "systemd-sysv", "util-linux", "busybox-static"],
-  ],
+  packages: [...BARE, ...FOR_SKEP, "curl", "docker-cli", "nodejs"],
   works: "dockerd --version && nft --version && node --version",
 };
 

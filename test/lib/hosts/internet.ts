@@ -14,7 +14,9 @@ export interface Internet {
 }
 
 /** The servers end with `hosts.stop()`. Their files have the same paths on every host. */
-export async function startInternet(hosts: Hosts): Promise<Internet> {
+export async function startInternet(
+  hosts: Pick<Hosts, "enterRouter" | "folder">,
+): Promise<Internet> {
   const programs = join(await debianRoot(FORKY), "usr/bin");
   const place = { enter: hosts.enterRouter, address: ROUTER_ADDRESS, programs };
   const names = await startNameServer(place, 53);

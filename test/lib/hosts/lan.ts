@@ -4,6 +4,8 @@
  *   host-1 ─┐
  *   host-2 ─┼─ bridge 203.0.113.254 ── router ── 198.51.100.254 ── outsider
  *   client ─┘
+ *
+ * A station may have a second cable, to a private network without a router.
  */
 import { spawnSync } from "node:child_process";
 import { type CommandResult, runCommand } from "../cluster.ts";
@@ -13,6 +15,8 @@ import type { Sandbox } from "./sandbox.ts";
 // Reserved for documentation, so no address pool contains them.
 const INSIDE = { v4: "203.0.113", v6: "2001:db8:1::" };
 const OUTSIDE = { v4: "198.51.100", v6: "2001:db8:2::" };
+/** As hosters hand it out. It lies in the default address pool. */
+const PRIVATE = "10.0.0";
 const ROUTER = 254;
 export const ROUTER_ADDRESS = `${INSIDE.v4}.${ROUTER}`;
 
@@ -40,6 +44,8 @@ export class Station {
   readonly namespace: string;
   readonly address: string;
   readonly address6: string;
+  /** In use if the station is attached with a second cable. */
+  readonly privateAddress: string;
   readonly mac: string;
   /** The cable's end at the switch. */
   readonly port: string;
@@ -51,6 +57,7 @@ export class Station {
     this.namespace = sandbox.namespace(name);
     this.address = `${net.v4}.${number}`;
     this.address6 = `${net.v6}${number}`;
+    this.privateAddress = `${PRIVATE}.${number}`;
     this.mac = `02:00:00:00:0${inside ? 1 : 2}:${number.toString(16).padStart(2, "0")}`;
     this.port = `${inside ? "in" : "out"}${number}`;
     this.inside = inside;
@@ -89,10 +96,14 @@ export function outputOf(
 interface Fault {
   readonly from?: Station;
   readonly to?: Station;
+  /** An nftables match, such as "udp dport 4789". All packets by default. */
+  readonly only?: string;
 }
 
 export class Lan {
   readonly #switch: string;
+  /** The stations with a second cable. */
+  readonly #private = new Set<Station>();
   #faults: readonly Fault[] = [];
 
   constructor(sandbox: Sandbox) {
@@ -103,6 +114,7 @@ export class Lan {
       "link set lo up",
       "link add br0 type bridge",
       "link set br0 up",
+      "link add br1 up type bridge",
       ...addresses(INSIDE, ROUTER, "br0"),
       // Refuse at once: resolvers ignore "unreachable" and wait.
       "route add local 0.0.0.0/0 dev lo table main",
@@ -115,7 +127,7 @@ export class Lan {
     return enter(this.#switch);
   }
 
-  attach(station: Station): void {
+  attach(station: Station, hasPrivateCable = false): void {
     const { namespace, port, inside, mac } = station;
     ip("netns", "add", namespace);
     configure(namespace, HOST_SETTINGS);
@@ -130,16 +142,24 @@ export class Lan {
       `route add default via ${net.v4}.${ROUTER}`,
       `route add default via ${net.v6}${ROUTER}`,
     ]);
+    if (hasPrivateCable) {
+      this.#private.add(station);
+      const peer = `peer name eth1 netns ${namespace} address ${mac}`;
+      this.#batch([`link add ${port}p up master br1 type veth ${peer}`]);
+      batch(namespace, ["link set eth1 up", `addr add ${station.privateAddress}/24 dev eth1`]);
+    }
     if (this.#faults.length > 0) this.#program();
   }
 
   /** Call before removing the namespace, which removes cables slowly. */
-  detach({ port }: Station): void {
-    spawnSync(ipCommand(), ["-n", this.#switch, "link", "del", port], { stdio: "ignore" });
+  detach(station: Station): void {
+    for (const port of this.#ports(station)) {
+      spawnSync(ipCommand(), ["-n", this.#switch, "link", "del", port], { stdio: "ignore" });
+    }
   }
 
-  plug({ port }: Station, plugged: boolean): void {
-    this.#batch([`link set ${port} ${plugged ? "up" : "down"}`]);
+  plug(station: Station, plugged: boolean): void {
+    this.#batch(this.#ports(station).map((port) => `link set ${port} ${plugged ? "up" : "down"}`));
   }
 
   block(...faults: readonly Fault[]): void {
@@ -157,12 +177,18 @@ export class Lan {
     this.#program();
   }
 
+  #ports(station: Station): readonly string[] {
+    return this.#private.has(station) ? [station.port, `${station.port}p`] : [station.port];
+  }
+
   #program(): void {
-    const chains = this.#faults.map(({ from, to }, index) => {
-      const device = to?.port ?? from?.port ?? "";
+    const chains = this.#faults.flatMap(({ from, to, only = "" }, index) => {
+      const station = to ?? from;
       const match = to !== undefined && from !== undefined ? `ether saddr ${from.mac} ` : "";
-      const hook = `type filter hook ${to === undefined ? "ingress" : "egress"} device "${device}"`;
-      return `chain c${index} {\n ${hook} priority 0\n ${match}drop\n }`;
+      return (station === undefined ? [] : this.#ports(station)).map((port) => {
+        const hook = `type filter hook ${to === undefined ? "ingress" : "egress"} device "${port}"`;
+        return `chain c${index}${port} {\n ${hook} priority 0\n ${match}${only} drop\n }`;
+      });
     });
     const table = `table netdev faults {\n${chains.join("\n")}\n}\n`;
     // Deleting a missing table would fail, so declare it first.

@@ -1,14 +1,15 @@
-/** A typical user's machine: stable Debian with systemd, cgroup v2 and Docker. */
-import { join } from "node:path";
+/** A typical user's machine: stable Debian with systemd and cgroup v2. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { type CommandResult, runCommand } from "../cluster.ts";
 import { eventually } from "../wait.ts";
 import { debianRoot } from "./debian.ts";
-import { TRIXIE } from "./engines.ts";
+import { type DebianRelease, TRIXIE } from "./engines.ts";
 import { Lan, outputOf, ROUTER_ADDRESS, Station } from "./lan.ts";
 import { powerOff, Sandbox } from "./sandbox.ts";
 import { System } from "./system.ts";
 
-const BOOT_MS = 60_000;
+const BOOT_MS = 120_000;
 const ENVIRONMENT = [
   "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
   "HOME=/root",
@@ -17,40 +18,64 @@ const ENVIRONMENT = [
   "DOCKER_HOST=unix:///run/skep/skep.sock",
 ];
 
+export interface StockPlan {
+  readonly name: string;
+  /** From 1: the last byte of its addresses. */
+  readonly number: number;
+  /** Its root file system, from debian.ts. */
+  readonly base: string;
+  /** `name` by default. */
+  readonly hostname?: string | undefined;
+  readonly hasPrivateCable?: boolean | undefined;
+}
+
 export class StockMachine {
-  /** Has the same path inside and outside. */
+  readonly name: string;
+  /** Has the same path inside and outside, and on the sandbox's other machines. */
   readonly folder: string;
   readonly station: Station;
-  readonly #base: string;
+  readonly #plan: StockPlan;
+  readonly #disk: string;
   readonly #sandbox: Sandbox;
   readonly #lan: Lan;
   #system: System | undefined;
 
-  private constructor(base: string) {
-    this.#base = base;
-    this.#sandbox = new Sandbox();
-    this.folder = this.#sandbox.folder;
-    this.#lan = new Lan(this.#sandbox);
-    this.station = new Station(this.#sandbox, "stock", 1);
+  constructor(sandbox: Sandbox, lan: Lan, plan: StockPlan) {
+    this.name = plan.name;
+    this.folder = sandbox.folder;
+    this.station = new Station(sandbox, plan.name, plan.number);
+    this.#plan = plan;
+    this.#disk = join(sandbox.folder, plan.name, "disk");
+    this.#sandbox = sandbox;
+    this.#lan = lan;
   }
 
-  static async boot(): Promise<StockMachine> {
-    const machine = new StockMachine(await debianRoot(TRIXIE));
+  /** One machine with Docker, in a sandbox of its own. */
+  static async boot(release: DebianRelease = TRIXIE): Promise<StockMachine> {
+    const plan = { name: "stock", number: 1, base: await debianRoot(release) };
+    const sandbox = new Sandbox();
     try {
-      await machine.#powerOn();
+      const machine = new StockMachine(sandbox, new Lan(sandbox), plan);
+      await machine.powerOn();
       return machine;
     } catch (error) {
-      machine.remove();
+      sandbox.remove();
       throw error;
     }
   }
 
-  async #powerOn(): Promise<void> {
-    this.#lan.attach(this.station);
+  get #running(): System {
+    if (this.#system === undefined) throw new Error(`${this.name} is off`);
+    return this.#system;
+  }
+
+  async powerOn(): Promise<void> {
+    const { name, hostname = name, base, hasPrivateCable } = this.#plan;
+    this.#lan.attach(this.station, hasPrivateCable);
     this.#system = await System.boot({
-      name: "stock",
-      base: this.#base,
-      disk: join(this.folder, "disk"),
+      name: hostname,
+      base,
+      disk: this.#disk,
       shared: [this.folder],
       network: this.station.enter,
       resolver: `nameserver ${ROUTER_ADDRESS}\n`,
@@ -64,22 +89,45 @@ export class StockMachine {
     throw new Error(`units failed: ${await this.runOk("systemctl", "--failed", "--no-pager")}`);
   }
 
-  async reboot(): Promise<void> {
+  /** Like a power cut. The disk stays. */
+  powerOff(): void {
     this.#lan.detach(this.station);
-    powerOff(join(this.folder, "disk"), [this.station.namespace]);
-    await this.#powerOn();
+    powerOff(this.#disk, [this.station.namespace]);
+    this.#system = undefined;
+  }
+
+  async reboot(): Promise<void> {
+    this.powerOff();
+    await this.powerOn();
+  }
+
+  /** The command prefix that runs a command as root, with skepd as its Docker host. */
+  get enter(): readonly string[] {
+    return [...this.#running.enter, "env", "-i", ...ENVIRONMENT];
   }
 
   run(command: string, ...args: readonly string[]): Promise<CommandResult> {
-    if (this.#system === undefined) throw new Error("the machine is off");
-    const [nsenter = "", ...words] = [...this.#system.enter, "env", "-i", ...ENVIRONMENT, command];
-    return runCommand(nsenter, [...words, ...args]);
+    const [nsenter = "", ...words] = [...this.enter, command, ...args];
+    return runCommand(nsenter, words);
   }
 
   async runOk(command: string, ...args: readonly string[]): Promise<string> {
-    return outputOf("stock", [command, ...args], await this.run(command, ...args));
+    return outputOf(this.name, [command, ...args], await this.run(command, ...args));
   }
 
+  /** The path here of a file of the running machine. */
+  file(path: string): string {
+    return this.#running.file(path);
+  }
+
+  /** Also works while the machine is off. */
+  write(path: string, text: string, mode = 0o644): void {
+    const here = this.#system === undefined ? join(this.#disk, "upper", path) : this.file(path);
+    mkdirSync(dirname(here), { recursive: true });
+    writeFileSync(here, text, { mode });
+  }
+
+  /** Removes the whole sandbox. */
   remove(): void {
     this.#sandbox.remove();
   }

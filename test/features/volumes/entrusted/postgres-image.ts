@@ -1,6 +1,5 @@
 /** Makes the image `pg` from Debian's PostgreSQL, with only the files that it needs. */
-import { type DebianImage, loadDebianImage } from "../../../lib/hosts/debian-image.ts";
-import type { Host } from "../../../lib/hosts.ts";
+import { type DebianImage, loadDebianImage, type WithEngine } from "../../../lib/hosts/debian-image.ts";
 
 const HOME = "/usr/lib/postgresql/15";
 const PROGRAMS = [
@@ -48,7 +47,7 @@ export const CHANGES = [
 
 /** @param more further programs, scripts and folders, and instructions in place of `CHANGES` */
 export function loadPostgresImage(
-  hosts: readonly Host[],
+  hosts: readonly WithEngine[],
   more: Pick<DebianImage, "programs"> & Partial<DebianImage> = { programs: [] },
 ): Promise<void> {
   return loadDebianImage(hosts, "pg", {
