@@ -427,3 +427,59 @@ test.each([
   await seconds(10);
   expect(model.wanted("s")).toEqual(["1:running@2", "2:running@2"]);
 });
+
+describe("a stop-first rollback to the spec of a task whose node is down", () => {
+  const image = (Image: string) => (spec) => ({
+    ...spec,
+    TaskTemplate: { ContainerSpec: { Image } },
+  });
+
+  /** The task of the second spec never starts, and later ones never become healthy. */
+  async function rolledBack() {
+    const spec = { ...replicas(1), ...failover("3s"), UpdateConfig: { Order: "start-first" } };
+    const scene = await running(image("web:1")(spec));
+    const { model, silence, seconds } = scene;
+    model.fate = ({ specVersion, status: { state } }) =>
+      ["running", specVersion === 2 ? "preparing" : "starting"].includes(state) ? state : undefined;
+    await model.changeNode("n1", () => ({ spec: { Availability: "pause" } }));
+    await model.changeService("s", image("web:2"));
+    await seconds(1);
+    await silence(4);
+    await model.changeService("s", (one) => ({ ...image("web:1")(one), UpdateConfig: {} }));
+    return scene;
+  }
+
+  test("keeps that task until another one runs", async () => {
+    const { model, seconds, isKept } = await rolledBack();
+    await seconds(40);
+    expect(isKept()).toBe(true);
+    expect(model.wanted("s")).toEqual(["1:running@1", "1:starting@3"]);
+    model.fate = () => undefined;
+    await seconds(2);
+    expect(model.wanted("s")).toEqual(["1:running@3"]);
+  });
+
+  test("keeps it for good if the node returns before that", async () => {
+    const { model, seconds, back } = await rolledBack();
+    await seconds(40);
+    await back();
+    expect(model.wanted("s")).toEqual(["1:running@1"]);
+  });
+});
+
+test("a task that fits the spec again does not stop for its successor in a gap", async () => {
+  const { model, seconds, isKept } = await running(replicas(1));
+  const place = (Constraints: string[]) =>
+    model.changeService("s", (spec) => ({ ...spec, TaskTemplate: { Placement: { Constraints } } }));
+  model.fate = ({ status: { state } }) =>
+    ["starting", "running"].includes(state) ? state : undefined;
+  await model.nodeGoesDown("n1");
+  await place(["node.id!=n1"]);
+  await place([]);
+  await seconds(40);
+  expect(isKept()).toBe(true);
+  expect(model.wanted("s")).toEqual(["1:running@1", "1:starting@3"]);
+  model.fate = () => undefined;
+  await seconds(2);
+  expect(model.wanted("s")).toEqual(["1:running@3"]);
+});

@@ -51,10 +51,13 @@ export function holderFor(next: Task, tasks: readonly Task[]): Task | undefined 
 /** For a held task whose delay is over. */
 export function planTakeover(plan: Plan, service: Service, next: Task, old: Task): void {
   const { nodes } = plan.context;
-  // A task that is given up may still fit the spec, as when a constraint was removed.
-  const mustGo = plan.view.isDirty(old, nodes) || plan.isGivenUp(service, old);
   // After a rollback it is the new task that goes.
-  if (!mustGo || plan.view.isDirty(next, nodes)) return;
+  if (plan.view.isDirty(next, nodes)) return;
+  if (!plan.view.isDirty(old, nodes)) {
+    // No update asks for its end. `planGap` gives it a replacement, and keeps it until that runs.
+    if (plan.isGivenUp(service, old)) plan.act(desire(next, "remove"));
+    return;
+  }
   const isPrepared = next.status.state === "ready" && sickObstacle(plan, next, old) === undefined;
   if (isPrepared && nodes.get(next.nodeId)?.status.state === "ready") {
     plan.act(desire(old, "shutdown"));

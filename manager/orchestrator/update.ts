@@ -299,10 +299,9 @@ function stopOutdated(
   return outdated.filter(mayStop).map((task) => desire(task, "shutdown"));
 }
 
-/** A task on a node that is down may be healthy, so it stays until another one runs for it. */
+/** A task on a node that is down may be healthy, so `planGap` decides when it ends. */
 function stopOthers(plan: Plan, slot: Slot, kept: Task | undefined): readonly Change[] {
-  const isServed = kept?.status.state === "running" && !isAway(plan, kept);
-  const mayStop = (task: Task): boolean => isServed || !isAtWork(task) || !plan.isOutOfTouch(task);
+  const mayStop = (task: Task): boolean => !isAtWork(task) || !plan.isOutOfTouch(task);
   const others = slot.tasks.filter((task) => task.id !== kept?.id && isWanted(task));
   return others.filter(mayStop).map((task) => desire(task, "shutdown"));
 }
@@ -373,7 +372,8 @@ function startSlot({ plan, service, rules, run }: Input, slot: Slot): void {
   // One old task stays: until the new one runs, or with stop-first until that is prepared.
   const candidates = rules.startFirst ? live : live.filter(isAtWork);
   const old = present(candidates) ?? furthest(candidates);
-  const isSuccessor = !rules.startFirst && old !== undefined;
+  // An old task that fits the spec has only lost its node, and must not stop before the new one runs.
+  const isSuccessor = !rules.startFirst && old !== undefined && plan.view.isDirty(old, nodes);
   const waits = isSuccessor || (!rules.startFirst && live.some((task) => mustStop(task, nodes)));
   const task = plan.newTask(service, slot.key, "running", waits ? now : undefined);
   const after = isSuccessor ? { ...task, replaces: old.id } : task;
