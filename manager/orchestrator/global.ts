@@ -2,17 +2,17 @@
 
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
-import type { Node, Service } from "../../shared/domain/objects.ts";
+import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { isHeld, servedSpec } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { isWanted } from "../../shared/domain/task-state.ts";
+import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
 import { isHeldBack } from "./canary.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { compareSpecs } from "./dirty.ts";
 import { lastWorking } from "./fallback.ts";
 import { hasUpdateEnded } from "./history.ts";
-import { desire } from "./orchestrator-actions.ts";
+import { desire, removals } from "./orchestrator-actions.ts";
 import { allTasks, isIncoming, noNodeFor, planOutgoing } from "./outgoing.ts";
 import type { Slot, Touched } from "./service-view.ts";
 import { planSlot } from "./slot-plan.ts";
@@ -117,6 +117,10 @@ function planNewNodes(
   });
 }
 
+function awaitsNode(task: Task): boolean {
+  return isWanted(task) && compareTaskStates(task.status.state, "assigned") < 0;
+}
+
 function planNode(plan: Plan, service: Service, nodeId: string): void {
   const node = plan.context.nodes.get(nodeId);
   const slot = plan.view.slots.get(nodeId);
@@ -125,6 +129,10 @@ function planNode(plan: Plan, service: Service, nodeId: string): void {
     for (const task of slot?.tasks ?? []) {
       if (isWanted(task)) plan.act(desire(task, node === undefined ? "remove" : "shutdown"));
     }
+  }
+  if (part === "paused" && node?.spec.Availability === "pause") {
+    // The node would not take them, so they would hold up an update. It gets others once it is active.
+    plan.act(...removals(slot?.tasks.filter(awaitsNode) ?? []));
   }
   if (part !== "full") return;
   if (slot !== undefined) planSlot(plan, service, slot, "running");

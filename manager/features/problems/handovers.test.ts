@@ -119,3 +119,25 @@ test("the update of a global service passes over a node that is paused meanwhile
   await cluster.run(70);
   expect([cluster.news, verdictOf(cluster).state]).toEqual([[], "well"]);
 });
+
+test("a global update passes over a node that is paused while its old task stops", async () => {
+  const cluster = await ProblemCluster.withManagers();
+  await cluster.addNode("e", { nanoCpus: 4e9 });
+  cluster.machine("e").stopMs = 60_000;
+  const ContainerSpec = { Image: "app", StopGracePeriod: 200 * SECOND_NS };
+  const TaskTemplate = { ContainerSpec, Resources: { Reservations: { NanoCPUs: 3e9 } } };
+  await cluster.create("web", on("e", { Mode: { Global: {} }, TaskTemplate }));
+  await cluster.run(5);
+  // The second update's task waits for the room of the first task.
+  for (const _ of [1, 2]) {
+    await cluster.restart("web");
+    await cluster.run(5);
+  }
+  await cluster.setAvailability("e", "pause");
+  await cluster.run(200);
+  expect([cluster.news, verdictOf(cluster).state]).toEqual([[], "asleep"]);
+  await cluster.setAvailability("e", "active");
+  await cluster.run(15);
+  expect(cluster.news).toEqual([]);
+  expect(verdictOf(cluster)).toMatchObject({ state: "well", ready: 1 });
+});
