@@ -71,6 +71,17 @@ describe("a shortfall", () => {
     witness.sawLeader("m2 7", 232_000);
     expect([at(232, "starting"), at(363, "starting")]).toEqual([0, 1]);
   });
+
+  test("gets more time by a pull that begins again only once that advances", () => {
+    const witness = new VerdictWitness();
+    const at = (seconds, megabytes) => {
+      const one = on(1, "preparing");
+      const status = { ...one.status, err: `pulling image: ${megabytes} of 90 MB` };
+      return witness.overdue(stateOf([{ ...one, status }]), seconds * 1_000).size;
+    };
+    expect([at(0, 0), at(10, 10), at(20, 20), at(100, 0), at(151, 0)]).toEqual([0, 0, 0, 0, 1]);
+    expect([at(160, 10), at(280, 20), at(410, 20), at(411, 20)]).toEqual([0, 0, 0, 1]);
+  });
 });
 
 test("any problem of a healthy cluster is rejected", () => {

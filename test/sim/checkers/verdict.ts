@@ -133,6 +133,7 @@ export class VerdictWitness {
       const steps = stepsOf(tx, service, shortfall);
       // The store may delete a task as it ends.
       const ended = wait.last.filter((step) => step.endsWith(STOPS) && !steps.has(step));
+      forgetBrokenPulls(wait, [...steps.keys()]);
       wait.last = [...steps.keys()];
       for (const step of ended) steps.set(`${step} no more`, 0);
       for (const [step, declaredMs] of steps) {
@@ -182,6 +183,19 @@ function stepsOf(tx: Tx, service: Service, { tasks, ready }: Shortfall): Map<str
     return [`${place} ${state}`, (StartPeriod + Interval) / 1e6];
   });
   return new Map([[`${ready} are ready`, 0], ...ofTasks]);
+}
+
+/**
+ * A pull begins again when its agent restarts. Its fall to an amount that it has had is no
+ * progress, but it advances from there.
+ */
+function forgetBrokenPulls({ steps: known, last }: Wait, steps: readonly string[]): void {
+  for (const step of steps.filter((one) => one.includes(PULLING) && !last.includes(one))) {
+    const ofTask = step.slice(0, step.indexOf(PULLING) + PULLING.length);
+    const earlier = [...known].filter((key) => key.includes(` ${ofTask}`));
+    if (!earlier.some((key) => key.endsWith(step))) continue;
+    for (const key of earlier) if (!key.endsWith(step)) known.delete(key);
+  }
 }
 
 /** True if it waits for a command at work, an update, or a service that is short and has its own count. */
