@@ -27,6 +27,8 @@ export interface SimulationOptions {
   readonly seed: number;
   /** Virtual milliseconds. */
   readonly faultsMs?: number;
+  /** Ends the time of faults before `faultsMs`. */
+  readonly isOver?: () => boolean;
   /** Replaces the seed's choice. */
   readonly faults?: readonly string[];
   readonly faultEveryMs?: number;
@@ -145,7 +147,8 @@ export class Simulation {
 
   async #live(): Promise<void> {
     const { world, network, managers, clients, services } = this;
-    const { faultsMs = 20_000, faultEveryMs = world.between(150, 1_500), plant } = this.#options;
+    const { faultsMs = 20_000, faultEveryMs = world.between(150, 1_500) } = this.#options;
+    const { plant, isOver } = this.#options;
     await managers.form(this.#count);
     await this.#pass(clients.prepare());
     if (services !== undefined) await this.#pass(services.prepare());
@@ -159,7 +162,7 @@ export class Simulation {
     const until = world.now() + faultsMs;
     const targets = { world, network, managers, clients: names, agents };
     loose({ ...targets, operator: services?.operator }, this.#faults, until, faultEveryMs);
-    await world.run(until, () => this.#violation !== undefined);
+    await world.run(until, () => this.#violation !== undefined || isOver?.() === true);
     if (this.#violation !== undefined) return;
     await this.#heal();
     this.#checkHistory();

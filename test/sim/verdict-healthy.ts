@@ -1,8 +1,11 @@
 /** Nothing is broken, but everything takes longer than the two minutes after which a shortfall is a problem. */
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { describeVerdict } from "../../shared/domain/verdict/verdict.ts";
+import { Violation } from "./checkers/violation.ts";
 import { setAvailability } from "./scenario.ts";
 import {
   behaving,
+  EPILOGUE_MS,
   type Played,
   type PlayOptions,
   play,
@@ -14,22 +17,52 @@ import {
 } from "./verdict-stage.ts";
 
 const SERVERS = [2, 6];
+/** How often a manager must say "All is well" in the quiet phase. The checkers test each time. */
+const WELL_LOOKS = 10;
 
 export function playHealthy(options: PlayOptions): Promise<Played> {
-  return play({ ...options, faults: [] }, (stage) => {
-    stage.simulation.verdicts.isHealthy = true;
-    return [
-      ...Array.from({ length: stage.one(...SERVERS) }, (_, at) =>
-        serverStory(stage, `server${at}`),
-      ),
-      commandStory(stage, "job"),
-      commandStory(stage, "periodic"),
-      commandStory(stage, "cron"),
-      chainStory(stage),
-      nodesStory(stage),
-      managersStory(stage),
-    ];
-  });
+  return play({ ...options, faults: [] }, storiesOf, quietPhase);
+}
+
+function storiesOf(stage: Stage): readonly Promise<void>[] {
+  stage.simulation.verdicts.isHealthy = true;
+  return [
+    ...Array.from({ length: stage.one(...SERVERS) }, (_, at) => serverStory(stage, `server${at}`)),
+    commandStory(stage, "job"),
+    commandStory(stage, "periodic"),
+    commandStory(stage, "cron"),
+    chainStory(stage),
+    nodesStory(stage),
+    managersStory(stage),
+  ];
+}
+
+/**
+ * While the stories go on, something always updates. Now all must become well, also beside a node
+ * that stays paused or drained. What is left of the updates would take hours at their own pace.
+ */
+async function quietPhase(stage: Stage): Promise<void> {
+  const { world, engines, simulation } = stage;
+  const endMs = world.now() + EPILOGUE_MS;
+  world.note("--- the quiet phase begins");
+  engines.images.clear();
+  // A story may be in the middle of a deploy.
+  await world.sleep(10_000);
+  for (const spec of [...stage.specs.values()]) await deploy(stage, hurried(spec));
+  const { seen } = simulation.verdicts;
+  const enough = seen.allWell + WELL_LOOKS;
+  while (seen.allWell < enough && world.now() < endMs) await world.sleep(1_000);
+  if (seen.allWell >= enough) return;
+  const verdicts = simulation.managers.leader?.process?.duties?.problems.verdicts() ?? [];
+  const open = verdicts.filter(({ isOk }) => !isOk).map(describeVerdict);
+  throw new Violation("a quiet cluster becomes well", open.join("; "));
+}
+
+function hurried(spec: ServiceSpec): ServiceSpec {
+  const { UpdateConfig } = spec;
+  return UpdateConfig === undefined
+    ? behaving(spec, "after=10s")
+    : { ...spec, UpdateConfig: { ...UpdateConfig, Parallelism: 0, Delay: 0 } };
 }
 
 async function deploy(stage: Stage, spec: ServiceSpec): Promise<void> {
@@ -116,8 +149,7 @@ async function commandStory(stage: Stage, kind: "job" | "periodic" | "cron"): Pr
 async function chainStory(stage: Stage): Promise<void> {
   const after = (spec: ServiceSpec, what: string): ServiceSpec => ({
     ...spec,
-    // A global task that is released while its node is paused can't start, which is a problem.
-    ...(spec.Mode?.Global && { Mode: { Replicated: { Replicas: 1 } } }),
+    // A global job that is released while one of its nodes is paused can't end, which is a problem.
     ...(spec.Mode?.GlobalJob && { Mode: { ReplicatedJob: {} } }),
     Labels: { "skep.after": what, "skep.after.updates": "on" },
   });

@@ -15,12 +15,16 @@ export const SECOND_NS = 1e9;
 const PLAY_MS = 700_000;
 /** The services are removed this long before the end. */
 const CLEAN_UP_MS = 20_000;
+/** An epilogue makes the play longer by this much at most. */
+export const EPILOGUE_MS = 1_200_000;
 
 export interface Played extends Outcome {
   readonly seen: VerdictWatch["seen"];
 }
 
 export type PlayOptions = Pick<SimulationOptions, "seed" | "onTrace">;
+
+type Epilogue = (stage: Stage) => Promise<void>;
 
 export class Stage {
   readonly simulation: Simulation;
@@ -29,6 +33,9 @@ export class Stage {
   /** Without them the managers' own nodes would be down, which is a problem. */
   readonly managerAgents: readonly AgentHost[];
   readonly engines: EngineFaults = new EngineFaults();
+  /** The last spec of each service that was deployed. */
+  readonly specs: Map<string, ServiceSpec> = new Map();
+  #isQuiet = false;
   #isOver = false;
   #changes = 0;
 
@@ -50,7 +57,7 @@ export class Stage {
   /** Sleeps for a random number of seconds. A story that sleeps at the end never goes on. */
   async rest(low: number, high: number): Promise<void> {
     await this.world.sleep(this.world.between(low, high) * 1_000);
-    if (this.#isOver) await new Promise(() => {});
+    if (this.#isQuiet) await new Promise(() => {});
   }
 
   /** Until the services are removed. */
@@ -70,6 +77,7 @@ export class Stage {
   /** Creates or updates the service. Returns the refusal, if there is one. */
   async deploy(spec: ServiceSpec): Promise<string | undefined> {
     this.world.note(`deploy ${JSON.stringify(spec)}`);
+    this.specs.set(spec.Name ?? "", spec);
     let refusal: string | undefined;
     await askLeader(this.simulation, async ({ writes }, signal, store) => {
       if (this.#isOver) return;
@@ -105,8 +113,10 @@ export class Stage {
     return withContainer(spec, { Env: [`CHANGE=${++this.#changes}`] });
   }
 
-  /** Leaves a cluster that can come to rest. */
-  async end(): Promise<void> {
+  /** Stops the stories, plays the epilogue, and leaves a cluster that can come to rest. */
+  async end(epilogue?: Epilogue): Promise<void> {
+    this.#isQuiet = true;
+    if (epilogue !== undefined) await epilogue(this);
     this.#isOver = true;
     this.engines.hangs.clear();
     this.engines.silent.clear();
@@ -114,6 +124,7 @@ export class Stage {
     await this.remove();
     // A stop may take minutes.
     for (const worker of this.workers) worker.crash(500);
+    await this.world.sleep(CLEAN_UP_MS / 2);
   }
 }
 
@@ -142,10 +153,13 @@ export function scaled(spec: ServiceSpec, Replicas: number): ServiceSpec {
 export async function play(
   options: SimulationOptions,
   storiesOf: (stage: Stage) => readonly Promise<void>[],
+  epilogue?: Epilogue,
 ): Promise<Played> {
   let failure: Violation | undefined;
+  let hasEnded = false;
   const simulation = new Simulation({
-    faultsMs: PLAY_MS,
+    faultsMs: PLAY_MS + (epilogue === undefined ? 0 : EPILOGUE_MS + CLEAN_UP_MS),
+    isOver: () => hasEnded || failure !== undefined,
     // One manager costs a third, and each of its restarts is an election.
     managers: options.seed % 4 === 0 ? 3 : 1,
     workers: 3,
@@ -153,9 +167,15 @@ export async function play(
     ...options,
     plant: () => {
       const stage = new Stage(simulation);
-      const end = stage.world.sleep(PLAY_MS - CLEAN_UP_MS).then(() => stage.end());
+      const end = stage.world.sleep(PLAY_MS - CLEAN_UP_MS).then(async () => {
+        await stage.end(epilogue);
+        hasEnded = true;
+      });
       Promise.all([...storiesOf(stage), end]).catch((error: Error) => {
-        failure = new Violation("the play goes on", error.stack ?? error.message);
+        failure =
+          error instanceof Violation
+            ? error
+            : new Violation("the play goes on", error.stack ?? error.message);
       });
     },
   });

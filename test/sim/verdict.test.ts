@@ -15,6 +15,8 @@ test("lasting faults become problems, and nothing short is well", async () => {
   expect(played.seen.allWell).toBeGreaterThan(0);
 });
 
-test("slow deploys, drains and elections raise no problem", async () => {
-  expectSafe(await playHealthy({ seed: 2 }));
+test("slow deploys, drains and elections raise no problem, and then all is well", async () => {
+  const played = await playHealthy({ seed: 2 });
+  expectSafe(played);
+  expect(played.seen.allWell).toBeGreaterThan(0);
 });
