@@ -11,7 +11,7 @@ import { CliError, EXIT } from "../exit.ts";
 import { type OutputOptions, renderRows } from "../output.ts";
 import { readSwarm, setClusterLabel } from "./cluster-label.ts";
 
-interface Finding {
+export interface Finding {
   readonly level: "ok" | "warning" | "problem";
   readonly subject: string;
   readonly message: string;
@@ -38,6 +38,24 @@ export function registerNetwork(program: Command, context: CliContext): void {
       if (wanted !== undefined) await setClusterLabel(context, INGRESS_LABEL, value);
       context.write(`${wanted ?? ingressAccessOf((await readSwarm(context)).Spec)}\n`);
     });
+  network
+    .command("encryption")
+    .description("Print or set whether new overlay networks are encrypted by default")
+    .addArgument(new Argument("[state]").choices(["on", "off"]))
+    .action((wanted: string | undefined) => encryption(context, wanted));
+}
+
+async function encryption(context: CliContext, wanted: string | undefined): Promise<void> {
+  const { Version, Spec } = await readSwarm(context);
+  const present = Spec.NetworkDefaults?.Encrypted === true ? "on" : "off";
+  const changes = wanted !== undefined && wanted !== present;
+  if (changes) {
+    const body = { ...Spec, NetworkDefaults: { Encrypted: wanted === "on" } };
+    const query = { version: Version.Index };
+    await context.api().call("/swarm/update", { method: "POST", query, body });
+  }
+  context.write(`${wanted ?? present}\n`);
+  if (changes) context.note("Networks that exist, such as ingress, stay as they are.\n");
 }
 
 async function doctor(context: CliContext, options: OutputOptions): Promise<void> {

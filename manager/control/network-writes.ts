@@ -1,6 +1,7 @@
 /** Creates and removes networks, and allocates subnets in the same transaction. */
 
 import { dataAddressOf } from "../../shared/domain/data-address.ts";
+import { withDefaultEncryption } from "../../shared/domain/encrypted.ts";
 import { isNodeLocal } from "../../shared/domain/network/node-local.ts";
 import type { Cluster } from "../../shared/domain/objects.ts";
 import type { NetworkSpec } from "../../shared/domain/spec.ts";
@@ -58,7 +59,8 @@ export function createNetwork(
   if (plan.kind !== "planned") refusePlan(plan, spec, cluster);
   const { driverState, pools } = plan;
   const ipam = { pools };
-  tx.create("network", { id, meta: newMeta(), spec, driverState, ipam, pendingDelete: false });
+  const network = { id, meta: newMeta(), spec: withDefaultEncryption(spec, cluster.spec) };
+  tx.create("network", { ...network, driverState, ipam, pendingDelete: false });
   return networkWarnings(spec);
 }
 

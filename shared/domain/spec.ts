@@ -276,6 +276,7 @@ const SWARM = object({
     LogLimit: atLevel(4, object({ MaxSize: string, MaxFiles: uint32, Off: boolean })),
   }),
   EncryptionConfig: object({ AutoLockManagers: boolean }),
+  NetworkDefaults: atLevel(4, object({ Encrypted: boolean })),
 });
 
 const IPAM_POOL = object({

@@ -59,9 +59,11 @@ export function mergeSwarmSpec(current: SwarmSpec, wanted: SwarmSpec): SwarmSpec
     ...ca
   } = { ...current.CAConfig, ...given(wanted.CAConfig) };
   const { LogLimit = {}, ...defaults } = { ...current.TaskDefaults, ...wanted.TaskDefaults };
+  const { NetworkDefaults: _networks, ...rest } = { ...current, ...wanted };
+  const isEncrypted = wanted.NetworkDefaults?.Encrypted ?? current.NetworkDefaults?.Encrypted;
   return {
-    ...current,
-    ...wanted,
+    ...rest,
+    ...(isEncrypted === true && { NetworkDefaults: { Encrypted: true } }),
     Name: CLUSTER_NAME,
     Labels: wanted.Labels ?? current.Labels ?? {},
     Orchestration: { ...current.Orchestration, ...wanted.Orchestration },

@@ -1,11 +1,13 @@
 /** Creates a stack's networks. A network that exists stays as it is, because tasks are on it. */
 
+import { withDefaultEncryption } from "../../../shared/domain/encrypted.ts";
 import { nodeLocalId } from "../../../shared/domain/network/node-local.ts";
 import { differences } from "../../../shared/domain/same-spec.ts";
 import { NETWORK_SPEC, type NetworkSpec } from "../../../shared/domain/spec.ts";
 import type { NetworkId } from "../../../shared/util/ids.ts";
 import { isNodeLocalSpec } from "../../control/network-rules.ts";
 import { createNetwork } from "../../control/network-writes.ts";
+import { onlyCluster } from "../../store/the-cluster.ts";
 import { ownObject } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";
 
@@ -21,7 +23,8 @@ export function ensureNetwork(write: StackWrite, spec: NetworkSpec): void {
     return;
   }
   outcome.note("none", "network", name, stored.id);
-  const fields = differences(withDefaults(stored.spec), withDefaults(spec), NETWORK_SPEC);
+  const wanted = withDefaultEncryption(spec, onlyCluster(tx).spec);
+  const fields = differences(withDefaults(stored.spec), withDefaults(wanted), NETWORK_SPEC);
   if (fields.length === 0) return;
   outcome.warn("network", name, [
     `the network stays as it is, although the deploy differs in ${fields.join(", ")}. ` +
