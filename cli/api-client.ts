@@ -13,22 +13,26 @@ import {
 import { escapedLine } from "../shared/util/plain-text.ts";
 import { connectionFailure } from "./errors/system-errors.ts";
 import { CliError, EXIT, type ExitCode, RefusalError } from "./exit.ts";
-import { connectOverSsh } from "./ssh-tunnel.ts";
+import { connectThrough, tunnelOverSsh } from "./ssh-tunnel.ts";
 
 export interface ApiTarget {
   /** As the user wrote it. */
   readonly name: string;
   readonly address: ApiAddress;
+  /** Over ssh: opens the tunnel, and returns the local socket that leads to skepd. */
+  readonly tunnel?: () => Promise<string>;
 }
 
 /** Parses unix:///PATH, tcp://HOST:PORT or ssh://HOST/PATH. */
 export function targetFrom(name: string, tls?: ConnectionOptions): ApiTarget {
   const [, socketPath] = /^unix:\/\/(\/.+)$/.exec(name) ?? [];
   if (socketPath !== undefined) return { name, address: { kind: "unix", path: socketPath } };
-  const ssh = /^ssh:\/\/((?:[^@/\s]+@)?[^-@:/\s][^@:/\s]*)(?::(\d+))?(\/.+)$/.exec(name);
-  if (ssh !== null) {
-    const [, host = "", port, socketPath = ""] = ssh;
-    return { name, address: { kind: "dial", dial: connectOverSsh({ host, port, socketPath }) } };
+  const ssh = /^ssh:\/\/([^-/\s][^/\s]*@)?([^-@:/\s[][^@:/\s]*|\[[\da-f:.]+\])(?::(\d+))?(\/.+)$/i;
+  const [, user = "", server, sshPort, remotePath = ""] = ssh.exec(name) ?? [];
+  if (server !== undefined) {
+    const host = user + server.replace(/[[\]]/g, "");
+    const tunnel = tunnelOverSsh({ host, port: sshPort, socketPath: remotePath });
+    return { name, tunnel, address: { kind: "dial", dial: () => connectThrough(tunnel) } };
   }
   const [, host, port] = /^tcp:\/\/(\[[^\]]+\]|[^:/]+):(\d+)$/.exec(name) ?? [];
   if (host === undefined || Number(port) > 65_535) {
@@ -62,9 +66,12 @@ const UPLOAD_TIMEOUT_MS = 180_000;
 export class ApiClient {
   readonly target: ApiTarget;
   readonly #client: DockerClient;
+  readonly #beforeChange: (() => void) | undefined;
 
-  constructor(target: ApiTarget) {
+  /** @param beforeChange is called before each request that is no GET */
+  constructor(target: ApiTarget, beforeChange?: () => void) {
     this.target = target;
+    this.#beforeChange = beforeChange;
     this.#client = new DockerClient({
       address: target.address,
       failure: (error, { signal }) => failureOf(target, error, signal),
@@ -111,6 +118,7 @@ export class ApiClient {
   async #open(path: string, options: CallOptions, timeoutMs: number): Promise<IncomingMessage> {
     const { method = "GET", query, headers, body, signal } = options;
     if (signal?.aborted === true) throw interrupted();
+    if (method !== "GET") this.#beforeChange?.();
     const content =
       body instanceof Readable
         ? { body, timeoutMs: UPLOAD_TIMEOUT_MS }

@@ -5,6 +5,7 @@ import { CliError, EXIT } from "./exit.ts";
 
 export async function confirm(context: CliContext, question: string): Promise<void> {
   const lines = createInterface({ input: process.stdin, terminal: false, signal: context.signal });
+  context.nameCluster?.();
   context.note(`${question} [y/N] `);
   const { value: answer } = await lines[Symbol.asyncIterator]().next();
   lines.close();

@@ -10,7 +10,9 @@ export type Screen = "none" | "plain" | "colour";
 export interface CliContext {
   readonly api: () => ApiClient;
   /** The flags that lead the docker CLI to the same skepd. */
-  readonly dockerFlags: () => readonly string[];
+  readonly dockerFlags: () => Promise<readonly string[]>;
+  /** Names the cluster that `api` has reached, if it is remote and not named yet. */
+  readonly nameCluster?: () => void;
   /** Removes control characters on a terminal. */
   readonly write: (text: string) => void;
   /** Writes text unchanged. */

@@ -1,8 +1,10 @@
-/** Reads docker's contexts, which say where a cluster is and how to reach it. */
+/** Reads and writes docker's contexts, which say where a cluster is and how to reach it. */
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { mkdir } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { writeFileAtomic } from "../shared/node/atomic-file.ts";
 import { CliError, EXIT } from "./exit.ts";
 
 /** As the flags of `docker` and `skep`. */
@@ -16,6 +18,7 @@ export interface DockerEndpoint {
 }
 
 interface ContextMeta {
+  readonly Name?: string;
   readonly Endpoints?: {
     readonly docker?: { readonly Host?: string; readonly SkipTLSVerify?: boolean };
   };
@@ -34,16 +37,14 @@ export function currentContext(env: NodeJS.ProcessEnv): string {
 
 export function readContext(name: string, env: NodeJS.ProcessEnv): DockerEndpoint {
   if (name === DOCKERS_DEFAULT) return { host: `unix://${SKEPD_SOCKET}` };
-  const contexts = join(configFolder(env), "contexts");
-  const id = createHash("sha256").update(name).digest("hex");
-  const meta = join(contexts, "meta", id, "meta.json");
+  const meta = join(folderOf("meta", name, env), "meta.json");
   if (!existsSync(meta)) {
     throw new CliError(EXIT.usage, `context "${name}" not found: see \`docker context ls\``);
   }
   const { Host: host, SkipTLSVerify: skips = false } =
     (readJson(meta) as ContextMeta).Endpoints?.docker ?? {};
   if (host === undefined) throw new CliError(EXIT.usage, `context "${name}" has no docker host`);
-  const files = join(contexts, "tls", id, "docker");
+  const files = join(folderOf("tls", name, env), "docker");
   if (!skips && !existsSync(files)) return { host };
   const fileIn = (key: string, file: string): object =>
     existsSync(join(files, file)) ? { [key]: join(files, file) } : {};
@@ -56,8 +57,47 @@ export function readContext(name: string, env: NodeJS.ProcessEnv): DockerEndpoin
   };
 }
 
+/** The host of each context, by its name. A damaged context, which docker can't list, is left out. */
+export function contextHosts(env: NodeJS.ProcessEnv): ReadonlyMap<string, string> {
+  const folder = join(configFolder(env), "contexts", "meta");
+  const entries = (existsSync(folder) ? readdirSync(folder) : []).flatMap((id) => {
+    try {
+      const { Name, Endpoints } = readJson(join(folder, id, "meta.json")) as ContextMeta;
+      return typeof Name === "string" ? [[Name, Endpoints?.docker?.Host ?? ""] as const] : [];
+    } catch {
+      return [];
+    }
+  });
+  return new Map(entries);
+}
+
+export function hasContext(name: string, env: NodeJS.ProcessEnv): boolean {
+  return name === DOCKERS_DEFAULT || existsSync(join(folderOf("meta", name, env), "meta.json"));
+}
+
+/** Writes what `docker context create` would, or replaces the context. It needs no docker CLI. */
+export async function writeContext(
+  name: string,
+  host: string,
+  env: NodeJS.ProcessEnv,
+): Promise<void> {
+  const folder = folderOf("meta", name, env);
+  const meta = {
+    Name: name,
+    Metadata: { Description: "Skep cluster" },
+    Endpoints: { docker: { Host: host, SkipTLSVerify: false } },
+  };
+  await mkdir(folder, { recursive: true });
+  await writeFileAtomic(join(folder, "meta.json"), JSON.stringify(meta), 0o644);
+}
+
+function folderOf(part: "meta" | "tls", name: string, env: NodeJS.ProcessEnv): string {
+  const id = createHash("sha256").update(name).digest("hex");
+  return join(configFolder(env), "contexts", part, id);
+}
+
 function configFolder(env: NodeJS.ProcessEnv): string {
-  return env["DOCKER_CONFIG"] ?? join(homedir(), ".docker");
+  return env["DOCKER_CONFIG"] || join(homedir(), ".docker");
 }
 
 function readJson(path: string): unknown {

@@ -7,6 +7,7 @@ import { SKEP_VERSION } from "../shared/domain/version.ts";
 import { registerCluster } from "./commands/cluster.ts";
 import { registerBackup } from "./commands/cluster-backup.ts";
 import { registerClusterName } from "./commands/cluster-name.ts";
+import { registerContext } from "./commands/context.ts";
 import { registerExec } from "./commands/exec.ts";
 import { registerFiles } from "./commands/file.ts";
 import { registerForward } from "./commands/forward.ts";
@@ -24,7 +25,6 @@ import { registerUi } from "./commands/ui.ts";
 import { registerUpdate } from "./commands/update.ts";
 import { registerCompletion } from "./completion/command.ts";
 import type { CliContext } from "./context.ts";
-import type { DockerEndpoint } from "./docker-context.ts";
 import { CliError, EXIT } from "./exit.ts";
 import { registerScale } from "./features/autoscale/command.ts";
 import { registerCron } from "./features/cron/command.ts";
@@ -33,15 +33,12 @@ import { registerNotify } from "./features/notify/command.ts";
 import { registerPlan } from "./features/plan/command.ts";
 import { registerStatus } from "./features/problems/command.ts";
 import { registerRebalance } from "./features/rebalance/command.ts";
+import { registerSetup } from "./features/setup/command.ts";
 import { registerHttp } from "./features/sites/command.ts";
 import { registerStack } from "./features/stacks/command.ts";
 import { registerVolume } from "./features/volumes/command.ts";
 import { registerLocal } from "./local/command.ts";
 import { registerLogs } from "./logs/command.ts";
-
-export interface GlobalOptions extends Partial<DockerEndpoint> {
-  readonly context?: string;
-}
 
 type Register = (program: Command, context: CliContext) => void;
 
@@ -61,6 +58,8 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
     registerUi,
   ],
   "Cluster:": [
+    registerSetup,
+    registerContext,
     registerCluster,
     registerClusterName,
     registerLogLimit,

@@ -1,6 +1,6 @@
 /** The `skep` command, a client of skepd's Docker API. */
 
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ConnectionOptions, createSecureContext } from "node:tls";
 import { type Command, CommanderError } from "commander";
@@ -8,46 +8,26 @@ import { escapedLine, plainText } from "../shared/util/plain-text.ts";
 import { ApiClient, targetFrom } from "./api-client.ts";
 import { paint, paintTable, paintWarning } from "./colour.ts";
 import type { CliContext } from "./context.ts";
+import type { DockerEndpoint } from "./docker-context.ts";
 import {
-  currentContext,
-  DOCKERS_DEFAULT,
-  type DockerEndpoint,
-  readContext,
-  SKEPD_SOCKET,
-} from "./docker-context.ts";
+  type Choice,
+  choiceText,
+  chooseEndpoint,
+  type GlobalOptions,
+  isRemote,
+} from "./endpoint.ts";
 import { explainRefusal } from "./errors/explain-driver.ts";
 import { asCliError, CliError, EXIT, isBrokenOff, RefusalError } from "./exit.ts";
-import { type GlobalOptions, programFor } from "./program.ts";
+import { programFor } from "./program.ts";
 
 /**
- * Flags go first, then the environment, then this machine's skepd. Where there is none, skep goes
- * where docker goes.
+ * Skep's TLS flags have docker's names. Over ssh, docker uses skep's tunnel: its own way needs
+ * docker 24 here, a docker CLI there, a login for each connection and a shell that prints nothing.
  */
-function endpointOf(options: GlobalOptions): DockerEndpoint {
-  const endpoint = chosenEndpoint(options);
-  // docker would go to the engine there.
-  const host = endpoint.host.replace(/^(ssh:\/\/[^/]+)\/?$/, `$1${SKEPD_SOCKET}`);
-  return { ...endpoint, host };
-}
-
-function chosenEndpoint({ context, ...flags }: GlobalOptions): DockerEndpoint {
-  const env = process.env;
-  if (context !== undefined) return { ...readContext(context, env), ...flags };
-  const host = flags.host ?? env["SKEP_HOST"] ?? env["DOCKER_HOST"];
-  if (host !== undefined) return { ...flags, host };
-  const isHere = existsSync(SKEPD_SOCKET);
-  const name = env["DOCKER_CONTEXT"] || (isHere ? DOCKERS_DEFAULT : currentContext(env));
-  return { ...readContext(name, env), ...flags };
-}
-
-function clientFor(options: GlobalOptions): ApiClient {
-  const endpoint = endpointOf(options);
-  return new ApiClient(targetFrom(endpoint.host, tlsFrom(endpoint)));
-}
-
-/** Skep's TLS flags have docker's names. */
-function dockerFlagsFrom(options: GlobalOptions): readonly string[] {
-  return Object.entries(endpointOf(options)).map(([name, value]) => `--${name}=${value}`);
+async function dockerFlagsOf(endpoint: DockerEndpoint, api: ApiClient): Promise<readonly string[]> {
+  const { tunnel } = api.target;
+  if (tunnel !== undefined) return [`--host=unix://${await tunnel()}`];
+  return Object.entries(endpoint).map(([name, value]) => `--${name}=${value}`);
 }
 
 function tlsFrom(options: DockerEndpoint): ConnectionOptions | undefined {
@@ -83,12 +63,24 @@ function contextFor(
   finishFirst: () => void,
 ): CliContext {
   let client: ApiClient | undefined;
+  let notice: string | undefined;
+  const choice = (): Choice => chooseEndpoint(options(), process.env);
+  const nameCluster = (): void => {
+    if (notice !== undefined) process.stderr.write(`${escapedLine(notice)}\n`);
+    notice = undefined;
+  };
+  const api = (): ApiClient => {
+    if (client !== undefined) return client;
+    const chosen = choice();
+    const { endpoint } = chosen;
+    client = new ApiClient(targetFrom(endpoint.host, tlsFrom(endpoint)), nameCluster);
+    if (isRemote(endpoint)) notice = `Cluster: ${choiceText(chosen)}`;
+    return client;
+  };
   return {
-    api: () => {
-      client ??= clientFor(options());
-      return client;
-    },
-    dockerFlags: () => dockerFlagsFrom(options()),
+    api,
+    dockerFlags: () => dockerFlagsOf(choice().endpoint, api()),
+    nameCluster,
     write: (text) => {
       const plain = process.stdout.isTTY ? plainText(text) : text;
       process.stdout.write(hasColours(process.stdout) ? paintTable(plain) : plain);

@@ -15,18 +15,36 @@ export interface SshAddress {
   readonly socketPath: string;
 }
 
-/** Starts ssh with the first connection. It ends with this process, however that ends. */
-export function connectOverSsh(address: SshAddress): () => Promise<Socket> {
+/** A socket's path has at most 104 bytes on macOS, and ssh adds 17 to that of a shared connection. */
+const MAX_TEMP_PATH = 60;
+const OPTIONS = [
+  "ExitOnForwardFailure=yes",
+  "ConnectTimeout=30",
+  "ServerAliveInterval=15",
+  "RemoteCommand=none",
+];
+
+/** Starts ssh at the first call. It ends with this process, however that ends. */
+export function tunnelOverSsh(address: SshAddress): () => Promise<string> {
   let tunnel: Promise<string> | undefined;
   const forget = (): void => {
     tunnel = undefined;
   };
-  return async () => {
+  return () => {
     tunnel ??= openTunnel(address, forget);
-    const socket = connect(await tunnel);
-    await once(socket, "connect");
-    return socket;
+    return tunnel;
   };
+}
+
+export async function connectThrough(tunnel: () => Promise<string>): Promise<Socket> {
+  const socket = connect(await tunnel());
+  await once(socket, "connect");
+  return socket;
+}
+
+/** Makes a folder that only the user can open. Its path leaves room for a socket's name. */
+export function makeSocketFolder(): string {
+  return mkdtempSync(join(tmpdir().length > MAX_TEMP_PATH ? "/tmp" : tmpdir(), "skep-ssh-"));
 }
 
 /** @returns the local socket that leads to skepd's */
@@ -34,13 +52,12 @@ async function openTunnel(
   { host, port, socketPath }: SshAddress,
   onClosed: () => void,
 ): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), "skep-ssh-"));
+  const folder = makeSocketFolder();
   const path = join(folder, "api.sock");
-  const options = ["ExitOnForwardFailure=yes", "ConnectTimeout=30", "ServerAliveInterval=15"];
   const child = spawn(
     "ssh",
     [
-      ...options.flatMap((option) => ["-o", option]),
+      ...OPTIONS.flatMap((option) => ["-o", option]),
       ...(port === undefined ? [] : ["-p", port]),
       ...["-T", "-L", `${path}:${socketPath}`, "--", host],
       // Says when the tunnel is open, and ends with its input, so with this process.

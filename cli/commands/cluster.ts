@@ -1,4 +1,5 @@
 /** Commands for a machine's membership in a cluster. */
+import { text as readText } from "node:stream/consumers";
 import type { Command } from "commander";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import type { CliContext } from "../context.ts";
@@ -161,11 +162,12 @@ function initBody(options: InitOptions): object {
 function registerJoin(program: Command, context: CliContext): void {
   withAddresses(program.command("join").description("Join this machine to a cluster"))
     .argument("<address>", "host:port of a manager")
-    .requiredOption("--token <token>", "The token that `skep join-token` shows on a manager")
+    .requiredOption("--token <token>", "What `skep join-token` shows; - reads standard input")
     .action(async (address: string, options: AddressOptions & { token: string }) => {
+      const token = options.token === "-" ? (await readText(process.stdin)).trim() : options.token;
       await context.api().call("/swarm/join", {
         method: "POST",
-        body: { ...addressesOf(options), RemoteAddrs: [address], JoinToken: options.token },
+        body: { ...addressesOf(options), RemoteAddrs: [address], JoinToken: token },
       });
       const info = await context.api().call<Info>("/info");
       const role = info.Swarm.ControlAvailable ? "manager" : "worker";

@@ -6,6 +6,7 @@ import { escapedLine } from "../../shared/util/plain-text.ts";
 import type { CliContext, ListOptions } from "../context.ts";
 import { gather } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
+import { registerNodeAdd } from "../features/setup/command.ts";
 import { capital, type OutputRow } from "../output.ts";
 import { parsePairs } from "../units.ts";
 import type { ApiNode } from "./api-types.ts";
@@ -40,6 +41,7 @@ export function registerNode(program: Command, context: CliContext): void {
   addTasks(node, context, async (name: string) => [`node=${(await getNode(context, name)).ID}`])
     .description("List a node's tasks")
     .argument("[node]", "id or hostname", "self");
+  registerNodeAdd(node, context);
   registerUpdates(node, context);
   addRemove(node, context, "/nodes")
     .description("Remove nodes that have left")

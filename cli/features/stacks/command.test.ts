@@ -28,7 +28,7 @@ afterEach(() => {
 test("a deployment that is interrupted takes no further step", async () => {
   const interrupt = new AbortController();
   const program = new Command().exitOverride();
-  const context = { dockerFlags: () => [], signal: interrupt.signal } as Partial<CliContext>;
+  const context = { signal: interrupt.signal } as Partial<CliContext>;
   registerStack(program, context as CliContext);
   const deployed = program.parseAsync(["stack", "deploy", "shop"], { from: "user" });
   const ended = expect(deployed).rejects.toThrow("interrupted");
@@ -36,7 +36,7 @@ test("a deployment that is interrupted takes no further step", async () => {
   interrupt.abort();
   await ended;
   expect(readFileSync(join(folder, "calls"), "utf8").trim().split("\n")).toEqual([
-    "compose version",
-    "compose --project-name shop config --format json",
+    "--host=unix:///run/skep/skep.sock compose version",
+    "--host=unix:///run/skep/skep.sock compose --project-name shop config --format json",
   ]);
 });

@@ -1,9 +1,9 @@
 /** Logs in to machines: in parallel where nothing must be asked, and otherwise one at a time. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { type CliContext, warn } from "../../../context.ts";
+import { makeSocketFolder } from "../../../ssh-tunnel.ts";
 import type { MachineAddress } from "./address.ts";
 import { loginFailure, needsTerminal } from "./login-failures.ts";
 import { type Machine, MachineError } from "./machine.ts";
@@ -15,8 +15,6 @@ export interface LoginOptions {
 }
 
 const PASSWORD_TRIES = 3;
-/** A socket's path has at most 104 bytes on macOS, and ssh adds 17 to the one that it is given. */
-const MAX_TEMP_PATH = 60;
 
 export function withLoginOptions(command: Command): Command {
   return command.option(
@@ -36,9 +34,7 @@ export async function withMachines<Result>(
   use: (machines: readonly (Machine | MachineError)[]) => Promise<Result>,
 ): Promise<Result> {
   const given = sudoPasswordFile === undefined ? undefined : await readPassword(sudoPasswordFile);
-  const folder = mkdtempSync(
-    join(tmpdir().length > MAX_TEMP_PATH ? "/tmp" : tmpdir(), "skep-ssh-"),
-  );
+  const folder = makeSocketFolder();
   const machines = addresses.map(
     (address, at) => new SshMachine(address, join(folder, String(at)), context.signal),
   );

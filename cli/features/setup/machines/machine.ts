@@ -38,11 +38,13 @@ export interface Machine {
 
 /** Says why one machine can't be used, and what to do. */
 export class MachineError extends CliError {
+  readonly address: MachineAddress;
   /** The message without the machine's address. */
   readonly reason: string;
 
   constructor(address: MachineAddress, reason: string) {
     super(EXIT.failed, `${address.text}: ${reason}`);
+    this.address = address;
     this.reason = reason;
   }
 }

@@ -30,6 +30,7 @@ const OPTIONS = [
   "LogLevel=INFO",
 ];
 const CONNECTED = "skep-is-connected";
+const HOLD = `exec /bin/sh -c 'echo ${CONNECTED} >&2; exec cat'`;
 const SSH_FAILED = 255;
 const TIMEOUT_MS = 60_000;
 /** A person may have to look up a fingerprint. */
@@ -70,10 +71,12 @@ export class SshMachine implements Machine {
 
   /** Opens the shared connection, which ends with this process, however that ends. */
   async connect(mayAsk: boolean): Promise<Login> {
-    const child = this.#spawn("yes", `echo ${CONNECTED}; exec cat`, mayAsk);
-    const stderr = collect(child.stderr);
+    const child = this.#spawn("yes", HOLD, mayAsk);
+    let stderr = (): string => "";
     const connected = new Promise<boolean>((resolve, reject) => {
-      collect(child.stdout, (line) => line.endsWith(CONNECTED) && resolve(true));
+      // The word follows ssh's own warnings on the same stream.
+      stderr = collect(child.stderr, (line) => line.endsWith(CONNECTED) && resolve(true));
+      child.stdout.resume();
       child.once("close", () => resolve(false)).once("error", () => reject(noSsh()));
     });
     const timeoutMs = mayAsk ? PROMPT_TIMEOUT_MS : TIMEOUT_MS;

@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 import { text as readText } from "node:stream/consumers";
 import type { CliContext } from "../../../context.ts";
+import { SKEPD_SOCKET } from "../../../docker-context.ts";
 import { CliError, EXIT } from "../../../exit.ts";
 
 export const MISSING = "this needs the docker CLI with its compose plugin (docker-compose-plugin)";
@@ -11,6 +12,8 @@ export interface Run {
   readonly env?: NodeJS.ProcessEnv;
   /** The user sees its output as it comes. */
   readonly shown?: boolean;
+  /** The command talks to skepd. Others must work while the cluster can't be reached. */
+  readonly usesEngine?: boolean;
   /** Instead of what docker says. */
   readonly failure?: string;
   /** Follows what docker says of a failure. */
@@ -21,11 +24,13 @@ export interface Run {
 export async function runDocker(
   context: CliContext,
   args: readonly string[],
-  { input = "", env, shown = false, failure, nextStep = "" }: Run = {},
+  { input = "", env, shown = false, usesEngine = false, failure, nextStep = "" }: Run = {},
 ): Promise<string> {
   const { signal } = context;
   const output = shown ? "inherit" : "pipe";
-  const child = spawn("docker", [...context.dockerFlags(), ...args], {
+  // Without a host, docker would use its current context, which may be broken or another cluster.
+  const flags = usesEngine ? await context.dockerFlags() : [`--host=unix://${SKEPD_SOCKET}`];
+  const child = spawn("docker", [...flags, ...args], {
     stdio: ["pipe", output, output],
     env,
     signal,

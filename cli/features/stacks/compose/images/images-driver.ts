@@ -57,7 +57,7 @@ export async function buildImages(resolved: ResolvedProject): Promise<void> {
   // With the containerd image store, attestations give each build another id, and every deploy
   // would replace the tasks.
   const env = { BUILDX_NO_DEFAULT_ATTESTATIONS: "1", ...process.env };
-  await resolved.compose(["build", ...names], { shown: true, env });
+  await resolved.compose(["build", ...names], { shown: true, usesEngine: true, env });
 }
 
 export async function nameImages(

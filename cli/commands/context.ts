@@ -1,0 +1,52 @@
+/** `skep context` shows and chooses the cluster that commands go to. */
+import type { Command } from "commander";
+import { type CliContext, warn } from "../context.ts";
+import { readContext } from "../docker-context.ts";
+import { choiceText, chooseEndpoint, type GlobalOptions, SKEPS_DEFAULT } from "../endpoint.ts";
+import { readKnownClusters, updateKnownClusters } from "../known-clusters.ts";
+import { factLines } from "../output.ts";
+
+export function registerContext(program: Command, context: CliContext): void {
+  const { env } = process;
+  const show = (): void => {
+    const choice = chooseEndpoint(program.opts<GlobalOptions>(), env);
+    context.write(
+      factLines(11, [
+        ["Cluster", choiceText(choice)],
+        ["Chosen by", choice.source],
+        ["Default", readKnownClusters(env).default ?? "none"],
+      ]),
+    );
+  };
+  const command = program
+    .command("context")
+    .description("Show or choose the cluster that skep talks to; docker's own choice stays");
+  command
+    .command("show", { isDefault: true })
+    .description("Show the cluster that skep talks to, and why")
+    .action(show);
+  command
+    .command("use")
+    .description("Make one of docker's contexts the default of skep")
+    .argument("<name>")
+    .action(async (name: string) => {
+      readContext(name, env);
+      await updateKnownClusters(env, (known) => ({ ...known, default: name }));
+      context.write(`${name}\n`);
+      warnIfOverridden(context, name);
+    });
+  command
+    .command("clear")
+    .description("Forget skep's default, so that docker's current context applies again")
+    .action(async () => {
+      await updateKnownClusters(env, (known) => ({ ...known, default: undefined }));
+      show();
+    });
+}
+
+/** Warns if a plain `skep` does not go to its default, which is the context `name`. */
+export function warnIfOverridden(context: CliContext, name: string): void {
+  const choice = chooseEndpoint({}, process.env);
+  if (choice.source === SKEPS_DEFAULT || choice.context === name) return;
+  warn(context, `${choice.source} overrides skep's default here. Use \`skep --context ${name}\``);
+}

@@ -1,0 +1,92 @@
+/** Writes the docker context of a cluster on this computer, and makes it skep's default. */
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { ApiClient, targetFrom } from "../../api-client.ts";
+import { warnIfOverridden } from "../../commands/context.ts";
+import { type CliContext, warn } from "../../context.ts";
+import { contextHosts, writeContext } from "../../docker-context.ts";
+import { CliError, EXIT } from "../../exit.ts";
+import { readKnownClusters, updateKnownClusters } from "../../known-clusters.ts";
+import { chooseContext } from "./plan/context-name.ts";
+import type { MachinePlan, Plan } from "./plan/plan.ts";
+
+export interface LocalContext {
+  /** What will change here, if anything does. */
+  readonly text: string | undefined;
+  /** Writes the context as soon as its manager is ready. */
+  onNode(login: string): Promise<void>;
+  /** Tries the context, and returns a line on how to use it. */
+  check(): Promise<string>;
+}
+
+/** Older ones refuse a path in an ssh address. */
+const OLDEST_DOCKER = 24;
+
+export function localContextOf(context: CliContext, plan: Plan, wanted?: string): LocalContext {
+  const { env } = process;
+  const hasCli = ({ facts, packages }: MachinePlan): boolean =>
+    facts.hasDockerCli || packages.includes("docker.io");
+  const managers = plan.machines
+    .filter(({ isManager }) => isManager)
+    .toSorted((a, b) => Number(hasCli(b)) - Number(hasCli(a)));
+  const chosen = chooseContext(managers, contextHosts(env), wanted);
+  const manager = managers.find(({ login }) => login === chosen?.login);
+  if (chosen === undefined || manager === undefined) {
+    const message = `--name: docker has a context "${wanted}" that leads elsewhere`;
+    throw new CliError(EXIT.usage, `${message}. Choose another name, or remove that context`);
+  }
+  const { name, host, exists } = chosen;
+  const known = readKnownClusters(env);
+  // A second run for another cluster leaves the default where the operator has put it.
+  const isKnown = Object.hasOwn(known.machines, manager.facts.membership?.nodeId ?? "");
+  const becomesDefault = known.default !== name && (!exists || !isKnown);
+  const steps = [
+    !exists && `gets the docker context "${name}", which leads to ${manager.login}`,
+    becomesDefault &&
+      `makes "${name}" the default of skep${known.default ? `, instead of "${known.default}"` : ""}`,
+  ].filter(Boolean);
+  return {
+    text: steps.length === 0 ? undefined : `This computer ${steps.join(", and ")}.\n`,
+    onNode: async (login) => {
+      if (login !== manager.login) return;
+      if (!exists) await writeContext(name, host, env);
+      if (becomesDefault) await updateKnownClusters(env, (one) => ({ ...one, default: name }));
+    },
+    check: async () => {
+      await tryContext(context, name, host);
+      const isDefault = becomesDefault || known.default === name;
+      if (isDefault) warnIfOverridden(context, name);
+      if (!hasCli(manager))
+        warn(context, `\`docker --context ${name}\` needs a docker CLI on ${manager.login}`);
+      await warnOfOldDocker(context);
+      const skep = isDefault ? "skep" : `skep --context ${name}`;
+      return `Try \`${skep} status\`, or \`docker --context ${name} node ls\`.\n`;
+    },
+  };
+}
+
+/** Logs in again, as later commands will: without sudo, and with the user's new group. */
+async function tryContext({ signal }: CliContext, name: string, host: string): Promise<void> {
+  try {
+    await new ApiClient(targetFrom(host)).call("/_ping", { signal });
+  } catch (error) {
+    if (!(error instanceof CliError) || error.exitCode === EXIT.interrupted) throw error;
+    throw new CliError(
+      EXIT.failed,
+      `the cluster runs, but the context "${name}" does not reach it: ${error.message}\n` +
+        "Its sshd must allow forwarding (AllowTcpForwarding, AllowStreamLocalForwarding). " +
+        "If ssh keeps a connection to it open (ControlPersist), end that with `ssh -O exit`.",
+    );
+  }
+}
+
+async function warnOfOldDocker(context: CliContext): Promise<void> {
+  const { stdout } = await promisify(execFile)("docker", ["--version"], { timeout: 10_000 }).catch(
+    // Without a docker CLI, only Compose files are out of reach, and `skep up` says so.
+    () => ({ stdout: "" }),
+  );
+  const [, version = ""] = /^Docker version (\d+\.\d+)/.exec(stdout) ?? [];
+  if (!(Number.parseInt(version, 10) < OLDEST_DOCKER)) return;
+  const needs = `\`docker --context\` needs version ${OLDEST_DOCKER} or later for this context`;
+  warn(context, `${needs}, and this computer has ${version}. skep works with any version`);
+}

@@ -1,0 +1,113 @@
+/** Founds a cluster and joins machines to it through skepd's API, so no process list shows a token. */
+import { systemClock } from "../../../shared/node/clock.ts";
+import { sleep } from "../../../shared/node/sleep.ts";
+import type { ApiClient } from "../../api-client.ts";
+import type { ApiNode } from "../../commands/api-types.ts";
+import type { Finding } from "../../commands/network.ts";
+import type { CliContext } from "../../context.ts";
+import { CliError, EXIT } from "../../exit.ts";
+import { CONTROL_PORT } from "../../local/plan.ts";
+import { type Machine, MachineError } from "./machines/machine.ts";
+import type { MachinePlan, Plan } from "./plan/plan.ts";
+import { type ApiSwarm, clusterNode, readCluster } from "./survey/facts-driver.ts";
+import type { ClusterNode } from "./survey/survey.ts";
+
+const READY_TIMEOUT_MS = 120_000;
+/** New nodes need a moment to learn of each other, and of each other's keys. */
+const DOCTOR_TIMEOUT_MS = 45_000;
+const DOCTOR_ANSWER_MS = 120_000;
+const POLL_MS = 500;
+
+interface Info {
+  readonly Swarm: { readonly NodeID: string; readonly Error: string };
+}
+
+function addressesOf({ ip }: MachinePlan): object {
+  const any = ip.includes(":") ? "[::]" : "0.0.0.0";
+  return { ListenAddr: `${any}:${CONTROL_PORT}`, AdvertiseAddr: ip };
+}
+
+export async function foundCluster(
+  { signal }: CliContext,
+  machine: Machine,
+  own: MachinePlan,
+  { isEncrypted, pool }: Plan,
+): Promise<void> {
+  const body = {
+    ...addressesOf(own),
+    ...(pool !== undefined && { DefaultAddrPool: [pool] }),
+    Spec: isEncrypted ? { NetworkDefaults: { Encrypted: true } } : {},
+  };
+  await machine.api.call("/swarm/init", { method: "POST", body, signal });
+}
+
+export async function joinCluster(
+  { signal }: CliContext,
+  machine: Machine,
+  own: MachinePlan,
+  manager: ApiClient,
+): Promise<void> {
+  const [{ JoinTokens }, { managerAddresses }] = await Promise.all([
+    manager.call<ApiSwarm>("/swarm", { signal }),
+    readCluster(manager, signal),
+  ]);
+  const JoinToken = own.isManager ? JoinTokens.Manager : JoinTokens.Worker;
+  const body = { ...addressesOf(own), RemoteAddrs: managerAddresses, JoinToken };
+  await machine.api
+    .call("/swarm/join", { method: "POST", body, signal })
+    .catch((error: unknown) => {
+      // A slow join goes on in the background, and `awaitNode` waits for it.
+      if (!(error instanceof CliError) || error.exitCode !== EXIT.notConverged) throw error;
+    });
+}
+
+/** Resolves when the managers see the machine's node as ready, and a manager as reachable. */
+export async function awaitNode(
+  context: CliContext,
+  machine: Machine,
+  manager: ApiClient,
+): Promise<ClusterNode> {
+  const { signal } = context;
+  const deadline = context.now() + READY_TIMEOUT_MS;
+  for (let id = ""; ; await sleep(systemClock, POLL_MS, signal)) {
+    let cause = "";
+    try {
+      if (id === "") {
+        ({ NodeID: id, Error: cause } = (await machine.api.call<Info>("/info", { signal })).Swarm);
+      }
+      const nodes = await manager.call<readonly ApiNode[]>("/nodes", { signal });
+      const node = nodes.map(clusterNode).find((one) => one.id === id);
+      if (node?.isReady === true) return node;
+    } catch (error) {
+      // The managers may elect a leader, or a restarted one may not answer yet.
+      if (!(error instanceof CliError) || error.exitCode !== EXIT.unavailable) throw error;
+      cause = error.message;
+    }
+    if (context.now() < deadline) continue;
+    const reason = `its node is not ready after ${READY_TIMEOUT_MS / 1000} s${cause && ` (${cause})`}`;
+    throw new MachineError(machine.address, `${reason}. See \`journalctl -u skepd\` there`);
+  }
+}
+
+/**
+ * Returns what the machine's doctor finds wrong. To the doctor a silent peer without tasks is only a
+ * warning, because it may be off. Of a node that is ready, it is a problem.
+ */
+export async function askDoctor(
+  context: CliContext,
+  machine: Machine,
+  nodes: readonly ClusterNode[],
+): Promise<readonly Finding[]> {
+  const { signal } = context;
+  const peers = new Set(nodes.flatMap(({ name, isReady }) => (isReady ? `peer ${name}` : [])));
+  const deadline = context.now() + DOCTOR_TIMEOUT_MS;
+  for (; ; await sleep(systemClock, POLL_MS, signal)) {
+    const options = { signal, timeoutMs: DOCTOR_ANSWER_MS };
+    const all = await machine.api.call<readonly Finding[]>("/skep/v1/network/doctor", options);
+    const findings = all
+      .filter(({ level }) => level !== "ok")
+      .map((one): Finding => (peers.has(one.subject) ? { ...one, level: "problem" } : one));
+    const isWell = findings.every(({ level }) => level !== "problem");
+    if (isWell || context.now() >= deadline) return findings;
+  }
+}

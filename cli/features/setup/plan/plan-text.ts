@@ -1,0 +1,73 @@
+/** Words a plan for the operator. */
+import { joinLines, table } from "../../../output.ts";
+import { systemText } from "./checks.ts";
+import type { MachinePlan, Plan } from "./plan.ts";
+
+const COLUMNS = {
+  login: "MACHINE",
+  name: "NAME",
+  system: "SYSTEM",
+  ip: "ADDRESS",
+  role: "ROLE",
+  steps: "STEPS",
+};
+
+export function planText(plan: Plan): string {
+  const rows = plan.machines.map((machine) => ({
+    login: machine.login,
+    name: machine.facts.name,
+    system: `${systemText(machine.facts)}, ${machine.facts.system.architecture}`,
+    ip: machine.ip,
+    role: machine.isManager ? "manager" : "worker",
+    steps: stepsOf(machine, plan.version).join(", ") || "none",
+  }));
+  const names = plan.cluster?.nodes.map(({ name }) => name).toSorted();
+  const sentences = [
+    names && `The cluster exists already, with ${names.join(", ")}.`,
+    networkText(plan),
+    plan.pool &&
+      `Networks get their subnets from ${plan.pool}, because the machines use parts of 10.0.0.0/8.`,
+  ];
+  return `${table(rows, COLUMNS)}\n${joinLines(sentences.filter((text) => text !== undefined))}`;
+}
+
+function stepsOf(machine: MachinePlan, version: string): readonly string[] {
+  const { installsSkep, packages, startsPodman, grantsSocket, entry, facts } = machine;
+  const installed = [...(installsSkep ? [`Skep ${version}`] : []), ...packages];
+  return [
+    installed.length > 0 && `install ${installed.join(" + ")}`,
+    startsPodman && "start Podman's socket",
+    grantsSocket && `let ${facts.user} use skepd without sudo`,
+    entry === "init" && "create the cluster",
+    entry === "join" && "join",
+  ].filter((step) => typeof step === "string");
+}
+
+function networkText({ isPrivate, isEncrypted }: Plan): string {
+  if (isPrivate) {
+    return `The machines use a private network${isEncrypted ? ", and all networks are encrypted" : ""}.`;
+  }
+  const result = isEncrypted ? "so all networks are encrypted" : "and networks are not encrypted";
+  return `The machines use public addresses, ${result}.`;
+}
+
+export function firewallText({ firewall: { ips, ports } }: Plan): string {
+  const numbers = (protocol: string): string =>
+    ports.flatMap((port) => (port.endsWith(protocol) ? Number.parseInt(port, 10) : [])).join(",");
+  return joinLines([
+    "Skep changes no firewall. If the machines or their provider have one, it must allow",
+    `  ${ports.join(", ")} from ${ips.join(", ")}`,
+    "  80/tcp, 443/tcp from everywhere, for sites",
+    "With ufw, run on each machine:",
+    `  for ip in ${ips.join(" ")}; do`,
+    ...["tcp", "udp"].map(
+      (one) => `    ufw allow proto ${one} from $ip to any port ${numbers(one)}`,
+    ),
+    "  done",
+    "  ufw allow 80,443/tcp",
+  ]);
+}
+
+export function count(number: number, noun: string): string {
+  return `${number} ${noun}${number === 1 ? "" : "s"}`;
+}

@@ -1,0 +1,216 @@
+/**
+ * Plans the difference between what the machines are and what they should be. So a second run has no
+ * steps, and a run after an interruption has those that are left.
+ */
+import { levelOfVersion, releasesWith } from "../../../../shared/domain/feature-level.ts";
+import { formatCidr, type IpNetwork } from "../../../../shared/util/ip.ts";
+import type { Facts } from "../survey/facts.ts";
+import { type ClusterFacts, nodeOf, type Probe, type Surveyed } from "../survey/survey.ts";
+import { chooseAddresses, choosePool, isPrivate, isWithin } from "./network.ts";
+import { closedPorts, type Ports, portsOf } from "./ports.ts";
+
+export interface Wanted {
+  /** Of the whole cluster. By default three, or one for fewer than three machines. */
+  readonly managers?: number | undefined;
+  /** Of all new machines. It overrides `managers`. */
+  readonly role?: "manager" | "worker" | undefined;
+  readonly network?: IpNetwork | undefined;
+  /** By default, a cluster on public addresses is encrypted. */
+  readonly encrypt?: boolean | undefined;
+  /** Of Skep, for new machines. */
+  readonly version: string;
+}
+
+export interface MachinePlan extends Surveyed {
+  readonly ip: string;
+  readonly isManager: boolean;
+  readonly ports: Ports;
+  readonly entry: "init" | "join" | "none";
+  readonly installsSkep: boolean;
+  /** The distribution's packages to install. */
+  readonly packages: readonly string[];
+  readonly startsPodman: boolean;
+  /** The login gets access to skepd's socket, which a context needs. */
+  readonly grantsSocket: boolean;
+}
+
+export interface Plan {
+  /** In the operator's order. A new cluster's first machine founds it. */
+  readonly machines: readonly MachinePlan[];
+  readonly cluster: ClusterFacts | undefined;
+  readonly version: string;
+  readonly isPrivate: boolean;
+  readonly isEncrypted: boolean;
+  /** Of a new cluster, unless the default will do. */
+  readonly pool: string | undefined;
+  /** The machines that are left out, by login. */
+  readonly refusals: ReadonlyMap<string, string>;
+  readonly warnings: readonly string[];
+  /** What the firewalls must let through, also for machines that are left out. */
+  readonly firewall: { readonly ips: readonly string[]; readonly ports: readonly string[] };
+}
+
+const DEFAULT_MANAGERS = 3;
+const ENCRYPTION_LEVEL = 4;
+
+export function hasSteps({ entry, grantsSocket }: MachinePlan): boolean {
+  return entry !== "none" || grantsSocket;
+}
+
+/** Leaves out the machines that the others can't work with, and plans again for the rest. */
+export function planSetup(
+  machines: readonly Surveyed[],
+  cluster: ClusterFacts | undefined,
+  probes: readonly Probe[],
+  wanted: Wanted,
+): Plan {
+  const plan = planAll(machines, cluster, probes, wanted);
+  if (plan.refusals.size === 0) return plan;
+  const usable = machines.filter(({ login }) => !plan.refusals.has(login));
+  const rest = planSetup(usable, cluster, probes, wanted);
+  const refusals = new Map([...plan.refusals, ...rest.refusals]);
+  return { ...rest, refusals, firewall: plan.firewall };
+}
+
+function planAll(
+  all: readonly Surveyed[],
+  cluster: ClusterFacts | undefined,
+  probes: readonly Probe[],
+  wanted: Wanted,
+): Plan {
+  const { network, version } = wanted;
+  const refusals = new Map<string, string>();
+  const newcomers = all.flatMap((machine) => {
+    if (nodeOf(machine, cluster) !== undefined) return [];
+    const { login, facts } = machine;
+    const addresses = facts.addresses.filter(({ ip }) => !network || isWithin(network, ip));
+    if (addresses.length > 0 || network === undefined)
+      return { login, facts: { ...facts, addresses } };
+    const own = facts.addresses.map(({ ip }) => ip).join(", ");
+    refusals.set(
+      login,
+      `it has no address in ${formatCidr(network)}, only ${own}. Correct --network`,
+    );
+    return [];
+  });
+  const near = cluster?.nodes.find(({ isManager }) => isManager)?.ip;
+  const addresses = chooseAddresses(newcomers, probes, near);
+  const known = (cluster?.nodes ?? []).map(({ ip }) => ip).filter((ip) => ip !== "");
+  const ips = [...new Set([...known, ...addresses.values()])];
+  const arePrivate = ips.every(isPrivate);
+  const isEncrypted = cluster?.isEncrypted ?? wanted.encrypt ?? !arePrivate;
+  const managers = newManagers(newcomers.length, cluster, wanted);
+  const machines = all.flatMap((machine): MachinePlan | readonly [] => {
+    const { login, facts } = machine;
+    const node = nodeOf(machine, cluster);
+    const ip = node?.ip ?? addresses.get(login);
+    if (ip === undefined) return [];
+    const place = newcomers.findIndex((one) => one.login === login);
+    const isManager = node?.isManager ?? place < managers;
+    return {
+      ...machine,
+      ip,
+      isManager,
+      ports: portsOf(facts, cluster),
+      entry: node ? "none" : cluster === undefined && place === 0 ? "init" : "join",
+      installsSkep: !node && facts.skepVersion !== version,
+      packages: node ? [] : packagesFor(facts, isEncrypted),
+      startsPodman: !node && facts.engine === "podman",
+      grantsSocket: isManager && !facts.mayUseSocket,
+    };
+  });
+  const joining = machines.filter(({ entry }) => entry !== "none");
+  for (const machine of joining) {
+    const reason = joinFault(machine, cluster, isEncrypted, wanted);
+    if (reason !== undefined) refusals.set(machine.login, reason);
+  }
+  if (refusals.size === 0) {
+    for (const [login, reason] of closedPorts(joining, probes)) refusals.set(login, reason);
+  }
+  return {
+    machines,
+    cluster,
+    version,
+    isPrivate: arePrivate,
+    isEncrypted,
+    pool: cluster === undefined ? choosePool(newcomers) : undefined,
+    refusals,
+    warnings: cautions(joining, cluster, wanted, !arePrivate && !isEncrypted),
+    firewall: { ips, ports: [...new Set(machines.flatMap(({ ports }) => ports.all))] },
+  };
+}
+
+/** How many of the new machines become managers. An even number adds a risk and no safety. */
+function newManagers(count: number, cluster: ClusterFacts | undefined, wanted: Wanted): number {
+  if (wanted.role !== undefined) return wanted.role === "manager" ? count : 0;
+  const present = cluster?.nodes.filter(({ isManager }) => isManager).length ?? 0;
+  const goal = wanted.managers ?? Math.max(DEFAULT_MANAGERS, present | 1);
+  const possible = Math.min(goal, present + count);
+  return Math.max(0, possible - (1 - (possible % 2)) - present);
+}
+
+function packagesFor(facts: Facts, isEncrypted: boolean): readonly string[] {
+  return [
+    facts.engine === "none" && "docker.io",
+    isEncrypted && !facts.hasWireguardTools && "wireguard-tools",
+    isEncrypted && !facts.hasWireguard && "wireguard-go",
+  ].filter((name) => typeof name === "string");
+}
+
+function joinFault(
+  { ip, facts }: MachinePlan,
+  cluster: ClusterFacts | undefined,
+  isEncrypted: boolean,
+  { version, network }: Wanted,
+): string | undefined {
+  const { skepVersion = "" } = facts;
+  if (skepVersion.localeCompare(version, "en", { numeric: true }) > 0) {
+    return `it has Skep ${skepVersion}, which is newer than ${version}. Use that version's skep, or run \`apt remove skep\` there`;
+  }
+  if (cluster === undefined) {
+    if (!isEncrypted || levelOfVersion(version) >= ENCRYPTION_LEVEL) return undefined;
+    return `Skep ${version} can't encrypt all networks. Use ${releasesWith(ENCRYPTION_LEVEL)}, or add --no-encrypt`;
+  }
+  const versions = new Set(cluster.nodes.flatMap((one) => (one.isManager ? one.version : [])));
+  if (!versions.has(version)) {
+    const theirs = [...versions].join(" and ") || "0.2.0";
+    return `it would get Skep ${version}, but the managers run ${theirs}. Run \`skep upgrade\` first, or give their version with --package`;
+  }
+  const subnet = cluster.subnets.find((one) => isWithin(one, ip));
+  if (subnet !== undefined) {
+    return `its address ${ip} is in ${formatCidr(subnet)}, which a network of the cluster uses. Give the machine another address`;
+  }
+  const wasPrivate = cluster.nodes.every((node) => node.ip === "" || isPrivate(node.ip));
+  if (!wasPrivate || isEncrypted || isPrivate(ip) || network !== undefined) return undefined;
+  return `it has only public addresses, and the cluster sends unencrypted over a private network. Connect the machine to that network, or accept this with --network ${ip}/${ip.includes(":") ? 128 : 32}`;
+}
+
+function cautions(
+  joining: readonly MachinePlan[],
+  cluster: ClusterFacts | undefined,
+  { managers: wanted, version }: Wanted,
+  isExposed: boolean,
+): readonly string[] {
+  const nodes = [...(cluster?.nodes ?? []), ...joining];
+  const managers = nodes.filter(({ isManager }) => isManager).length;
+  const roles = "`skep node promote` and `demote` change roles";
+  const isFew = wanted === undefined && managers === 1 && nodes.length >= DEFAULT_MANAGERS;
+  const isOlder = (one: string): boolean => one.localeCompare(version, "en", { numeric: true }) < 0;
+  const older = cluster?.nodes.filter((node) => node.version !== "" && isOlder(node.version)) ?? [];
+  if (nodes.length === 0) return [];
+  return [
+    wanted !== undefined &&
+      managers !== wanted &&
+      `the number of managers is ${managers}, not ${wanted}. ${roles}`,
+    joining.length > 0 &&
+      managers % 2 === 0 &&
+      `${managers} managers survive no more failures than ${managers - 1}. ${roles}`,
+    joining.length > 0 &&
+      isFew &&
+      `with one manager, no change is possible while it is down. ${roles}`,
+    joining.length > 0 &&
+      isExposed &&
+      "traffic between containers crosses public addresses unencrypted. See `skep network encryption`",
+    older.length > 0 && `some nodes run a version before ${version}. \`skep upgrade\` changes that`,
+  ].filter((text) => typeof text === "string");
+}

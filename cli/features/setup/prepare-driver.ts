@@ -1,0 +1,80 @@
+/** Installs what a machine lacks, and starts its skepd. */
+import type { CliContext } from "../../context.ts";
+import { SKEPD_SOCKET } from "../../docker-context.ts";
+import { installPackages, sendPackage } from "./machines/install-driver.ts";
+import { type Machine, outputOf } from "./machines/machine.ts";
+import { INSTALLED } from "./packages/layout.ts";
+import type { MachinePlan } from "./plan/plan.ts";
+
+const START_TIMEOUT_MS = 300_000;
+
+/**
+ * Settings go into the unit's environment, which leaves the administrator's file as it is. skepd
+ * reads them, the host's name and whether there is an engine only when it starts. Tasks keep running.
+ */
+const START = `set -e
+trap '' HUP PIPE
+setting() {
+  mkdir -p /etc/systemd/system/${INSTALLED.unit}.d
+  printf '[Service]\\nEnvironment=%s=%s\\n' "$2" "$3" > "/etc/systemd/system/${INSTALLED.unit}.d/$1.conf"
+  systemctl daemon-reload
+}
+start() {
+  timeout 200 systemctl restart ${INSTALLED.unit} && return
+  journalctl --unit ${INSTALLED.unit} --lines 3 --output cat >&2
+  exit 1
+}
+if [ -n "$podman" ]; then
+  systemctl --quiet enable --now podman.socket
+  setting engine SKEPD_ENGINE unix:///run/podman/podman.sock
+fi
+if [ -n "$joins" ]; then
+  if [ -n "$docker" ] && systemctl cat docker.service > /dev/null 2>&1; then
+    systemctl --quiet enable --now docker.service
+  fi
+  systemctl --quiet enable ${INSTALLED.unit}
+  start
+fi
+if [ -n "$user" ]; then
+  group=$(stat --format %G ${SKEPD_SOCKET})
+  if [ "$group" = root ]; then
+    group=skep
+    getent group $group > /dev/null || groupadd --system $group
+    setting group SKEPD_GROUP $group
+    start
+  fi
+  gpasswd --add "$user" "$group" > /dev/null
+fi`;
+
+/**
+ * @param file Skep's package, if the plan installs it
+ * @returns the time that apt took, in milliseconds
+ */
+export async function prepareMachine(
+  context: CliContext,
+  machine: Machine,
+  plan: MachinePlan,
+  file: string | undefined,
+  onProgress: (text: string) => void,
+): Promise<number> {
+  const packages = [...plan.packages];
+  if (file !== undefined) {
+    onProgress("sending the package");
+    packages.push(await sendPackage(machine, file));
+  }
+  const sinceMs = context.now();
+  if (packages.length > 0) {
+    // Some providers' images switch recommended packages off, and Skep's features need them.
+    await installPackages(machine, { packages, flags: ["--install-recommends"], onProgress });
+  }
+  const aptMs = context.now() - sinceMs;
+  onProgress("starting skepd");
+  const variables = {
+    joins: plan.entry === "none" ? "" : "yes",
+    docker: ["none", "docker"].includes(plan.facts.engine) ? "yes" : "",
+    podman: plan.startsPodman ? "yes" : "",
+    user: plan.grantsSocket ? (plan.facts.user ?? "") : "",
+  };
+  await outputOf(machine, "cannot start skepd", START, { variables, timeoutMs: START_TIMEOUT_MS });
+  return aptMs;
+}

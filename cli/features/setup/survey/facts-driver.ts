@@ -1,0 +1,86 @@
+/** Asks a machine for its facts, and a manager for those of its cluster. */
+import { execFile } from "node:child_process";
+import { lookup } from "node:dns/promises";
+import { promisify } from "node:util";
+import { DEFAULT_DATA_PATH } from "../../../../shared/domain/network/beside-swarm.ts";
+import type { NetworkSpec, SwarmSpec } from "../../../../shared/domain/spec.ts";
+import { bareHost } from "../../../../shared/util/host-port.ts";
+import { isLoopback, parseCidr, parseIpAddress } from "../../../../shared/util/ip.ts";
+import { parseHostname, plainLine } from "../../../../shared/util/plain-text.ts";
+import type { ApiClient } from "../../../api-client.ts";
+import type { ApiNode } from "../../../commands/api-types.ts";
+import { type CliContext, filtersQuery } from "../../../context.ts";
+import type { MachineAddress } from "../machines/address.ts";
+import { type Machine, outputOf } from "../machines/machine.ts";
+import { FACTS_SCRIPT, type Facts, hostAddress, parseFacts, TIME_LINE } from "./facts.ts";
+import type { ClusterFacts, ClusterNode } from "./survey.ts";
+
+const FACTS_TIMEOUT_MS = 120_000;
+
+export async function readFacts(context: CliContext, machine: Machine): Promise<Facts> {
+  let timeMs: number | undefined;
+  const onLine = (line: string): void => {
+    if (line.startsWith(TIME_LINE)) timeMs ??= context.now();
+  };
+  const options = { onLine, timeoutMs: FACTS_TIMEOUT_MS };
+  const output = await outputOf(machine, "cannot examine it", FACTS_SCRIPT, options);
+  const facts = parseFacts(output, timeMs ?? context.now());
+  const outside = hostAddress(await outsideAddress(machine.address)).filter(
+    (one) => !facts.addresses.some(({ ip }) => ip === one.ip),
+  );
+  return { ...facts, addresses: [...facts.addresses, ...outside] };
+}
+
+/**
+ * The address that ssh connects to. In some clouds a NAT has it, and no device of the machine. It is
+ * empty if only a jump host knows it.
+ */
+async function outsideAddress({ destination }: MachineAddress): Promise<string> {
+  try {
+    const { stdout } = await promisify(execFile)("ssh", ["-G", "--", destination]);
+    if (/^proxy(?:jump|command) /m.test(stdout)) return "";
+    const ip = parseIpAddress((await lookup(/^hostname (.+)$/m.exec(stdout)?.[1] ?? "")).address);
+    return ip === undefined || isLoopback(ip) ? "" : ip;
+  } catch {
+    return "";
+  }
+}
+
+export interface ApiSwarm {
+  readonly Spec: SwarmSpec;
+  readonly DataPathPort?: number;
+  readonly JoinTokens: Readonly<Record<"Worker" | "Manager", string>>;
+}
+
+export async function readCluster(api: ApiClient, signal: AbortSignal): Promise<ClusterFacts> {
+  const query = { filters: filtersQuery(["scope=swarm"]) };
+  const [swarm, nodes, networks] = await Promise.all([
+    api.call<ApiSwarm>("/swarm", { signal }),
+    api.call<readonly ApiNode[]>("/nodes", { signal }),
+    api.call<readonly NetworkSpec[]>("/networks", { query, signal }),
+  ]);
+  return {
+    nodes: nodes.map(clusterNode),
+    managerAddresses: nodes.flatMap(({ ManagerStatus: status }) =>
+      status?.Reachability === "reachable" ? status.Addr : [],
+    ),
+    isEncrypted: swarm.Spec.NetworkDefaults?.Encrypted === true,
+    dataPathPort: Number(swarm.DataPathPort) || DEFAULT_DATA_PATH.port,
+    subnets: networks
+      .flatMap(({ IPAM }) => IPAM?.Config ?? [])
+      .flatMap(({ Subnet = "" }) => parseCidr(Subnet) ?? []),
+  };
+}
+
+export function clusterNode(node: ApiNode): ClusterNode {
+  const { ManagerStatus: manager, Status: status } = node;
+  const isManager = node.Spec.Role === "manager";
+  return {
+    id: node.ID,
+    name: parseHostname(node.Description?.Hostname ?? ""),
+    ip: parseIpAddress(manager ? bareHost(manager.Addr) : (status.Addr ?? "")) ?? "",
+    isManager,
+    isReady: status.State === "ready" && (!isManager || manager?.Reachability === "reachable"),
+    version: plainLine(node.SkepVersion ?? "", 40),
+  };
+}

@@ -1,0 +1,210 @@
+/** The script that describes a machine, and the parser of its output, which is hostile text. */
+import { type IpNetwork, parseCidr, parseIpAddress } from "../../../../shared/util/ip.ts";
+import { parseHostname, plainLine } from "../../../../shared/util/plain-text.ts";
+import { SKEPD_SOCKET } from "../../../docker-context.ts";
+import { RAFT_PORT } from "../../../local/plan.ts";
+import { INSTALLED } from "../packages/layout.ts";
+
+export interface HostAddress {
+  readonly ip: string;
+  /** Empty if it is not known, or if a NAT has the address. */
+  readonly device: string;
+}
+
+export interface Membership {
+  /** Docker's `LocalNodeState`. */
+  readonly state: string;
+  readonly nodeId: string;
+  readonly isManager: boolean;
+  readonly error: string;
+}
+
+export interface Facts {
+  /** Equal if two addresses lead to one machine. Clones share /etc/machine-id, so it won't do. */
+  readonly identity: string;
+  /** The name that its node has, or will have. */
+  readonly name: string;
+  readonly system: Readonly<Record<"id" | "version" | "like" | "kernel" | "architecture", string>>;
+  readonly hasSystemd: boolean;
+  /** Its clock minus this computer's. */
+  readonly clockOffsetMs: number;
+  readonly freeBytes: number;
+  readonly addresses: readonly HostAddress[];
+  /** What it has addresses in, or routes to. */
+  readonly networks: readonly IpNetwork[];
+  /** Like "2377/tcp". */
+  readonly usedPorts: ReadonlySet<string>;
+  readonly raftPort: number;
+  readonly wireguardPort: number;
+  /** "chosen": skepd's configuration names one. "podman" counts from version 5 on. */
+  readonly engine: "none" | "docker" | "podman" | "chosen";
+  readonly hasDockerCli: boolean;
+  readonly isInSwarm: boolean;
+  readonly hasWireguardTools: boolean;
+  /** In the kernel, or as wireguard-go. */
+  readonly hasWireguard: boolean;
+  /** Undefined while Skep is not installed, or only in part. */
+  readonly skepVersion: string | undefined;
+  /** Undefined while skepd does not answer. */
+  readonly membership: Membership | undefined;
+  readonly hasClusterState: boolean;
+  /** The login, unless that is root. */
+  readonly user: string | undefined;
+  readonly mayUseSocket: boolean;
+}
+
+/** The first line, whose arrival the caller times. */
+export const TIME_LINE = "time ";
+
+/** Prints lines of `KEY VALUE`. It changes nothing, and needs only bash, coreutils and perl-base. */
+export const FACTS_SCRIPT: string = `
+echo "${TIME_LINE}$(date +%s%3N)"
+exec 2> /dev/null
+say() { sed "s/^/$1 /"; echo; }
+has() { command -v "$1" > /dev/null; }
+info() {
+  timeout 20 perl -MIO::Socket::UNIX -e '
+    my $server = IO::Socket::UNIX->new(Peer => shift) or exit 1;
+    print $server "GET /info HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n";
+    print grep /^\\{/, <$server>' "$1"
+}
+say os < /etc/os-release
+uname -s | say kernel
+{ dpkg --print-architecture || uname -m; } | say architecture
+uname -n | say hostname
+echo "identity $(cat /proc/sys/kernel/random/boot_id) $(readlink /proc/self/ns/net)"
+[ -d /run/systemd/system ] && echo "has systemd"
+df -Pk /var/lib | tail -n 1 | say disk
+if has ip; then
+  ip -o address show up scope global | say address
+  ip -4 route show | say route
+else
+  hostname -I | tr ' ' '\\n' | say ip
+fi
+grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6 | say tcp
+grep -h ' 07 ' /proc/net/udp /proc/net/udp6 | say udp
+for program in docker dockerd wg wireguard-go; do has $program && echo "has $program"; done
+{ [ -d /sys/module/wireguard ] || modprobe --dry-run wireguard; } && echo "has wireguard"
+podman --version | say podman
+info /var/run/docker.sock | say engine
+[ -e /var/lib/docker/swarm/docker-state.json ] && echo "has swarm-state"
+say config < ${INSTALLED.config}
+dpkg-query --show --showformat '\${db:Status-Status}' skep | say package
+skepd --version | say version
+[ -e /var/lib/skep/swarm/state.json ] && echo "has cluster-state"
+# An interrupted run may have left skepd starting or joining.
+for try in $(seq 30); do
+  skepd=$(info ${SKEPD_SOCKET})
+  [[ $skepd == *'"LocalNodeState":"pending"'* || $(systemctl is-active skepd) == *activating ]] || break
+  sleep 1
+done
+echo "skepd $skepd"
+if [ "\${SUDO_UID:-0}" != 0 ]; then
+  echo "user $SUDO_USER"
+  setpriv --reuid "$SUDO_UID" --regid "$SUDO_GID" --init-groups test -w ${SKEPD_SOCKET} && echo "has socket"
+fi
+exit 0`;
+
+const MAX_WORD = 64;
+const MAX_ADDRESSES = 8;
+/** Devices of containers and virtual machines, whose addresses every host may have. */
+const LOCAL_DEVICE =
+  /^(?:lo$|docker|br-[\da-f]{12}|sk[a-z]|podman|cni|virbr|lxc|lxd|incus|flannel)/;
+
+/** @param timeMs this computer's time when the first line arrived */
+export function parseFacts(output: string, timeMs: number): Facts {
+  const lines = output.split("\n");
+  const all = (key: string): readonly string[] =>
+    lines.flatMap((line) => (line.startsWith(`${key} `) ? line.slice(key.length + 1).trim() : []));
+  const one = (key: string): string => all(key)[0] ?? "";
+  const has = (word: string): boolean => all("has").includes(word);
+  const os = (name: string): string =>
+    word(new RegExp(`^${name}=["']?([^"'\n]*)`, "m").exec(all("os").join("\n"))?.[1]);
+  const setting = (key: string): string | undefined => settingIn(all("config"), key);
+  const engine = swarmIn(one("engine"));
+  const isPodman = Number(/version (\d+)/.exec(one("podman"))?.[1]) >= 5;
+  const isDocker = has("dockerd") || (engine !== undefined && !isPodman);
+  const isWhole = ["", "installed", "not-installed"].includes(one("package"));
+  const cidrs = [...all("address"), ...all("route")].map((line) => /[\da-f:.]+\/\d+/.exec(line));
+  return {
+    identity: one("identity"),
+    name: parseHostname(setting("hostname") || one("hostname")),
+    system: {
+      id: os("ID"),
+      version: os("VERSION_ID"),
+      like: os("ID_LIKE"),
+      kernel: word(one("kernel")),
+      architecture: word(one("architecture")),
+    },
+    hasSystemd: has("systemd"),
+    clockOffsetMs: Number(one("time")) - timeMs || 0,
+    freeBytes: Number(/ (\d+) +\d+% /.exec(one("disk"))?.[1] ?? Number.POSITIVE_INFINITY) * 1024,
+    addresses: [...all("address").flatMap(addressIn), ...all("ip").flatMap((ip) => hostAddress(ip))]
+      .filter(({ device }) => !LOCAL_DEVICE.test(device))
+      .toSorted((a, b) => Number(a.ip.includes(":")) - Number(b.ip.includes(":")))
+      .slice(0, MAX_ADDRESSES),
+    networks: cidrs.flatMap((match) => parseCidr(match?.[0] ?? "") ?? []),
+    usedPorts: new Set(["tcp", "udp"].flatMap((protocol) => portsIn(all(protocol), protocol))),
+    raftPort: portIn(setting("raft-port")),
+    wireguardPort: portIn(setting("wireguard-port")),
+    engine: setting("engine") ? "chosen" : isDocker ? "docker" : isPodman ? "podman" : "none",
+    hasDockerCli: has("docker"),
+    isInSwarm: engine ? !["", "inactive"].includes(engine.state) : has("swarm-state"),
+    hasWireguardTools: has("wg"),
+    hasWireguard: has("wireguard") || has("wireguard-go"),
+    skepVersion: isWhole ? /\d+\.\d+\.\d+[\w.+-]{0,40}/.exec(one("version"))?.[0] : undefined,
+    membership: swarmIn(one("skepd")),
+    hasClusterState: has("cluster-state"),
+    user: word(one("user")) || undefined,
+    mayUseSocket: one("user") === "" || has("socket"),
+  };
+}
+
+/** Empty unless the text is an address that one machine can have. */
+export function hostAddress(text: string, device = ""): readonly HostAddress[] {
+  const ip = parseIpAddress(text);
+  return ip === undefined ? [] : [{ ip, device: word(device) }];
+}
+
+function word(text: unknown, most = MAX_WORD): string {
+  return typeof text === "string" ? plainLine(text, most) : "";
+}
+
+function addressIn(line: string): readonly HostAddress[] {
+  const [, device = "", ip = ""] = /^\d+: (\S+)\s+inet6? ([\da-f:.]+)/.exec(line) ?? [];
+  return / (?:temporary|deprecated|tentative) /.test(line) ? [] : hostAddress(ip, device);
+}
+
+function portsIn(lines: readonly string[], protocol: string): readonly string[] {
+  const ports = lines.flatMap((line) => /^\d+: [\dA-F]+:([\dA-F]{4}) /.exec(line)?.[1] ?? []);
+  return ports.map((hex) => `${Number.parseInt(hex, 16)}/${protocol}`);
+}
+
+/** Raft and WireGuard have the same default. */
+function portIn(text = ""): number {
+  return /^[1-9]\d*$/.test(text) && Number(text) < 65_535 ? Number(text) : RAFT_PORT;
+}
+
+/** skepd's configuration may have comments, so it is no JSON. */
+function settingIn(lines: readonly string[], key: string): string | undefined {
+  const text = lines.join("\n").replace(/("[^"\n]*")|\/\/.*|\/\*[\s\S]*?(?:\*\/|$)/g, "$1");
+  return new RegExp(`"${key}"\\s*:\\s*"?([^\\s",}]*)`).exec(text)?.[1];
+}
+
+/** Reads the answer to GET /info. Undefined if there was none. */
+function swarmIn(json: string): Membership | undefined {
+  let info: { readonly Swarm?: unknown };
+  try {
+    info = Object(JSON.parse(json));
+  } catch {
+    return undefined;
+  }
+  if (info.Swarm === undefined) return undefined;
+  const swarm: Readonly<Record<string, unknown>> = Object(info.Swarm);
+  return {
+    state: word(swarm["LocalNodeState"]),
+    nodeId: word(swarm["NodeID"]),
+    isManager: swarm["ControlAvailable"] === true,
+    error: word(swarm["Error"], 300),
+  };
+}

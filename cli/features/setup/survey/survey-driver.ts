@@ -1,0 +1,94 @@
+/** Examines the machines and their cluster, and changes nothing. */
+import type { ApiClient } from "../../../api-client.ts";
+import type { CliContext } from "../../../context.ts";
+import { CliError, EXIT } from "../../../exit.ts";
+import { orMachineError } from "../machines/login-driver.ts";
+import { type Machine, MachineError } from "../machines/machine.ts";
+import { MachineProgress } from "../machines/progress.ts";
+import { checkMachines } from "../plan/checks.ts";
+import { readCluster, readFacts } from "./facts-driver.ts";
+import { type Prober, probePorts } from "./probe-driver.ts";
+import { type ClusterFacts, nodeOf, type Probe } from "./survey.ts";
+
+export interface Cluster {
+  /** A manager's. */
+  readonly api: ApiClient;
+  readonly facts: ClusterFacts;
+}
+
+export interface Survey {
+  /** Those that have passed the checks. */
+  readonly machines: readonly Prober[];
+  readonly cluster: Cluster | undefined;
+  readonly probes: readonly Probe[];
+  /** The others, by login. */
+  readonly refusals: ReadonlyMap<string, string>;
+  readonly warnings: readonly string[];
+}
+
+export interface Existing extends Cluster {
+  /** A member that tests the new machines' ports. */
+  readonly witness: Machine | undefined;
+}
+
+/** @param existing without it, the cluster is the one that the first machine is in, if any */
+export async function surveyMachines(
+  context: CliContext,
+  logins: readonly (Machine | MachineError)[],
+  existing?: Existing,
+): Promise<Survey> {
+  const refusals = new Map<string, string>();
+  const names = logins.map(({ address }) => address.text);
+  const progress = new MachineProgress(context, names, "checking");
+  const refuse = (login: string, reason: string): void => {
+    if (!names.includes(login)) return;
+    refusals.set(login, reason);
+    progress.set(login, "cannot be used", "failed");
+  };
+  const examine = async (machine: Machine | MachineError): Promise<readonly Prober[]> => {
+    const { text: login } = machine.address;
+    if (machine instanceof MachineError) refuse(login, machine.reason);
+    else {
+      const facts = await orMachineError(readFacts(context, machine));
+      if (!(facts instanceof MachineError)) return [{ login, machine, facts }];
+      refuse(login, facts.reason);
+    }
+    return [];
+  };
+  try {
+    const all = [...logins, ...(existing?.witness ? [existing.witness] : [])];
+    const examined = (await Promise.all(all.map(examine))).flat();
+    const named = examined.filter(({ login }) => names.includes(login));
+    const cluster = existing ?? (await findCluster(context, named));
+    const members = examined.filter((one) => nodeOf(one, cluster?.facts) !== undefined);
+    const witnesses = members.filter((one) => !named.includes(one));
+    const checked = checkMachines(named, cluster?.facts, witnesses);
+    for (const [login, reason] of checked.refusals) refuse(login, reason);
+    const usable = (): readonly Prober[] => named.filter(({ login }) => !refusals.has(login));
+    const newcomers = usable().filter((one) => !members.includes(one));
+    const { probes, failures } = await probePorts(newcomers, members, cluster?.facts);
+    for (const { address, reason } of failures) refuse(address.text, reason);
+    for (const { login } of usable()) progress.set(login, "examined", "done");
+    return { machines: usable(), cluster, probes, refusals, warnings: checked.warnings };
+  } finally {
+    progress.finish();
+  }
+}
+
+/** Only the first machine counts, so that a stray manager does not draw the others into its cluster. */
+async function findCluster(
+  { signal }: CliContext,
+  machines: readonly Prober[],
+): Promise<Cluster | undefined> {
+  const [first] = machines;
+  if (first?.facts.membership?.state !== "active") return undefined;
+  for (const { login, machine, facts } of machines) {
+    if (facts.membership?.isManager !== true) continue;
+    const found = await readCluster(machine.api, signal).catch((error: unknown) => {
+      if (!(error instanceof CliError) || error.exitCode === EXIT.interrupted) throw error;
+      throw new CliError(error.exitCode, `${login}: cannot read its cluster: ${error.message}`);
+    });
+    if (nodeOf(first, found) !== undefined) return { api: machine.api, facts: found };
+  }
+  return undefined;
+}
