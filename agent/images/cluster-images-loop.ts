@@ -7,7 +7,7 @@ import { Slots } from "../../shared/node/slots.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
-import type { Digest } from "../../shared/util/ids.ts";
+import type { Digest, NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";
@@ -117,6 +117,15 @@ export class ClusterImages {
         KeptAt: new Date(keptMs).toISOString(),
         InUse: inUse.has(digest),
       })),
+    );
+  }
+
+  /** Returns the names of the images that services use, that the node keeps and this manager lacks. */
+  async keptOnlyBy(node: NodeId, signal: AbortSignal): Promise<readonly string[]> {
+    const kept = await this.#nodes.ask(node, "GET", "/kept", signal);
+    const own = new Set(this.#options.images.kept.map(({ digest }) => digest));
+    return [...(await this.#inUse())].flatMap(([digest, name]) =>
+      Array.isArray(kept) && kept.includes(digest) && !own.has(digest) ? name : [],
     );
   }
 

@@ -41,6 +41,7 @@ const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
       return images.declared.read(nameOf(query), pull && { credentials: "", ...pull }, signal);
     },
   ],
+  ["GET /kept", async (images) => images.kept.map(({ digest }) => digest)],
   ["GET /progress", async (images, query) => images.progressOf(nameOf(query))],
   ["PUT /layer", async (images, query, request) => images.receive(nameOf(query), request)],
   [

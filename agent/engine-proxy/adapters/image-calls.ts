@@ -2,7 +2,9 @@
 
 import { IMAGE_PROGRESS_PATH } from "../../../shared/domain/image-progress.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { refuse } from "../../../shared/util/document.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
 import { encodeImageName } from "../../engine/image-reference.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import type { DistributionAnswer } from "../../images/resolution.ts";
@@ -42,6 +44,13 @@ export const IMAGE_ROUTES: readonly NodeRoute[] = [
     about: "Says how far the new images are for which creates and updates on this manager wait.",
   },
   {
+    method: "GET",
+    path: "/skep/v1/images/missing",
+    handler: listMissing,
+    waitsForManager: true,
+    about: "Lists the used images that `node` keeps and this manager lacks (`skep node retire`).",
+  },
+  {
     method: "POST",
     path: "/skep/v1/images/prune",
     handler: pruneImages,
@@ -58,6 +67,12 @@ function requireManager({ life }: ProxyParts): void {
 async function listImages(parts: ProxyParts, { response }: Exchange): Promise<void> {
   requireManager(parts);
   sendJson(response, (await parts.images?.()?.list()) ?? []);
+}
+
+async function listMissing(parts: ProxyParts, exchange: Exchange): Promise<void> {
+  requireManager(parts);
+  const node = (exchange.query.get("node") || refuse("node", "expected a node's id")) as NodeId;
+  sendJson(exchange.response, (await parts.images?.()?.keptOnlyBy(node, exchange.signal)) ?? []);
 }
 
 async function listProgress(parts: ProxyParts, { response }: Exchange): Promise<void> {

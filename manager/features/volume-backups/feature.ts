@@ -7,6 +7,7 @@ import { checkBackups, checkSecret } from "./check.ts";
 import { backupEvent } from "./event.ts";
 import { BACKUP_LABELS } from "./labels.ts";
 import { backupMetrics } from "./metrics.ts";
+import { folderRepositories } from "./place.ts";
 import { restoreVolumes } from "./restore.ts";
 import { BACKUP_ROUTES } from "./routes.ts";
 
@@ -20,6 +21,7 @@ export const VOLUME_BACKUPS: ManagerFeature = {
     "back-up-volume": backUpVolume,
     "accept-backup-change": acceptChange,
     "follow-backup": followBackup,
+    "list-folder-repositories": () => (tx) => ({ answer: folderRepositories(tx) }),
     "list-snapshots": listSnapshots,
     "restore-volumes": restoreVolumes,
   },

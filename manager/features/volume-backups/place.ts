@@ -1,17 +1,19 @@
 /** Tells whether a backup goes to the repository that has held the earlier ones. */
+import { shownName } from "../../../shared/domain/folders.ts";
 import { utf8Text } from "../../../shared/domain/json-bytes.ts";
 import type {
   BackupRepository,
   BackupSecrets,
   VolumeBackup,
 } from "../../../shared/domain/objects.ts";
+import type { FolderRepository } from "../../../shared/features/volume-backups/backup-report.ts";
 import type { Neighbour } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { placeHash } from "../../../shared/features/volume-backups/repository.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { managersLevel } from "../../store/managers-level.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
-import { accessOf } from "../../volumes/repository-access.ts";
+import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
 
 /** This feature level brought places, drops and lapses. */
 export const GUARDS_LEVEL = 4;
@@ -86,6 +88,27 @@ export function noteRepository(
   for (const { id } of unused.sort(newestFirst).slice(MAX_UNUSED))
     tx.remove("backupRepository", id);
   tx.create("backupRepository", { ...fields, meta: newMeta() });
+}
+
+/** Those of volumes that are gone are listed too, while a secret still names their place. */
+export function folderRepositories(tx: ReadTx): readonly FolderRepository[] {
+  return [...tx.all("secret")].flatMap(({ spec: { Name: Secret = "" }, data }) => {
+    const text = utf8Text(data);
+    if (!/^\s*(local:)?\//.test(text)) return [];
+    const recorded = tx.by("backupRepository", "place", placeHash(text));
+    // Skep 0.3.0 stored no place.
+    const older = [...tx.all("volumeBackup")].flatMap(({ id: volume, last, serviceId }) => {
+      const service = serviceId && last && !last.place ? tx.get("service", serviceId) : undefined;
+      const isHere = service && secretsOfService(tx, service.spec).repository === Secret;
+      const home = isHere ? tx.get("volumeHome", volume) : undefined;
+      return home === undefined ? [] : { volume, nodeId: home.nodeId };
+    });
+    return [...recorded, ...older].map((one) => ({
+      Volume: shownName(one.volume),
+      NodeID: one.nodeId,
+      Secret,
+    }));
+  });
 }
 
 function newestFirst(a: BackupRepository, b: BackupRepository): number {

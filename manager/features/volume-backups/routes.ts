@@ -22,6 +22,12 @@ export const BACKUP_ROUTES: readonly Route[] = [
     about: "Shows the progress or the outcome of a backup.",
   },
   {
+    method: "GET",
+    path: "/skep/v1/volumes/backup/folders",
+    handler: asking("list-folder-repositories"),
+    about: "Lists the backups' repositories that are folders of nodes (`skep node retire`).",
+  },
+  {
     method: "POST",
     path: "/skep/v1/volumes/backup/accept",
     handler: asking("accept-backup-change"),

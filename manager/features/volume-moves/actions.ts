@@ -15,19 +15,20 @@ import { canGiveUp, givenUp } from "./steps.ts";
 import { namesOf } from "./transfers.ts";
 import { writeFailure } from "./writes.ts";
 
-const MOVE = object({ Name: string, Node: string, DryRun: boolean });
+/** With `AnyNode` instead of `Node`, the best node for the volume's services is taken. */
+const MOVE = object({ Name: string, Node: string, AnyNode: boolean, DryRun: boolean });
 
 const move: ClusterAction = (document) => {
-  const { Name = "", Node = "", DryRun = false } = conform(document, MOVE, "");
+  const { Name = "", Node = "", AnyNode = false, DryRun = false } = conform(document, MOVE, "");
   if (Name === "") refuse("Name", "expected the name of a volume");
-  if (Node === "") refuse("Node", "expected the name or the id of a node");
+  if (Node === "" && !AnyNode) refuse("Node", "expected the name or the id of a node");
   return (tx, _now, context) => {
-    const target = lookUpNode(tx, Node);
+    const target = Node === "" ? undefined : lookUpNode(tx, Node);
     // The same request again, as after a lost connection, follows the move that it began.
     const begun = tx
       .by("volumeMove", "volume", Name)
       .find(
-        (one) => isUnderWay(one) && one.targetId === target.id && !one.volumes.some(hasOtherData),
+        (one) => isUnderWay(one) && one.targetId === target?.id && !one.volumes.some(hasOtherData),
       );
     const request = { name: Name, target, cause: "command", isDryRun: DryRun } as const;
     const { id } = begun === undefined || DryRun ? beginMove(tx, request, context) : begun;

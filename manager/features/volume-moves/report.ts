@@ -26,6 +26,7 @@ export function reportMove(view: VolumeView, move: VolumeMove, progress?: Progre
     Services: [...new Set(services)].sort(compareNames),
     From: move.sourceHostname,
     To: move.targetHostname,
+    ToID: move.targetId,
     Cause: move.cause,
     Step: move.step,
     Pass: move.pass,

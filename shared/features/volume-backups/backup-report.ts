@@ -19,6 +19,15 @@ export interface BackupSummary {
   readonly Restore?: string;
 }
 
+/** A repository in a folder. Skep can't tell whether that folder is on the node's own disk. */
+export interface FolderRepository {
+  readonly Volume: string;
+  /** The node that made the last good backup. */
+  readonly NodeID: string;
+  /** The name of the secret that holds the folder's path. */
+  readonly Secret: string;
+}
+
 export interface BackupStart {
   readonly Run: string;
   /** True if the run began before the request, so that its snapshot may lack the latest writes. */

@@ -9,6 +9,8 @@ export interface MoveReport {
   /** Hostnames. `From` is empty for a restore of a volume without a home. */
   readonly From: string;
   readonly To: string;
+  /** The id of that node, because two may have one hostname. A manager of 0.3.0 sends none. */
+  readonly ToID?: string;
   readonly Cause: MoveCause;
   readonly Step: MoveStep;
   readonly Pass: number;
