@@ -34,6 +34,7 @@ import { registerPlan } from "./features/plan/command.ts";
 import { registerStatus } from "./features/problems/command.ts";
 import { registerRebalance } from "./features/rebalance/command.ts";
 import { registerSetup } from "./features/setup/command.ts";
+import { registerUpgrade } from "./features/setup/upgrade/command.ts";
 import { registerHttp } from "./features/sites/command.ts";
 import { registerStack } from "./features/stacks/command.ts";
 import { registerVolume } from "./features/volumes/command.ts";
@@ -69,6 +70,7 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
     registerHttp,
     registerNotify,
     registerBackup,
+    registerUpgrade,
     registerTaskLimit,
     registerMigrate,
   ],

@@ -13,7 +13,7 @@ import type { CliContext } from "../context.ts";
 import { reasonOf } from "../errors/system-errors.ts";
 import { CliError, EXIT } from "../exit.ts";
 
-const SECRET_WARNING =
+export const SECRET_WARNING: string =
   "It holds the root certificate's key, the join tokens and every secret, unencrypted: " +
   "keep it as safe as the managers.\n";
 

@@ -7,9 +7,11 @@ import type { CliContext, ListOptions } from "../context.ts";
 import { gather } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { registerNodeAdd } from "../features/setup/command.ts";
+import { registerRetire } from "../features/setup/retire/command.ts";
 import { capital, type OutputRow } from "../output.ts";
 import { parsePairs } from "../units.ts";
 import type { ApiNode } from "./api-types.ts";
+import { getNode, selfId, updateNode } from "./node-calls.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 import { addTasks } from "./task-rows.ts";
 
@@ -43,6 +45,7 @@ export function registerNode(program: Command, context: CliContext): void {
     .argument("[node]", "id or hostname", "self");
   registerNodeAdd(node, context);
   registerUpdates(node, context);
+  registerRetire(node, context);
   addRemove(node, context, "/nodes")
     .description("Remove nodes that have left")
     .argument("<node...>")
@@ -63,7 +66,7 @@ function registerUpdates(node: Command, context: CliContext): void {
         name: string,
         options: { role?: string; availability?: string; labelAdd?: string[]; labelRm?: string[] },
       ) => {
-        await update(context, name, (spec) => {
+        await updateNode(context, name, (spec) => {
           const labels = { ...spec.Labels, ...parsePairs(options.labelAdd ?? [], "--label-add") };
           for (const key of options.labelRm ?? []) {
             if (!Object.hasOwn(labels, key)) {
@@ -94,7 +97,7 @@ function registerUpdates(node: Command, context: CliContext): void {
       .argument("<node...>")
       .action(async (names: string[]) => {
         for (const name of names) {
-          await update(context, name, (spec) => ({ ...spec, Role: role }));
+          await updateNode(context, name, (spec) => ({ ...spec, Role: role }));
           context.write(`Node ${name} ${done}.\n`);
         }
       });
@@ -126,27 +129,4 @@ function troubleOf({ Status: { Message = "" } }: ApiNode): string {
 function managerStatus(node: ApiNode): string {
   if (node.ManagerStatus === undefined) return "";
   return node.ManagerStatus.Leader === true ? "Leader" : capital(node.ManagerStatus.Reachability);
-}
-
-async function selfId(context: CliContext): Promise<string> {
-  const info = await context.api().call<{ Swarm: { NodeID: string } }>("/info");
-  return info.Swarm.NodeID;
-}
-
-async function getNode(context: CliContext, name: string): Promise<ApiNode> {
-  const id = name === "self" ? await selfId(context) : name;
-  return context.api().call<ApiNode>(`/nodes/${encodeURIComponent(id)}`);
-}
-
-async function update(
-  context: CliContext,
-  name: string,
-  change: (spec: ApiNode["Spec"]) => object,
-): Promise<void> {
-  const node = await getNode(context, name);
-  await context.api().call(`/nodes/${node.ID}/update`, {
-    method: "POST",
-    query: { version: node.Version.Index },
-    body: change(node.Spec),
-  });
 }

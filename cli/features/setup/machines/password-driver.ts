@@ -6,9 +6,13 @@ import { text as readText } from "node:stream/consumers";
 import type { CliContext } from "../../../context.ts";
 import { CliError, EXIT } from "../../../exit.ts";
 
+/** A command may log in twice, and standard input can be read only once. */
+let piped: Promise<string> | undefined;
+
 /** The first line of a file, or of standard input for `-`. */
 export async function readPassword(file: string): Promise<string> {
-  const text = file === "-" ? await readText(process.stdin) : await readFile(file, "utf8");
+  if (file === "-") piped ??= readText(process.stdin);
+  const text = await ((file === "-" && piped) || readFile(file, "utf8"));
   const [line = ""] = text.split(/\r?\n/, 1);
   if (line !== "") return line;
   throw new CliError(EXIT.usage, "--sudo-password-file: expected a password on the first line");

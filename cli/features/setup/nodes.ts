@@ -1,0 +1,15 @@
+/** Reads the nodes of Docker's API. */
+import type { ApiNode } from "../../commands/api-types.ts";
+
+export function nameOf({ ID, Description }: ApiNode): string {
+  return Description?.Hostname ?? ID;
+}
+
+export function isReady({ Status }: ApiNode): boolean {
+  return Status.State === "ready";
+}
+
+/** A demoted node is a manager until it has left Raft. */
+export function isManager({ Spec, ManagerStatus }: ApiNode): boolean {
+  return Spec.Role === "manager" || ManagerStatus !== undefined;
+}

@@ -1,0 +1,89 @@
+/** What `skep node retire` knows of the cluster when it decides. */
+import type { PlannedService } from "../../../../shared/domain/plan-report.ts";
+import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
+import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
+import type { FolderRepository } from "../../../../shared/features/volume-backups/backup-report.ts";
+import type { CopyReport } from "../../../../shared/features/volume-copies/copy-report.ts";
+import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../../commands/api-types.ts";
+import { isReady } from "../nodes.ts";
+
+/** What the managers know without asking the node. */
+export interface ClusterFacts {
+  readonly node: ApiNode;
+  readonly others: readonly ApiNode[];
+  /** The id of the manager that this command talks to. */
+  readonly selfId: string;
+  readonly services: readonly ApiService[];
+  /** Of all nodes, with those that have ended. */
+  readonly tasks: readonly ApiTask[];
+  readonly volumes: readonly VolumeReport[];
+  readonly http: Pick<HttpReport, "Routes" | "Edges">;
+}
+
+/** What is stored on the node. */
+export interface Holdings {
+  readonly copies: readonly NodeCopy[];
+  readonly repositories: readonly FolderRepository[];
+  readonly engineVolumes: readonly EngineVolume[];
+  /** The mounts of the running tasks' containers, by task id. */
+  readonly mounts: ReadonlyMap<string, readonly EngineMount[]>;
+  /** Images built on the node that services run without a digest, with the nodes that have them too. */
+  readonly builtImages: ReadonlyMap<string, readonly string[]>;
+  /** The node keeps these images for the cluster, and the manager that answers lacks them. */
+  readonly keptImages: readonly string[];
+}
+
+export interface NodeCopy extends CopyReport {
+  readonly Volume: string;
+}
+
+export interface EngineVolume {
+  readonly Name: string;
+  readonly Driver: string;
+  readonly Labels?: Readonly<Record<string, string>> | null;
+  readonly Options?: Readonly<Record<string, string>> | null;
+}
+
+export interface EngineMount {
+  readonly Type: string;
+  readonly Name?: string;
+  readonly Destination: string;
+}
+
+/** What the moves and the drain did to a copy of the cluster. */
+export interface Rehearsal {
+  readonly moves: readonly MoveReport[];
+  /** Why volumes can't move. */
+  readonly refusals: readonly string[];
+  readonly services: readonly PlannedService[];
+}
+
+/** Another node with the same engine has the node's volumes, folders and images too. */
+export function hasTwin({ node, others }: ClusterFacts): boolean {
+  const machine = node.SkepMachine;
+  return !!machine && others.some((other) => isReady(other) && other.SkepMachine === machine);
+}
+
+/** The volumes and folders whose home is the node. */
+export function homesOn(facts: ClusterFacts): readonly VolumeReport[] {
+  return hasTwin(facts) ? [] : facts.volumes.filter(({ NodeID }) => NodeID === facts.node.ID);
+}
+
+export function isFolder({ Homes }: VolumeReport): boolean {
+  return Homes !== undefined;
+}
+
+export function tasksOn({ tasks, node }: ClusterFacts): readonly ApiTask[] {
+  return tasks.filter(({ NodeID }) => NodeID === node.ID);
+}
+
+/** The services that have or had a task on the node. */
+export function servicesOn(facts: ClusterFacts): readonly ApiService[] {
+  const ids = new Set(tasksOn(facts).map(({ ServiceID }) => ServiceID));
+  return facts.services.filter(({ ID }) => ids.has(ID));
+}
+
+export function isRunning({ Status }: ApiTask): boolean {
+  return Status.State === "running";
+}

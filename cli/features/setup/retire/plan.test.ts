@@ -1,0 +1,222 @@
+import { describe, expect, test } from "vitest";
+import type { PlannedService } from "../../../../shared/domain/plan-report.ts";
+import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
+import type { ProblemList } from "../../../../shared/features/problems/problem.ts";
+import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
+import { DOWN, manager, problem, service, task, UNREACHABLE, worker } from "../upgrade/testing.ts";
+import { awaitedAfterDrain, baselineOf } from "./awaited.ts";
+import type { ClusterFacts, Holdings, NodeCopy, Rehearsal } from "./facts.ts";
+import { obstaclesToAsking } from "./obstacles.ts";
+import { planRetirement, refusalOf } from "./plan.ts";
+
+type Given = Partial<ClusterFacts & Holdings> & {
+  planned?: Partial<PlannedService>;
+  refusals?: string[];
+};
+
+const facts = (more: Given = {}): ClusterFacts => ({
+  node: worker("old"),
+  others: [manager("a")],
+  selfId: "a",
+  services: [service("db")],
+  tasks: [task("db", "old")],
+  volumes: [],
+  http: { Routes: [], Edges: [] },
+  ...more,
+});
+
+function refusal(given: Given, isAbandoned = false): string {
+  const none = { copies: [], repositories: [], engineVolumes: [], keptImages: [] };
+  const holdings = { ...none, mounts: new Map(), builtImages: new Map(), ...given };
+  const planned = {
+    ID: "db",
+    Stopped: 0,
+    Waiting: [],
+    Tasks: [],
+    ...given.planned,
+  } as PlannedService;
+  const rehearsal: Rehearsal = { moves: [], refusals: given.refusals ?? [], services: [planned] };
+  return refusalOf(planRetirement(facts(given), holdings, rehearsal), () => isAbandoned).join("\n");
+}
+
+const home = (Name: string, Services: string[]) => ({
+  ...{ Name, NodeID: "old", Node: "old", State: "ready", Services },
+  ...(Name.startsWith("/") && { Homes: [`db:${Name}`] }),
+});
+const copy = (more: Partial<NodeCopy>): NodeCopy => ({
+  ...{ ID: "c1", NodeID: "old", Node: "old", Name: "data.old.c1", Volume: "data" },
+  ...({ Role: "old", IsUnique: false } as const),
+  ...more,
+});
+const db = (ContainerSpec: object, more: object = {}) => [
+  service("db", { TaskTemplate: { ContainerSpec }, ...more }),
+];
+const edges = (...states: string[]) =>
+  ({
+    Routes: [{ Host: "shop.test" }],
+    Edges: states.map((State, at) => ({ NodeID: at ? "a" : "old", State })),
+  }) as unknown as HttpReport;
+const DATA = { Name: "data", Driver: "local", Labels: { "skep.created-for": "x" } };
+const ANONYMOUS = new Map([
+  ["db-old", [{ Type: "volume", Name: "a".repeat(64), Destination: "/d" }]],
+]);
+const ONLY_HERE = { TaskTemplate: { Placement: { Constraints: ["node.hostname==old"] } } };
+
+test.each<[string, Given, string]>([
+  ["the last manager", { node: manager("old"), others: [worker("w")] }, "skep node promote w"],
+  [
+    "a quorum",
+    { node: manager("old"), others: [manager("a"), manager("b", UNREACHABLE)] },
+    "no quorum",
+  ],
+  ["the CLI's own manager", { node: manager("old"), selfId: "old" }, "cut itself off"],
+  ["the last edge that serves", { http: edges("running", "missing") }, "serves shop.test"],
+  ["a folder", { volumes: [home("/srv/pg", ["db"])] }, "Skep moves no folders"],
+  [
+    "a volume that can't move",
+    { refusals: ["cannot move volume data"] },
+    "Cannot move volume data",
+  ],
+  [
+    "a constraint, also without tasks",
+    { services: [service("db", ONLY_HERE)], tasks: [] },
+    "only on old",
+  ],
+  [
+    "a task without room",
+    { planned: { Waiting: [{ Tasks: [], Count: 1, Reason: "full" }] } },
+    "no other node: full",
+  ],
+  ["a task that is not replaced", { planned: { Stopped: 1 } }, "restart policy"],
+  [
+    "a global service's last task",
+    { services: db({}, { Mode: { Global: {} } }), planned: { Stopped: 1 } },
+    "runs on no other node",
+  ],
+  [
+    "a built image",
+    { services: db({ Image: "x" }), builtImages: new Map([["x", []]]) },
+    "no other node has it",
+  ],
+  [
+    "an image that the next node lacks",
+    {
+      services: db({ Image: "x" }),
+      builtImages: new Map([["x", ["b"]]]),
+      planned: { Tasks: [{ Name: "", Action: "replace", To: "a" }] },
+    },
+    "a lacks it",
+  ],
+  ["the cluster's only copy of an image", { keptImages: ["x@sha256:1"] }, "keeps the image x"],
+])("no flag gives up %s", (_name, given, words) => {
+  expect(refusal(given, true)).toContain(words);
+});
+
+test.each<[string, Given, string]>([
+  [
+    "an old copy with writes",
+    { copies: [copy({ IsUnique: true })] },
+    "skep volume discard data --copy c1",
+  ],
+  [
+    "a repository in a folder",
+    { repositories: [{ Volume: "data", NodeID: "old", Secret: "s" }] },
+    "backups of data",
+  ],
+  ["a former service's folder", { volumes: [home("/srv/pg", [])] }, "a former service"],
+  ["a volume without a home", { engineVolumes: [DATA] }, "no home on this node"],
+  [
+    "a plain bind mount",
+    { services: db({ Mounts: [{ Type: "bind", Source: "/srv" }] }) },
+    "writes to the path /srv",
+  ],
+  ["a single replica's anonymous volume", { mounts: ANONYMOUS }, "anonymous volume at /d"],
+])("only --abandon-data gives up %s", (_name, given, words) => {
+  expect(refusal(given)).toContain(words);
+  expect(refusal(given, true)).toBe("");
+});
+
+test.each<[string, Given]>([
+  ["a manager and edge among several", { node: manager("old"), http: edges("running", "running") }],
+  ["a volume that moves", { volumes: [home("data", [])], engineVolumes: [DATA] }],
+  [
+    "what a move has left",
+    { copies: [copy({})], engineVolumes: [{ ...DATA, Name: "data.old.c1" }] },
+  ],
+  [
+    "a copy that is not set aside yet",
+    { copies: [copy({ State: "not yet set aside" })], engineVolumes: [DATA] },
+  ],
+  ["a volume on NFS", { engineVolumes: [{ ...DATA, Options: { type: "nfs", device: ":/x" } }] }],
+  ["a volume of `docker run`", { engineVolumes: [{ ...DATA, Labels: null }] }],
+  [
+    "the Docker socket",
+    { services: db({ Mounts: [{ Type: "bind", Source: "/var/run/docker.sock" }] }) },
+  ],
+  [
+    "several replicas' anonymous volumes",
+    { services: db({}, { Mode: { Replicated: { Replicas: 2 } } }), mounts: ANONYMOUS },
+  ],
+  [
+    "data that another node of the engine has",
+    {
+      node: worker("old", { SkepMachine: "m" }),
+      others: [manager("a", { SkepMachine: "m" })],
+      engineVolumes: [DATA],
+    },
+  ],
+])("nothing is lost with %s", (_name, given) => {
+  expect(refusal(given)).toBe("");
+});
+
+test("a node that is down is refused, with its volumes and the tasks that must not run twice", () => {
+  const services = [service("db", { Labels: { "skep.failover": "never" } })];
+  const down = facts({ node: worker("old", DOWN), services, volumes: [home("data", ["db"])] });
+  expect(obstaclesToAsking(down).join()).toMatch(/home of data.*second task of db.*node rm old/);
+});
+
+test("a manager of 0.3.0 can't say what a node has", () => {
+  const mixed = facts({ others: [manager("a", { SkepVersion: "0.3.0" })] });
+  expect(obstaclesToAsking(mixed).join()).toContain("Run `skep upgrade` first");
+});
+
+describe("after the drain", () => {
+  const list = (more: Partial<Verdict>, ...problems: ProblemList["problems"]): ProblemList => {
+    const verdict = {
+      id: "db",
+      name: "db",
+      state: "well",
+      isOk: true,
+      reason: "",
+      ready: 2,
+      wanted: 2,
+    } as const;
+    return { cluster: "", atMs: 0, problems, services: [{ ...verdict, ...more }] };
+  };
+  const short = (kind: "crash-loop" | "waiting-tasks", ready = 1) =>
+    list(
+      { state: "degraded", isOk: false, ready, problem: kind },
+      problem(kind, { service: "db" }),
+    );
+  const drained = worker("old", { Spec: { Availability: "drain" } });
+  const ended = facts({ node: drained, tasks: [task("db", "old", "shutdown")] });
+
+  test("the services must be well, and the node's tasks must have ended", () => {
+    const baseline = baselineOf(facts(), list({}));
+    expect(awaitedAfterDrain(baseline, ended, short("waiting-tasks"))).toContain("db is degraded");
+    expect(awaitedAfterDrain(baseline, facts(), list({}))).toContain("still running on old");
+    expect(awaitedAfterDrain(baseline, ended, list({}))).toBeUndefined();
+  });
+
+  test("a service that had a problem must only be no worse", () => {
+    const baseline = baselineOf(facts(), short("waiting-tasks"));
+    expect(awaitedAfterDrain(baseline, ended, short("waiting-tasks"))).toBeUndefined();
+    expect(awaitedAfterDrain(baseline, ended, short("waiting-tasks", 0))).toBeDefined();
+  });
+
+  test("a second run does not excuse what the first one's drain has caused", () => {
+    const after = (now: ProblemList) => awaitedAfterDrain(baselineOf(ended, now), ended, now);
+    expect(after(short("waiting-tasks"))).toBeDefined();
+    expect(after(short("crash-loop"))).toBeUndefined();
+  });
+});

@@ -1,0 +1,104 @@
+/** Decides whether a node can be retired, and words the plan or the refusal. */
+import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
+import { escapedLine } from "../../../../shared/util/plain-text.ts";
+import { formatBytes } from "../../../../shared/util/size.ts";
+import { joinLines } from "../../../output.ts";
+import { volumesText } from "../../volume-moves/move-progress.ts";
+import { isManager, nameOf } from "../nodes.ts";
+import { runningJobs } from "./awaited.ts";
+import { type ClusterFacts, type Holdings, hasTwin, type Rehearsal } from "./facts.ts";
+import { type LeftData, leftData } from "./left-data.ts";
+import { homeObstacles, imageObstacles, roleObstacles, serviceObstacles } from "./obstacles.ts";
+
+export interface Retirement {
+  readonly facts: ClusterFacts;
+  readonly rehearsal: Rehearsal;
+  /** No flag overrides these. */
+  readonly obstacles: readonly string[];
+  readonly left: readonly LeftData[];
+}
+
+export function planRetirement(
+  facts: ClusterFacts,
+  holdings: Holdings,
+  rehearsal: Rehearsal,
+): Retirement {
+  const obstacles = [
+    ...roleObstacles(facts),
+    ...homeObstacles(facts, rehearsal),
+    ...serviceObstacles(facts, rehearsal),
+    ...(hasTwin(facts) ? [] : imageObstacles(facts, holdings, rehearsal)),
+  ];
+  return { facts, rehearsal, obstacles, left: hasTwin(facts) ? [] : leftData(facts, holdings) };
+}
+
+/**
+ * Returns the lines that say why the command can't go on, or none.
+ *
+ * @param isAbandoned says whether the user has given these data up
+ */
+export function refusalOf(
+  { obstacles, left }: Pick<Retirement, "obstacles" | "left">,
+  isAbandoned: (data: LeftData) => boolean,
+): readonly string[] {
+  const lost = left.filter((data) => data.isOnlyCopy && !isAbandoned(data));
+  if (lost.length === 0) return bullets(obstacles);
+  return [
+    ...bullets(obstacles),
+    "The cluster would lose these data. Save or delete them, or give them up with --abandon-data:",
+    ...bullets(lost.map(({ text }) => text)),
+  ];
+}
+
+function bullets(texts: readonly string[]): readonly string[] {
+  return texts.map((text) => `  - ${escapedLine(text)}`);
+}
+
+/** @param moves as their dry runs have measured them */
+export function planText(plan: Retirement, moves: readonly MoveReport[]): string {
+  const { facts, left } = plan;
+  const name = nameOf(facts.node);
+  const steps = [
+    ...moves.map(moveText),
+    ...runningJobs(facts).map((job) => `Wait for the end of the job ${job}.`),
+    drainText(plan),
+    ...demotionText(facts),
+    `Remove ${name} from the cluster.`,
+  ];
+  const edge = facts.http.Edges.find(({ NodeID }) => NodeID === facts.node.ID);
+  return joinLines([
+    `To retire ${escapedLine(name)}, Skep will:`,
+    ...steps.map((step, at) => `  ${at + 1}. ${escapedLine(step)}`),
+    ...(left.length > 0 ? ["Left behind:", ...bullets(left.map(({ text }) => text))] : []),
+    ...(edge === undefined
+      ? []
+      : [
+          escapedLine(
+            `${name} is an edge. Take ${edge.Addr} out of your sites' DNS records first.`,
+          ),
+        ]),
+  ]);
+}
+
+function moveText(move: MoveReport): string {
+  const stop = move.Services.length > 0 ? `, with a short stop of ${move.Services.join(", ")}` : "";
+  return `Move ${volumesText(move)} (${formatBytes(move.Bytes)}) to ${move.To}${stop}.`;
+}
+
+function drainText({ facts, rehearsal }: Retirement): string {
+  const moved = new Set(rehearsal.moves.flatMap(({ Services }) => Services));
+  const names = rehearsal.services
+    .filter(({ Name, Replaced }) => Replaced > 0 && !moved.has(Name))
+    .map(({ Name }) => Name);
+  const wait = names.length > 0 ? `, and wait for ${names.join(", ")} on the other nodes` : "";
+  return `Drain ${nameOf(facts.node)}${wait}.`;
+}
+
+function demotionText({ node, others }: ClusterFacts): readonly string[] {
+  if (!isManager(node)) return [];
+  const count = others.filter(({ Spec }) => Spec.Role === "manager").length;
+  const lead = node.ManagerStatus?.Leader ? " Another manager takes the lead." : "";
+  const remain = count === 1 ? "1 manager remains" : `${count} managers remain`;
+  const risk = count < 3 ? ", so the cluster can't lose one: promote another node afterwards" : "";
+  return [`Demote ${nameOf(node)}.${lead} ${remain}${risk}.`];
+}

@@ -1,0 +1,276 @@
+/**
+ * Retires a node. It decides each step from what the cluster shows at that moment, and keeps no
+ * record of its own, so a second run goes on where the first one has ended.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { NodeSpec } from "../../../../shared/domain/spec.ts";
+import type { ProblemList } from "../../../../shared/features/problems/problem.ts";
+import { EDGE_LABEL } from "../../../../shared/features/sites/edge-nodes.ts";
+import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
+import { escapedLine } from "../../../../shared/util/plain-text.ts";
+import { askPatiently, progressPrinter } from "../../../commands/follow-progress.ts";
+import { getNode, updateNode } from "../../../commands/node-calls.ts";
+import { confirm } from "../../../confirm-driver.ts";
+import type { CliContext } from "../../../context.ts";
+import { CliError, EXIT } from "../../../exit.ts";
+import { capital } from "../../../output.ts";
+import { followMove, MOVES_PATH, successText } from "../../volume-moves/follow-move.ts";
+import { isManager, isReady, nameOf } from "../nodes.ts";
+import { awaitedAfterDrain, type Baseline, baselineOf, runningJobs } from "./awaited.ts";
+import { type ClusterFacts, homesOn, isFolder } from "./facts.ts";
+import type { LeftData } from "./left-data.ts";
+import { obstaclesToAsking, roleObstacles } from "./obstacles.ts";
+import { planRetirement, planText, type Retirement, refusalOf } from "./plan.ts";
+import { readCluster, readHoldings, rehearse } from "./read-driver.ts";
+
+export interface RetireOptions {
+  readonly yes: boolean;
+  readonly dryRun: boolean;
+  readonly abandonData: boolean;
+  /** Of each wait. Moves have their own limits. */
+  readonly timeoutMs: number;
+}
+
+const POLL_MS = 1_000;
+/** A task without a health check may crash just after its start. */
+const STEADY_MS = 5_000;
+const AGAIN = "run the command again to finish";
+
+/** @returns the id of the node, if it was removed */
+export async function retire(
+  context: CliContext,
+  name: string,
+  options: RetireOptions,
+): Promise<string | undefined> {
+  const { ID } = await getNode(context, name);
+  const plan = await examine(context, ID);
+  const hostname = escapedLine(nameOf(plan.facts.node));
+  const refuse = (lines: readonly string[]): void => {
+    if (lines.length === 0) return;
+    const head = `cannot retire ${hostname}, and nothing was changed:`;
+    throw new CliError(EXIT.failed, [head, ...lines].join("\n"));
+  };
+  refuse(refusalOf(plan, () => options.abandonData));
+  const { moves, obstacles } = await probeMoves(context, plan.rehearsal.moves);
+  refuse(refusalOf({ obstacles, left: [] }, () => true));
+  context.write(planText(plan, moves));
+  if (options.dryRun) return undefined;
+  if (!options.yes) await confirm(context, `Retire ${hostname}?`);
+  const baseline = baselineOf(plan.facts, await readProblems(context));
+  await new Run(context, plan, baseline, options.timeoutMs).finish();
+  context.write(
+    `Retired ${hostname}. Its data are still on its disk. ` +
+      "Before you use the machine for something else, run `skep leave` there.\n",
+  );
+  return ID;
+}
+
+async function examine(context: CliContext, nodeId: string): Promise<Retirement> {
+  await followMovesUnderWay(context, await readCluster(context, nodeId));
+  const facts = await readCluster(context, nodeId);
+  const obstacles = obstaclesToAsking(facts);
+  if (obstacles.length === 0) {
+    return planRetirement(
+      facts,
+      await readHoldings(context, facts),
+      await rehearse(context, facts),
+    );
+  }
+  const rehearsal = { moves: [], refusals: [], services: [] };
+  const all = isReady(facts.node) ? [...obstacles, ...roleObstacles(facts)] : obstacles;
+  return { facts, rehearsal, obstacles: all, left: [] };
+}
+
+/** A killed run leaves its move under way. Ctrl-C does not cancel it, because it may be another's. */
+async function followMovesUnderWay(context: CliContext, first: ClusterFacts): Promise<void> {
+  const show = progressPrinter(context);
+  for (let facts = first; isReady(facts.node); facts = await readCluster(context, first.node.ID)) {
+    const { node } = facts;
+    const moving = facts.volumes.find(
+      ({ NodeID, Move }) => Move && !Move.Error && (NodeID === node.ID || Move.To === nameOf(node)),
+    );
+    if (moving === undefined) break;
+    show("move", `waiting for the volume ${moving.Name}, which is ${moving.State}`);
+    await sleep(POLL_MS, undefined, { signal: context.signal });
+  }
+  show("", "");
+}
+
+/** Has both nodes of each move check for rsync, room and what a move refuses. */
+async function probeMoves(
+  context: CliContext,
+  planned: readonly MoveReport[],
+): Promise<{ readonly moves: readonly MoveReport[]; readonly obstacles: readonly string[] }> {
+  const moves: MoveReport[] = [];
+  const obstacles: string[] = [];
+  for (const one of planned) {
+    try {
+      moves.push(await move(context, one, true));
+    } catch (error) {
+      if (!(error instanceof CliError) || error.exitCode !== EXIT.failed) throw error;
+      obstacles.push(`${capital(error.message)}.`);
+    }
+  }
+  return { moves, obstacles };
+}
+
+async function move(
+  context: CliContext,
+  planned: MoveReport,
+  DryRun: boolean,
+): Promise<MoveReport> {
+  const body = { Name: planned.Volumes[0], Node: planned.ToID, DryRun };
+  const { signal } = context;
+  signal.throwIfAborted();
+  return followMove(context, await context.api().call(MOVES_PATH, { method: "POST", body }));
+}
+
+function readProblems({ api, signal }: CliContext): Promise<ProblemList> {
+  return api().call("/skep/v1/problems", { signal });
+}
+
+class Run {
+  readonly #context: CliContext;
+  readonly #first: Retirement;
+  readonly #id: string;
+  readonly #baseline: Baseline;
+  readonly #timeoutMs: number;
+  #hasDrained = false;
+  #hasWaited = false;
+
+  constructor(context: CliContext, first: Retirement, baseline: Baseline, timeoutMs: number) {
+    this.#context = context;
+    this.#first = first;
+    this.#id = first.facts.node.ID;
+    this.#baseline = baseline;
+    this.#timeoutMs = timeoutMs;
+  }
+
+  async finish(): Promise<void> {
+    try {
+      // Each step comes after a new look, so the removal follows one that has found nothing left.
+      for (let isDone = false; !isDone; ) isDone = await this.#step(await this.#examine());
+    } catch (error) {
+      if (this.#context.signal.aborted)
+        throw new CliError(EXIT.interrupted, `interrupted; ${AGAIN}`);
+      if (!(error instanceof CliError)) throw error;
+      throw new CliError(error.exitCode, `${error.message}\n${await this.#undoDrain()}`);
+    }
+  }
+
+  async #examine(): Promise<Retirement> {
+    const context = this.#context;
+    const plan = await askPatiently(context, AGAIN, () => examine(context, this.#id));
+    const wasShown = ({ key }: LeftData): boolean =>
+      this.#first.left.some((one) => one.key === key && one.isOnlyCopy);
+    const lines = refusalOf(plan, wasShown);
+    if (lines.length === 0) return plan;
+    const head = `cannot retire ${escapedLine(nameOf(plan.facts.node))} any more:`;
+    throw new CliError(EXIT.failed, [head, ...lines].join("\n"));
+  }
+
+  /** Resolves with true after the last step. */
+  async #step({ facts, rehearsal }: Retirement): Promise<boolean> {
+    const context = this.#context;
+    const { node } = facts;
+    const name = escapedLine(nameOf(node));
+    const isEdge = node.Spec.Labels?.[EDGE_LABEL] === "on";
+    if (rehearsal.moves.length > 0) {
+      for (const one of rehearsal.moves)
+        context.write(successText(await move(context, one, false)));
+    } else if (node.Spec.Availability !== "drain" && runningJobs(facts).length > 0) {
+      await this.#wait(0, async (now) => runningJobs(now).map((job) => `the job ${job} runs`)[0]);
+    } else if (node.Spec.Availability !== "drain") {
+      this.#hasDrained = true;
+      await this.#update((spec) => ({ ...spec, Availability: "drain" }));
+      await this.#awaitServices();
+      context.write(`Drained ${name}.\n`);
+    } else if (!this.#hasWaited || (await this.#awaited(facts)) !== undefined) {
+      await this.#awaitServices();
+    } else if (isManager(node) || isEdge) {
+      // An edge that is told so closes its ports in order, and deletes the sites' keys.
+      await this.#update(({ Labels: { [EDGE_LABEL]: _edge, ...Labels } = {}, ...spec }) => {
+        return { ...spec, Labels, Role: "worker" };
+      });
+      await this.#wait(POLL_MS, async (now) =>
+        isManager(now.node) ? `${name} is still a manager` : undefined,
+      );
+      context.write(isManager(node) ? `Demoted ${name}.\n` : `${name} is no edge any more.\n`);
+    } else {
+      const { signal } = context;
+      // The node still runs, but has no task any more.
+      const query = { force: true };
+      await context.api().call(`/nodes/${this.#id}`, { method: "DELETE", query, signal });
+      return true;
+    }
+    return false;
+  }
+
+  async #awaited(facts: ClusterFacts): Promise<string | undefined> {
+    return awaitedAfterDrain(this.#baseline, facts, await readProblems(this.#context));
+  }
+
+  /** Ends early for a new home on the node, whose tasks wait until the next step has moved it. */
+  #awaitServices(): Promise<void> {
+    this.#hasWaited = true;
+    return this.#wait(STEADY_MS, async (facts) => {
+      const hasNewHome = homesOn(facts).some((home) => !isFolder(home) || home.Services.length > 0);
+      return hasNewHome || !isReady(facts.node) ? undefined : this.#awaited(facts);
+    });
+  }
+
+  /** Waits until `awaited` has had nothing to say for `steadyMs`. */
+  async #wait(
+    steadyMs: number,
+    awaited: (facts: ClusterFacts) => Promise<string | undefined>,
+  ): Promise<void> {
+    const context = this.#context;
+    const show = progressPrinter(context);
+    const deadline = context.now() + this.#timeoutMs;
+    const ask = async (): Promise<string | undefined> =>
+      awaited(await readCluster(context, this.#id));
+    try {
+      for (let lateAt = context.now(); ; ) {
+        const reason = await askPatiently(context, AGAIN, ask);
+        if (reason === undefined && context.now() - lateAt >= steadyMs) return;
+        if (reason !== undefined) {
+          lateAt = context.now();
+          const text = escapedLine(reason);
+          if (lateAt >= deadline) throw new CliError(EXIT.notConverged, `timed out: ${text}`);
+          show("wait", `waiting: ${reason}`);
+        }
+        await sleep(POLL_MS, undefined, { signal: context.signal });
+      }
+    } finally {
+      show("", "");
+    }
+  }
+
+  /** The node's own reports change its version, so a write may be out of sequence. */
+  async #update(change: (spec: NodeSpec) => NodeSpec): Promise<void> {
+    const context = this.#context;
+    const refusal = await askPatiently(context, AGAIN, () =>
+      updateNode(context, this.#id, change).catch((error: unknown) => {
+        const isFinal = error instanceof CliError && error.exitCode === EXIT.failed;
+        if (isFinal && !error.message.includes("out of sequence")) return error;
+        throw error;
+      }),
+    );
+    if (refusal !== undefined) throw refusal;
+  }
+
+  /** Lets the tasks that found no other node run here again. Returns what the user reads last. */
+  async #undoDrain(): Promise<string> {
+    const { node } = this.#first.facts;
+    const stays = `${escapedLine(nameOf(node))} stays in the cluster`;
+    if (!this.#hasDrained) return `${stays}.`;
+    const { Availability = "active" } = node.Spec;
+    try {
+      await updateNode(this.#context, this.#id, (spec) => ({ ...spec, Availability }));
+      return `${stays}, and its availability is ${Availability} again.`;
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error;
+      return `${stays}, and may still be drained: ${error.message}`;
+    }
+  }
+}

@@ -1,0 +1,94 @@
+/** Reads the cluster from whichever manager answers, because each one restarts in turn. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ProblemList } from "../../../../shared/features/problems/problem.ts";
+import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
+import type { ApiClient } from "../../../api-client.ts";
+import { verdictsOf } from "../../../api-verdict.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../../commands/api-types.ts";
+import type { CliContext } from "../../../context.ts";
+import { asCliError, CliError, EXIT } from "../../../exit.ts";
+import type { Cluster } from "./plan.ts";
+
+const ANSWER_MS = 20_000;
+const RETRY_MS = 1_000;
+/** A manager that restarts is back by then. */
+const PATIENCE_MS = 30_000;
+
+export interface NodeInfo {
+  readonly NodeID?: string;
+  readonly LocalNodeState?: string;
+  readonly ControlAvailable?: boolean;
+}
+
+export function get<Answer>(api: ApiClient, path: string, signal: AbortSignal): Promise<Answer> {
+  return api.call(path, { signal, timeoutMs: ANSWER_MS });
+}
+
+export async function readInfo(api: ApiClient, signal: AbortSignal): Promise<NodeInfo> {
+  return (await get<{ Swarm?: NodeInfo } | null>(api, "/info", signal))?.Swarm ?? {};
+}
+
+/** Runs `ask` again for a while if nobody answers. */
+export async function whenAvailable<Answer>(
+  context: CliContext,
+  ask: () => Promise<Answer>,
+): Promise<Answer> {
+  const { signal } = context;
+  for (const until = context.now() + PATIENCE_MS; ; await sleep(RETRY_MS, undefined, { signal })) {
+    try {
+      return await ask();
+    } catch (error) {
+      if (asCliError(error)?.exitCode !== EXIT.unavailable || context.now() >= until) throw error;
+    }
+  }
+}
+
+export class Managers {
+  readonly #context: CliContext;
+  #apis: readonly ApiClient[];
+
+  /** @param apis all of one cluster */
+  constructor(context: CliContext, apis: readonly ApiClient[]) {
+    this.#context = context;
+    this.#apis = apis;
+  }
+
+  /** Tries each manager, first the one that has answered last. */
+  ask<Answer>(question: (api: ApiClient) => Promise<Answer>): Promise<Answer> {
+    return whenAvailable(this.#context, async () => {
+      let failure = "";
+      for (const api of this.#apis) {
+        try {
+          const answer = await question(api);
+          this.#apis = [api, ...this.#apis.filter((other) => other !== api)];
+          return answer;
+        } catch (error) {
+          const known = asCliError(error);
+          if (known === undefined || this.#context.signal.aborted) throw error;
+          failure = known.message;
+        }
+      }
+      throw new CliError(EXIT.unavailable, `no manager answers: ${failure}`);
+    });
+  }
+
+  /** One request at a time, because sshd allows a connection only ten sessions, or fewer. */
+  read(): Promise<Cluster> {
+    const { signal } = this.#context;
+    return this.ask(async (api) => {
+      const nodes = await get<ApiNode[]>(api, "/nodes", signal);
+      const services = await get<ApiService[]>(api, "/services", signal);
+      const tasks = await get<ApiTask[]>(api, "/tasks", signal);
+      const list = await get<ProblemList>(api, "/skep/v1/problems", signal);
+      return {
+        nodes,
+        services,
+        tasks,
+        verdicts: verdictsOf(services, tasks, nodes),
+        problems: list.problems.filter(({ kind }) => kind !== "mixed-versions"),
+        isSettling: list.settling === true,
+        http: await get<HttpReport>(api, "/skep/v1/http", signal),
+      };
+    });
+  }
+}

@@ -1,0 +1,49 @@
+/** `skep upgrade` installs a new version of Skep on a cluster's nodes, over ssh. */
+import type { Command } from "commander";
+import { type CliContext, gather, parsed } from "../../../context.ts";
+import { parseMachineAddress } from "../machines/address.ts";
+import { type LoginOptions, withLoginOptions } from "../machines/login-driver.ts";
+import { packageOption } from "../packages/server-packages-driver.ts";
+import { upgrade } from "./upgrade-driver.ts";
+
+interface Flags extends LoginOptions {
+  readonly package?: readonly string[];
+  readonly skip?: readonly string[];
+  readonly backup?: string;
+  readonly yes?: boolean;
+  readonly dryRun?: boolean;
+  /** In nanoseconds. */
+  readonly timeout?: number;
+}
+
+const DEFAULT_TIMEOUT_MS = 2 * 60_000;
+
+export function registerUpgrade(program: Command, context: CliContext): void {
+  const command = program
+    .command("upgrade")
+    .summary("Upgrade Skep on all nodes, one at a time")
+    .description(
+      "Back up the cluster, and install this version of Skep over ssh: on the followers, the " +
+        "leader, and then the workers. Containers keep running. It stops at the first node that " +
+        "is not well, and rolls back a package that does not start. Run it again to go on.",
+    )
+    .argument("[machine...]", "[USER@]HOST[:PORT] of nodes whose address Skep can't guess")
+    .addOption(packageOption())
+    .option("--skip <node>", "Leave this node out; can be repeated", gather)
+    .option("--backup <file>", "A new file for the backup (default: in ~/.local/state/skep)")
+    .addOption(parsed("--timeout <duration>", "How long a node may take to be well (default: 2m)"));
+  withLoginOptions(command)
+    .option("--dry-run", "Check the machines and print the plan, and change nothing")
+    .option("-y, --yes", "Don't ask")
+    .action((machines: string[], flags: Flags) =>
+      upgrade(context, machines.map(parseMachineAddress), {
+        ...flags,
+        files: flags.package ?? [],
+        skipped: flags.skip ?? [],
+        backupFile: flags.backup,
+        yes: flags.yes === true,
+        dryRun: flags.dryRun === true,
+        timeoutMs: flags.timeout === undefined ? DEFAULT_TIMEOUT_MS : flags.timeout / 1e6,
+      }),
+    );
+}

@@ -1,0 +1,110 @@
+/** Judges a node after its upgrade, by comparing the cluster with how it was just before. */
+import { SICKNESSES, sicknessIn } from "../../../../shared/domain/node-sickness.ts";
+import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
+import type { Problem } from "../../../../shared/features/problems/problem.ts";
+import { isJob } from "../../../api-verdict.ts";
+import type { ApiNode } from "../../../commands/api-types.ts";
+import { isManager, isReady, nameOf } from "../nodes.ts";
+import { type Cluster, needsUpgrade, versionOf } from "./plan.ts";
+
+export interface Trouble {
+  readonly text: string;
+  /** True if waiting can't cure it. */
+  readonly isFinal: boolean;
+}
+
+/** Returns undefined if the node runs the version, and nothing is worse than before. */
+export function troubleAfter(
+  before: Cluster,
+  now: Cluster,
+  nodeId: string,
+  version: string,
+): Trouble | undefined {
+  const node = now.nodes.find(({ ID }) => ID === nodeId);
+  if (node === undefined) return { text: "it was removed from the cluster", isFinal: true };
+  const ended = endedTask(before, now, nodeId);
+  if (ended !== undefined) return { text: ended, isFinal: true };
+  const text =
+    nodeTrouble(before, node, version) ??
+    (now.isSettling ? "the managers' list of problems is not up to date" : undefined) ??
+    edgeTrouble(before, now, nodeId) ??
+    serviceTrouble(before, now) ??
+    newProblems(before, now).find(({ nodes }) => nodes.some(({ id }) => id === nodeId))?.title;
+  return text === undefined ? undefined : { text, isFinal: false };
+}
+
+function nodeTrouble(before: Cluster, node: ApiNode, version: string): string | undefined {
+  if (!isReady(node)) return `${nameOf(node)} is ${node.Status.State}`;
+  if (needsUpgrade(node, version)) return `it reports Skep ${versionOf(node)}, not ${version}`;
+  if (isManager(node) && node.ManagerStatus?.Reachability !== "reachable") {
+    return "the other managers don't reach it";
+  }
+  const [earlier, sickness] = [before.nodes.find(({ ID }) => ID === node.ID), node].map((one) =>
+    sicknessIn(one?.Status.Message ?? ""),
+  );
+  return sickness === undefined || sickness === earlier ? undefined : SICKNESSES[sickness];
+}
+
+/** Counts only servers that were well and that nobody has changed, so no other cause is at hand. */
+function endedTask(before: Cluster, now: Cluster, nodeId: string): string | undefined {
+  const tasks = new Map(now.tasks.map((task) => [task.ID, task]));
+  for (const { ID, NodeID, ServiceID, Status, DesiredState } of before.tasks) {
+    if (NodeID !== nodeId || Status.State !== "running" || DesiredState !== "running") continue;
+    const task = tasks.get(ID);
+    if (task === undefined || task.DesiredState === "remove") continue;
+    if (task.Status.State === "running" || task.Status.State === "complete") continue;
+    if (!wasWell(before, ServiceID) || !isUnchanged(before, now, ServiceID)) continue;
+    const name = now.services.find((service) => service.ID === ServiceID)?.Spec.Name;
+    return `a task of ${name} has ended there: ${task.Status.Err || task.Status.State}`;
+  }
+  return undefined;
+}
+
+function wasWell({ verdicts, problems, services }: Cluster, id: string): boolean {
+  return (
+    verdicts.some((verdict) => verdict.id === id && verdict.state === "well") &&
+    services.some(({ ID, Spec }) => ID === id && !isJob(Spec)) &&
+    // A service in a crash loop looks well between two crashes.
+    !problems.some(({ kind, services: [first] }) => kind === "crash-loop" && first?.id === id)
+  );
+}
+
+function isUnchanged(before: Cluster, now: Cluster, id: string): boolean {
+  const [earlier, present] = [before, now].map(
+    ({ services }) => services.find(({ ID }) => ID === id)?.Version.Index,
+  );
+  return earlier === present;
+}
+
+function serviceTrouble(before: Cluster, now: Cluster): string | undefined {
+  const worse = now.verdicts.find(({ id, isOk, state }) => {
+    const isBusy = state === "starting" || state === "updating";
+    return !isOk && wasWell(before, id) && (!isBusy || isUnchanged(before, now, id));
+  });
+  return worse && describeVerdict(worse);
+}
+
+function edgeTrouble(before: Cluster, now: Cluster, nodeId: string): string | undefined {
+  const [earlier, edge] = [before, now].map(({ http }) =>
+    http.Edges.find(({ NodeID }) => NodeID === nodeId),
+  );
+  if (earlier?.State === "running" && edge !== undefined) {
+    if (edge.Problem !== "" && earlier.Problem === "") return `its edge fails: ${edge.Problem}`;
+    if (edge.State !== "running") return `the state of its edge is ${edge.State}`;
+  }
+  const broken = now.http.Routes.find(
+    ({ Host, Path, ServiceID, Problem: problem }) =>
+      problem !== "" &&
+      wasWell(before, ServiceID) &&
+      before.http.Routes.some((one) => one.Host === Host && one.Path === Path && !one.Problem),
+  );
+  return broken && `${broken.Host} does not answer: ${broken.Problem}`;
+}
+
+/** Two versions may give one problem different ids, so its kind and its subjects identify it too. */
+export function newProblems(before: Cluster, now: Cluster): readonly Problem[] {
+  const keyOf = ({ kind, services, nodes }: Problem): string =>
+    `${kind} ${(services[0] ?? nodes[0])?.id}`;
+  const known = new Set(before.problems.flatMap((problem) => [problem.id, keyOf(problem)]));
+  return now.problems.filter((problem) => !known.has(problem.id) && !known.has(keyOf(problem)));
+}

@@ -1,0 +1,122 @@
+/** Decides whether a cluster can be upgraded, and in which order, and words the plan. */
+import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
+import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
+import type { Problem } from "../../../../shared/features/problems/problem.ts";
+import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
+import { compareNames } from "../../../../shared/util/compare-names.ts";
+import { escapedLine } from "../../../../shared/util/plain-text.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../../commands/api-types.ts";
+import { joinLines, table } from "../../../output.ts";
+import { isManager, isReady, nameOf } from "../nodes.ts";
+import { SILENT_VERSION, seriesAfter, stepBetween } from "./versions.ts";
+
+/** What one manager says of the cluster. Managers of 0.3.0 know all of it. */
+export interface Cluster {
+  readonly nodes: readonly ApiNode[];
+  readonly services: readonly ApiService[];
+  readonly tasks: readonly ApiTask[];
+  /** Made from the tasks here, so that old and new managers give the same ones. */
+  readonly verdicts: readonly Verdict[];
+  /** Without the one about mixed versions, which every upgrade causes. */
+  readonly problems: readonly Problem[];
+  readonly isSettling: boolean;
+  readonly http: Pick<HttpReport, "Routes" | "Edges">;
+}
+
+export function versionOf({ SkepVersion }: ApiNode): string {
+  return SkepVersion || SILENT_VERSION;
+}
+
+export function needsUpgrade(node: ApiNode, version: string): boolean {
+  return stepBetween(versionOf(node), version) !== "same";
+}
+
+/** A node that is down counts too: it must work with the others when it returns. */
+export function versionObstacles(nodes: readonly ApiNode[], version: string): readonly string[] {
+  return nodes.flatMap((node) => {
+    const own = versionOf(node);
+    const runs = `${nameOf(node)} runs Skep ${own}`;
+    const step = stepBetween(own, version);
+    if (step === undefined) return `${runs}, which can't be compared with ${version}.`;
+    if (step === "down") {
+      return `${runs}, which is newer than ${version}. Use a newer skep, or its package with --package.`;
+    }
+    if (step === "skip") {
+      return `${runs}, and ${version} would skip a version. Upgrade it to ${seriesAfter(own)} first.`;
+    }
+    const isSilent = step === "next" && !node.SkepVersion;
+    return isSilent
+      ? `${runs}, which reports too little for this command. Upgrade it by hand.`
+      : [];
+  });
+}
+
+/** With one manager away, the restart of another may cost the quorum. */
+export function managerObstacles(nodes: readonly ApiNode[]): readonly string[] {
+  return nodes.filter(isManager).flatMap((node) => {
+    const { Spec, Status, ManagerStatus } = node;
+    const name = nameOf(node);
+    if (!isReady(node) || ManagerStatus?.Reachability === "unreachable") {
+      const state = isReady(node) ? "unreachable" : Status.State;
+      return `The manager ${name} is ${state}. Start it, unlock it if it is locked, or demote it.`;
+    }
+    const isChanging = Spec.Role !== "manager" || ManagerStatus === undefined;
+    return isChanging ? `${name} is becoming a ${Spec.Role}. Wait until it is one.` : [];
+  });
+}
+
+const ROLES = ["follower", "leader", "worker"] as const;
+
+function roleOf(node: ApiNode): (typeof ROLES)[number] {
+  if (!isManager(node)) return "worker";
+  return node.ManagerStatus?.Leader ? "leader" : "follower";
+}
+
+/** The leader comes after its followers, so that the lead changes only once. */
+export function inOrder(nodes: readonly ApiNode[]): readonly ApiNode[] {
+  const rank = (node: ApiNode): number => ROLES.indexOf(roleOf(node));
+  return nodes.toSorted((a, b) => rank(a) - rank(b) || compareNames(nameOf(a), nameOf(b)));
+}
+
+export interface UpgradePlan {
+  readonly cluster: Cluster;
+  readonly version: string;
+  /** The ssh address of each node that is upgraded, by its id. */
+  readonly addresses: ReadonlyMap<string, string>;
+  readonly backupFile: string;
+  readonly isAutolocked: boolean;
+}
+
+const COLUMNS = { Node: "NODE", Role: "ROLE", Machine: "MACHINE", Version: "VERSION" };
+
+export function planText(plan: UpgradePlan): string {
+  const { cluster, version, addresses, backupFile, isAutolocked } = plan;
+  const nodes = inOrder(cluster.nodes.filter(({ ID }) => addresses.has(ID)));
+  const rows = nodes.map((node) => ({
+    Node: nameOf(node),
+    Role: roleOf(node),
+    Machine: addresses.get(node.ID),
+    Version: `${versionOf(node)} -> ${version}`,
+  }));
+  const managers = cluster.nodes.filter(isManager).length;
+  const restartsManager = nodes.some(isManager);
+  const troubles = troublesOf(cluster);
+  const lines = [
+    `Skep saves the cluster's state in ${backupFile}, and then restarts skepd on one node at a time. Containers keep running.`,
+    restartsManager &&
+      managers < 3 &&
+      `With ${managers === 1 ? "one manager" : "two managers"}, the cluster takes no command and replaces no task while a manager restarts.`,
+    restartsManager &&
+      isAutolocked &&
+      "Autolock is on. Each manager holds the unlock key in memory during its restart, and is unlocked automatically.",
+    troubles.length > 0 && "These problems exist already, and will not stop the upgrade:",
+    ...troubles.map((trouble) => `  - ${trouble}`),
+  ];
+  return table(rows, COLUMNS) + joinLines(lines.flatMap((line) => (line ? escapedLine(line) : [])));
+}
+
+function troublesOf({ problems, verdicts }: Cluster): readonly string[] {
+  const explained = new Set(problems.flatMap(({ services }) => services.map(({ id }) => id)));
+  const others = verdicts.filter(({ id, isOk }) => !isOk && !explained.has(id));
+  return [...problems.map(({ title }) => title), ...others.map(describeVerdict)];
+}

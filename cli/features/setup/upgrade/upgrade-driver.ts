@@ -1,0 +1,211 @@
+/** Checks the cluster and its machines, shows the plan, asks, backs up, and begins the rollout. */
+import { existsSync } from "node:fs";
+import { mkdir } from "node:fs/promises";
+import { homedir } from "node:os";
+import { dirname, join, resolve } from "node:path";
+import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
+import { escapedLine } from "../../../../shared/util/plain-text.ts";
+import type { ApiNode } from "../../../commands/api-types.ts";
+import { SECRET_WARNING, saveBackup } from "../../../commands/cluster-backup.ts";
+import { confirm } from "../../../confirm-driver.ts";
+import { type CliContext, warn } from "../../../context.ts";
+import { CliError, EXIT } from "../../../exit.ts";
+import { updateKnownClusters } from "../../../known-clusters.ts";
+import type { MachineAddress } from "../machines/address.ts";
+import type { LoginOptions } from "../machines/login-driver.ts";
+import { MachineError } from "../machines/machine.ts";
+import { isManager, nameOf } from "../nodes.ts";
+import { type Architecture, architectureOf } from "../packages/layout.ts";
+import { type ServerPackage, serverPackages } from "../packages/server-packages-driver.ts";
+import { get, Managers } from "./cluster-driver.ts";
+import { newProblems } from "./health.ts";
+import {
+  checkGiven,
+  type Entry,
+  findCluster,
+  type NodeMachines,
+  type Reached,
+  withNodeMachines,
+  withReached,
+} from "./machines-driver.ts";
+import { managerObstacles, needsUpgrade, planText, versionObstacles } from "./plan.ts";
+import { rollOut, type Target } from "./rollout-driver.ts";
+
+export interface UpgradeOptions extends LoginOptions {
+  readonly files: readonly string[];
+  /** Hostnames or ids. */
+  readonly skipped: readonly string[];
+  readonly backupFile: string | undefined;
+  readonly yes: boolean;
+  readonly dryRun: boolean;
+  readonly timeoutMs: number;
+}
+
+interface Upgrade {
+  readonly entry: Entry;
+  readonly version: string;
+  readonly packages: ReadonlyMap<Architecture, ServerPackage>;
+  readonly backupFile: string;
+}
+
+interface Swarm {
+  readonly Spec?: { readonly EncryptionConfig?: { readonly AutoLockManagers?: boolean } };
+}
+
+export function upgrade(
+  context: CliContext,
+  addresses: readonly MachineAddress[],
+  options: UpgradeOptions,
+): Promise<void> {
+  const backupFile = resolve(options.backupFile ?? defaultBackupFile(context));
+  return withReached(context, addresses, options, async (reached) => {
+    const failures = reached.filter((one) => one instanceof MachineError);
+    refuse(failures.map(({ message }) => message));
+    const given = reached.filter((one): one is Reached => !(one instanceof MachineError));
+    const entry = await findCluster(context, given);
+    checkGiven(given, entry);
+    const chosen = withoutSkipped(entry.nodes, options.skipped);
+    const hasFiles = options.files.length > 0 || !!process.env["SKEP_PACKAGE"];
+    // Without a file the version is known, and a refusal need not wait for a download.
+    const named = hasFiles ? await packagesFor(context, chosen, options) : undefined;
+    const version = [...(named?.values() ?? [])][0]?.version ?? SKEP_VERSION;
+    refuse(versionObstacles(entry.nodes, version));
+    const old = chosen.filter((node) => needsUpgrade(node, version));
+    if (old.length === 0) {
+      const which = chosen.length === entry.nodes.length ? "All nodes" : "All other nodes";
+      return context.write(`Nothing to change. ${which} run Skep ${version}.\n`);
+    }
+    // A manager that is only restarting is judged later, when an earlier run's job has ended.
+    refuse(managerObstacles(entry.nodes.filter(isDown)));
+    if (existsSync(backupFile))
+      refuse([`--backup: ${backupFile} exists already. Name a new file.`]);
+    const nodes = old.filter((node) => !isDown(node));
+    const packages = named ?? (await packagesFor(context, nodes, options));
+    await withNodeMachines(context, { nodes, given, entry, options }, (machines) =>
+      carryOut(context, { entry, version, packages, backupFile }, machines, options),
+    );
+  });
+}
+
+async function carryOut(
+  context: CliContext,
+  { entry, version, packages, backupFile }: Upgrade,
+  machines: NodeMachines,
+  options: UpgradeOptions,
+): Promise<void> {
+  const { targets, unusable } = targetsOf(entry.nodes, machines, packages);
+  const others = entry.nodes
+    .filter(isManager)
+    .flatMap(({ ID }) => targets.get(ID)?.machine.api ?? []);
+  const managers = new Managers(context, [...new Set([entry.api, ...others])]);
+  const cluster = await managers.read();
+  refuse(managerObstacles(cluster.nodes));
+  const old = withoutSkipped(cluster.nodes, options.skipped).filter((one) =>
+    needsUpgrade(one, version),
+  );
+  if (old.length === 0) return context.write(`The nodes run Skep ${version} now.\n`);
+  const taken = old.filter((node) => targets.has(node.ID) && !isDown(node));
+  if (unusable.length > 0 && (options.yes || taken.length === 0)) {
+    refuse([...unusable, "Fix that, or leave a node out with --skip NODE."]);
+  }
+  for (const line of unusable) context.note(`✘ ${line}\n`);
+  for (const node of old.filter(isDown)) warn(context, `${nameOf(node)} is down, and is left out`);
+  const left = old.filter((node) => !taken.includes(node));
+  if (taken.length === 0) throw leftOut(left, version);
+
+  const { Spec } = await managers.ask((api) => get<Swarm>(api, "/swarm", context.signal));
+  const isAutolocked = Spec?.EncryptionConfig?.AutoLockManagers === true;
+  const chosen = new Map([...targets].filter(([id]) => taken.some(({ ID }) => ID === id)));
+  const addresses = new Map([...chosen].map(([id, { machine }]) => [id, machine.address.text]));
+  context.write(planText({ cluster, version, addresses, backupFile, isAutolocked }));
+  if (options.dryRun) return;
+  const count = taken.length === 1 ? "1 node" : `${taken.length} nodes`;
+  if (!options.yes) await confirm(context, `Upgrade ${count} to Skep ${version}?`);
+
+  await backUp(context, managers, backupFile);
+  await updateKnownClusters(process.env, (known) => ({
+    ...known,
+    machines: { ...known.machines, ...Object.fromEntries(addresses) },
+  }));
+  const { timeoutMs } = options;
+  const after = await rollOut(context, { managers, targets: chosen, version, timeoutMs }, cluster);
+  context.write(`Upgraded ${count} to Skep ${version}.\n`);
+  for (const { title } of newProblems(cluster, after)) {
+    warn(context, `\`skep status\` lists a new problem: ${title}`);
+  }
+  if (left.length > 0) throw leftOut(left, version);
+}
+
+function leftOut(nodes: readonly ApiNode[], version: string): CliError {
+  const names = escapedLine(nodes.map(nameOf).join(", "));
+  const next = "Run the command again when that is possible";
+  return new CliError(EXIT.notConverged, `not upgraded to ${version}: ${names}. ${next}`);
+}
+
+function targetsOf(
+  nodes: readonly ApiNode[],
+  machines: NodeMachines,
+  packages: Upgrade["packages"],
+): { readonly targets: ReadonlyMap<string, Target>; readonly unusable: readonly string[] } {
+  const targets = new Map<string, Target>();
+  const unusable: string[] = [];
+  for (const node of nodes) {
+    const machine = machines.get(node.ID);
+    if (machine === undefined) continue;
+    const word = node.Description?.Platform?.Architecture ?? "";
+    const architecture = architectureOf(word);
+    const file = architecture && packages.get(architecture)?.file;
+    if (typeof machine !== "string" && file) targets.set(node.ID, { machine, file });
+    else {
+      const why = typeof machine === "string" ? machine : `there is no package for "${word}"`;
+      unusable.push(escapedLine(`${nameOf(node)}: ${why}.`));
+    }
+  }
+  return { targets, unusable };
+}
+
+function packagesFor(
+  { note, signal }: CliContext,
+  nodes: readonly ApiNode[],
+  { files }: UpgradeOptions,
+): Promise<Upgrade["packages"]> {
+  const architectures = nodes.flatMap(
+    ({ Description }) => architectureOf(Description?.Platform?.Architecture ?? "") ?? [],
+  );
+  return serverPackages({ architectures, files, note, signal });
+}
+
+function withoutSkipped(nodes: readonly ApiNode[], skipped: readonly string[]): readonly ApiNode[] {
+  const isNamed = (node: ApiNode, name: string): boolean => [node.ID, nameOf(node)].includes(name);
+  const unknown = skipped.find((name) => !nodes.some((node) => isNamed(node, name)));
+  if (unknown !== undefined) {
+    const expected = "expected a hostname or an id from `skep node ls`";
+    throw new CliError(EXIT.usage, `--skip: invalid value "${escapedLine(unknown)}": ${expected}`);
+  }
+  return nodes.filter((node) => !skipped.some((name) => isNamed(node, name)));
+}
+
+function isDown({ Status }: ApiNode): boolean {
+  return Status.State === "down";
+}
+
+function refuse(obstacles: readonly string[]): void {
+  if (obstacles.length === 0) return;
+  const lines = obstacles.map((obstacle) => `\n  ${escapedLine(obstacle)}`);
+  throw new CliError(EXIT.failed, `cannot upgrade, and nothing was changed:${lines.join("")}`);
+}
+
+/** Not in the working folder, which may be a repository. Each run has a file of its own. */
+function defaultBackupFile({ now }: CliContext): string {
+  const state = process.env["XDG_STATE_HOME"] || join(homedir(), ".local", "state");
+  const time = new Date(now()).toISOString().replace(/[-:]|\.\d+/g, "");
+  return join(state, "skep", "backups", `before-upgrade-${time}.backup`);
+}
+
+async function backUp(context: CliContext, managers: Managers, file: string): Promise<void> {
+  await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+  const api = await managers.ask((one) => get(one, "/swarm", context.signal).then(() => one));
+  await saveBackup({ ...context, api: () => api }, "/skep/v1/backup", file);
+  context.write(`The backup is ${file} (mode 0600).\n`);
+  context.note(SECRET_WARNING);
+}
