@@ -54,16 +54,18 @@ function networkText({ isPrivate, isEncrypted }: Plan): string {
 export function firewallText({ firewall: { ips, ports } }: Plan): string {
   const numbers = (protocol: string): string =>
     ports.flatMap((port) => (port.endsWith(protocol) ? Number.parseInt(port, 10) : [])).join(",");
+  const between = (...lines: readonly string[]): readonly string[] => (ips.length > 1 ? lines : []);
   return joinLines([
     "Skep changes no firewall. If the machines or their provider have one, it must allow",
-    `  ${ports.join(", ")} from ${ips.join(", ")}`,
+    ...between(`  ${ports.join(", ")} from ${ips.join(", ")}`),
     "  80/tcp, 443/tcp from everywhere, for sites",
-    "With ufw, run on each machine:",
-    `  for ip in ${ips.join(" ")}; do`,
-    ...["tcp", "udp"].map(
-      (one) => `    ufw allow proto ${one} from $ip to any port ${numbers(one)}`,
+    "With ufw, run on each machine of the cluster:",
+    ...between(
+      `  for ip in ${ips.join(" ")}; do`,
+      `    ufw allow proto tcp from $ip to any port ${numbers("tcp")}`,
+      `    ufw allow proto udp from $ip to any port ${numbers("udp")}`,
+      "  done",
     ),
-    "  done",
     "  ufw allow 80,443/tcp",
   ]);
 }
