@@ -59,7 +59,7 @@ ${table(["command", "purpose"], overview)}
 ## Global options
 
 These options come before the command. Without them and their variables, \`skep\` talks to this machine's skepd, or else to
-docker's current context. An address is \`unix://PATH\`, [\`tcp://HOST:PORT\` or \`ssh://USER@HOST\`](../guides/remote-api.md).
+[its default cluster](../guides/remote-api.md#which-cluster-skep-talks-to), or else to docker's current context. An address is \`unix://PATH\`, [\`tcp://HOST:PORT\` or \`ssh://USER@HOST\`](../guides/remote-api.md).
 
 ${parametersOf(program)}
 

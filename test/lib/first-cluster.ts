@@ -12,7 +12,10 @@ const READY_TIMEOUT_MS = 60_000;
 /** The hosts reach no registry, so a small web server takes the place of each image. */
 const IMAGES = ["nginx:alpine", "redis:7-alpine"];
 
-const [useSkepd = "", init = "", joinCommand = "", ...rest] = blocksOf(PAGE);
+const BY_HAND = blocksOf(PAGE, "By hand");
+const [useSkepd = "", init = "", joinCommand = ""] = BY_HAND;
+/** The first block is `skep setup`, which the tutorial's test runs. */
+const rest = blocksOf(PAGE).slice(1, -BY_HAND.length);
 
 /** Runs a block in root's home folder, and fails at its first command that fails. */
 function type(host: Host, block: string): Promise<string> {
