@@ -7,6 +7,8 @@ import { INSTALLED } from "./packages/layout.ts";
 import type { MachinePlan } from "./plan/plan.ts";
 
 const START_TIMEOUT_MS = 300_000;
+/** What docker.io recommends and needs in practice. Only Debian 13 and later have docker-cli. */
+const WITH_DOCKER = ["apparmor", "ca-certificates", "docker-cli", "git", "xz-utils"];
 
 /**
  * Settings go into the unit's environment, which leaves the administrator's file as it is. skepd
@@ -57,15 +59,13 @@ export async function prepareMachine(
   file: string | undefined,
   onProgress: (text: string) => void,
 ): Promise<number> {
-  const packages = [...plan.packages];
-  if (file !== undefined) {
-    onProgress("sending the package");
-    packages.push(await sendPackage(machine, file));
-  }
+  if (file !== undefined) onProgress("sending the package");
+  const path = file === undefined ? undefined : await sendPackage(machine, file);
+  const packages = path === undefined ? plan.packages : [...plan.packages, path];
   const sinceMs = context.now();
   if (packages.length > 0) {
-    // Some providers' images switch recommended packages off, and Skep's features need them.
-    await installPackages(machine, { packages, flags: ["--install-recommends"], onProgress });
+    const optional = packages.includes("docker.io") ? WITH_DOCKER : [];
+    await installPackages(machine, { packages, optional, recommendedBy: path, onProgress });
   }
   const aptMs = context.now() - sinceMs;
   onProgress("starting skepd");

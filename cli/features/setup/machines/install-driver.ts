@@ -21,7 +21,8 @@ mv "$part" "$path"`;
 
 /**
  * apt writes to a log, not to the connection, so that it finishes if the connection breaks. Its own
- * wait for a lock covers only one of its locks, and dpkg has none.
+ * wait for a lock covers only one of its locks, and dpkg has none. It must not follow what packages
+ * recommend: wireguard-tools would bring a kernel to a machine that has its provider's.
  */
 const INSTALL = `trap '' HUP PIPE
 export DEBIAN_FRONTEND=noninteractive APT_LISTCHANGES_FRONTEND=none NEEDRESTART_SUSPEND=1
@@ -40,7 +41,8 @@ step() {
   cat "$last" >> ${APT_LOG}
   return $code
 }
-apt=(apt-get -q -y -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold)
+apt=(apt-get -q -y --no-install-recommends
+  -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold)
 # If one of these steps fails, the installation may still work. If not, its error names the cause.
 [ -z "$update" ] || step "updating apt's lists" "\${apt[@]}" update
 if [ -n "$(ls /var/lib/dpkg/updates)$(dpkg --audit 2>&1)" ]; then
@@ -48,7 +50,14 @@ if [ -n "$(ls /var/lib/dpkg/updates)$(dpkg --audit 2>&1)" ]; then
   step "$text" dpkg --force-confdef --force-confold --configure -a ||
     step "$text" "\${apt[@]}" install --no-remove --fix-broken
 fi
-step "installing packages" "\${apt[@]}" install --no-remove $flags $packages && exit
+if [ -n "$recommended" ]; then
+  optional+=" $(dpkg-deb --field "$recommended" Recommends | tr , '\\n' | sed '/|/d; s/(.*//')"
+fi
+for name in $optional; do
+  [ "$(dpkg-query --show --showformat '\${db:Status-Status}' $name 2>&1)" = installed ] || missing+=" $name"
+done
+offered=$([ -z "$missing" ] || apt-cache policy $missing | sed -n '/^[^ ]/h; /Candidate: [^(]/{g; s/:$//p}')
+step "installing packages" "\${apt[@]}" install --no-remove $flags $packages $offered && exit
 grep -E '^(E:|dpkg: error)|Depends:|Conflicts:' "$last" >&2 || cat "$last" >&2
 exit 1`;
 
@@ -69,6 +78,10 @@ export async function sendPackage(machine: Machine, file: string): Promise<strin
 export interface Installation {
   /** Names of the distribution's packages, and paths that `sendPackage` returned. */
   readonly packages: readonly string[];
+  /** These are installed too if the distribution has them, but never upgraded. */
+  readonly optional?: readonly string[];
+  /** A package's path. What it recommends without an alternative counts as optional. */
+  readonly recommendedBy?: string | undefined;
   /** More flags of `apt-get install`, like `--allow-downgrades`. */
   readonly flags?: readonly string[];
   /** Runs `apt-get update` first. True by default. */
@@ -81,7 +94,13 @@ export interface Installation {
 export async function installPackages(machine: Machine, installation: Installation): Promise<void> {
   const { packages, flags = [], update = true, onProgress, signal } = installation;
   await outputOf(machine, `apt failed (its output is in ${APT_LOG} there)`, INSTALL, {
-    variables: { packages: packages.join(" "), flags: flags.join(" "), update: update ? "1" : "" },
+    variables: {
+      packages: packages.join(" "),
+      optional: installation.optional?.join(" ") ?? "",
+      recommended: installation.recommendedBy ?? "",
+      flags: flags.join(" "),
+      update: update ? "yes" : "",
+    },
     timeoutMs: TIMEOUT_MS,
     onLine: (line) => onProgress?.(line),
     ...(signal === undefined ? {} : { signal }),
