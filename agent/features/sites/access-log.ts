@@ -1,5 +1,6 @@
 /** Reads HAProxy's line about a request. haproxy/configuration.ts has its format. */
 import { plainLine } from "../../../shared/util/plain-text.ts";
+import { HEADER_LIMITS } from "./haproxy/global.ts";
 import { taskOf } from "./plan-servers.ts";
 
 export interface AccessEntry {
@@ -13,7 +14,10 @@ export interface AccessEntry {
   readonly ms: number;
   readonly service: string | undefined;
   readonly task: string | undefined;
+  readonly refused?: string;
 }
+
+const UNREADABLE = `the request is malformed, or its headers are too large: expected ${HEADER_LIMITS}`;
 
 const LINE = /^(\S+) (\S+) (\S+) (-?\d+) (\d+) (-?\d+) (\S+) (\S+) (.*)$/;
 
@@ -36,5 +40,6 @@ export function readAccessLine(
     ms: Number(ms),
     service: serviceOf(backend),
     task: server.includes(":") ? taskOf(server) : undefined,
+    ...(method === "<BADREQ>" && { refused: UNREADABLE }),
   };
 }

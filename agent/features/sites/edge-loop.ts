@@ -12,8 +12,10 @@ import { AccessLog } from "./access-log-driver.ts";
 import { EdgeStatus } from "./edge-status.ts";
 import type { Program } from "./haproxy/program-driver.ts";
 import { Launcher } from "./launcher-driver.ts";
+import { LostTasks } from "./lost-tasks-driver.ts";
 import { NewestOrders } from "./newest-orders.ts";
 import type { Orders } from "./orders.ts";
+import { OversizedLog } from "./oversized-driver.ts";
 import { type PoolView, usedTasks } from "./plan-servers.ts";
 import { Processes } from "./processes-driver.ts";
 import type { Reports } from "./reports.ts";
@@ -47,7 +49,9 @@ export class EdgeLoop {
   readonly #launcher: Launcher;
   readonly #waker: Waker;
   readonly #holds: StopHolds;
+  readonly #lost: LostTasks;
   readonly #accessLog: AccessLog;
+  readonly #oversized: OversizedLog;
   #pass: Promise<unknown> = Promise.resolve();
   #tickedAt: Instant = Number.NEGATIVE_INFINITY;
   #endingSince: Instant | undefined;
@@ -64,6 +68,8 @@ export class EdgeLoop {
     this.#launcher = launcher;
     this.#waker = waker;
     this.#holds = new StopHolds({ ...options, processes, waker });
+    this.#lost = new LostTasks({ ...options, processes, waker });
+    this.#oversized = new OversizedLog(logger);
     this.status = new EdgeStatus({ orders, processes, launcher, waker, traffic, reports });
     const nameOf = (id: ServiceId): string | undefined => orders.wanted.sites.get(id)?.name;
     this.#accessLog = new AccessLog({ adminSocket: program.adminSocket, nameOf, logger });
@@ -122,6 +128,8 @@ export class EdgeLoop {
     let isDone = true;
     if (wanted.sites.size === 0) await this.#end();
     else isDone = await this.#serve(wanted, isTick);
+    if (isTick) await this.#lost.tick(wanted);
+    if (isTick) await this.#oversized.tick(this.#processes.current?.instance, wanted);
     await this.#holds.releaseUnneeded(holds);
     const logged = wanted.accessLog ? this.#processes.current?.instance : undefined;
     this.#accessLog.follow(logged, isTick);
@@ -172,13 +180,16 @@ export class EdgeLoop {
     const isOrdered = wanted.pools.has(pool.key);
     const { machine } = this.#launcher;
     const jail = machine && { folder: machine.jail, gid: machine.user.gid };
-    const socket = jail && isOrdered && mayWait(site) ? this.#waker.open(pool, jail) : undefined;
+    const socket =
+      jail && isOrdered && mayWait(site) ? this.#waker.open(pool, jail, site?.waitMs) : undefined;
     return {
       pool,
       isOrdered,
       members: ingress === undefined ? [] : model.tasksOf(pool.serviceId, ingress.id),
       canary: site?.canary,
       detours: site?.detours,
+      sticky: site?.sticky,
+      newVersion: site?.newVersion,
       backup: socket && `/${socket}`,
     };
   }

@@ -2,6 +2,7 @@
  * Follows one HAProxy process over its socket. Each step reads what the process has before it plans
  * a change, so a new skepd continues wherever the last one stopped.
  */
+import { readFile } from "node:fs/promises";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import {
@@ -35,6 +36,7 @@ import {
   planMaps,
   withNewPools,
 } from "./plan-maps.ts";
+import { type Pins, pinsByBackend } from "./plan-pins.ts";
 import { type PoolView, planServers, type ServersPlan, taskOf, usedTasks } from "./plan-servers.ts";
 import { type Pool, type PoolKey, poolOf, type Wanted, type WantedTls } from "./wanted.ts";
 
@@ -64,6 +66,7 @@ export class Instance implements RunningFacts {
   owners: Owners = new Map();
   certificates: ReadonlySet<string> = new Set();
   thumbprint: string | undefined;
+  hasOldLibrary = false;
   #backendsByService: ReadonlyMap<ServiceId, readonly string[]> = new Map();
   readonly #servers = new Map<string, readonly ObservedServer[]>();
   /** The next sync reads these backends, even if their services have not changed. */
@@ -87,6 +90,13 @@ export class Instance implements RunningFacts {
     this.summary = readSummary(description);
   }
 
+  /** Distributions upgrade OpenSSL without touching HAProxy's own file. */
+  async lookAtLibraries(): Promise<void> {
+    // The process may just have ended, which its socket shows.
+    const mapped = await readFile(`/proc/${this.pid}/maps`, "latin1").catch(() => "");
+    this.hasOldLibrary = /\.so[.\d]*(?:\.dpkg-\w+|;\w+)? \(deleted\)$/m.test(mapped);
+  }
+
   backendsOf(id: ServiceId): readonly string[] {
     return this.#backendsByService.get(id) ?? [];
   }
@@ -94,6 +104,15 @@ export class Instance implements RunningFacts {
   /** Returns the service's servers as they were last read. */
   serversOf(id: ServiceId): readonly ObservedServer[] {
     return this.backendsOf(id).flatMap((backend) => this.#servers.get(backend) ?? []);
+  }
+
+  /** Returns `BACKEND/NAME` for each of the task's servers. */
+  pathsOf(serviceId: ServiceId, taskId: TaskId): readonly string[] {
+    return this.backendsOf(serviceId).flatMap((backend) =>
+      (this.#servers.get(backend) ?? []).flatMap(({ name }) =>
+        taskOf(name) === taskId ? [`${backend}/${name}`] : [],
+      ),
+    );
   }
 
   /** @param isStopping is true for a process that sends no new request to any task */
@@ -138,17 +157,19 @@ export class Instance implements RunningFacts {
     await each(maps?.claim ?? [], (one) => run([one]));
     const due = [...this.owners].filter(([backend]) => this.#unsettled.delete(backend));
     const plans = new Map<string, ServersPlan>();
+    const pins = due.length === 0 ? undefined : await this.#readPins();
     await each(due, async ([backend, key]) => {
       const observed = await this.#readServers(backend);
-      const plan = planServers(backend, viewOf(poolOf(key)), observed);
+      const view = { ...viewOf(poolOf(key)), ...(pins === undefined && { sticky: false }) };
+      const plan = planServers(backend, view, observed, pins?.get(backend));
       plans.set(backend, plan);
       await run(plan.join);
     });
     await each(maps?.route ?? [], (one) => run([one]));
-    await each([...plans], async ([backend, { join, leave, isDraining }]) => {
+    await each([...plans], async ([backend, { join, leave, isDraining, isSettling }]) => {
       await each(leave, (one) => run([one]));
       if (join.length + leave.length > 0) await this.#readServers(backend);
-      if (isDraining || refused.length > 0) this.#unsettled.add(backend);
+      if (isDraining || isSettling || refused.length > 0) this.#unsettled.add(backend);
     });
     const touched = due.map(([backend, key]) => ({
       pool: poolOf(key),
@@ -235,6 +256,12 @@ export class Instance implements RunningFacts {
     const answer = await this.socket.ask(`show map ${map}.map`);
     // A process that an older Skep has started lacks the newer maps, until it is reloaded.
     return readMap(answer.startsWith("Unknown map identifier") ? "" : answer);
+  }
+
+  /** Returns undefined for a process that an earlier version of Skep has started. */
+  async #readPins(): Promise<ReadonlyMap<string, Pins> | undefined> {
+    const answer = await this.socket.ask("show map pins.map");
+    return answer.startsWith("Unknown map") ? undefined : pinsByBackend(readMap(answer));
   }
 
   async #readMaps(): Promise<Maps> {

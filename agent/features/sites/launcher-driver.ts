@@ -76,6 +76,7 @@ export class Launcher {
     try {
       this.#found = await program.look(ownPorts, (port) => publisherOf(model.services(), port));
       if (!("problem" in this.#found)) this.#machine = this.#found;
+      await processes.current?.instance.lookAtLibraries();
     } catch (error) {
       this.#found = { state: "failed", problem: `cannot run HAProxy: ${messageOf(error)}` };
     }

@@ -4,6 +4,7 @@
  */
 
 import type { Rows } from "../../../shared/domain/topic.ts";
+import { MAX_WAIT_MS } from "../../../shared/features/sites/application-labels.ts";
 import type { CertificateOrder } from "../../../shared/features/sites/certificates-topic.ts";
 import { type HostName, parseHostName } from "../../../shared/features/sites/host-name.ts";
 import { type HttpRoute, parseRoutePath } from "../../../shared/features/sites/route.ts";
@@ -39,6 +40,11 @@ const SITES_ROW = object({
   redirects: list(object({ host: string, to: string })),
   canary: object({ tasks: list(string), percent: integer(0, 100) }),
   detours: list(object({ tasks: list(string), ...TARGET.fields, instead: TARGET })),
+  sticky: boolean,
+  newVersion: object({ after: integer(0, Number.MAX_SAFE_INTEGER), tasks: list(string) }),
+  strips: boolean,
+  waitMs: integer(1, MAX_WAIT_MS),
+  lost: list(string),
   scales: boolean,
   wakes: boolean,
   holds: boolean,
@@ -115,6 +121,16 @@ export function parseSitesOrder(document: unknown, key: string): SitesOrder {
         ...(instead && { instead: targetOf(instead) }),
       })),
     }),
+    ...(row.sticky && { sticky: true }),
+    ...(row.newVersion && {
+      newVersion: {
+        after: row.newVersion.after ?? 0,
+        tasks: (row.newVersion.tasks ?? []) as readonly TaskId[],
+      },
+    }),
+    ...(row.strips && { strips: true }),
+    ...(row.waitMs !== undefined && { waitMs: row.waitMs }),
+    ...(row.lost && { lost: row.lost as readonly TaskId[] }),
     ...(row.scales && { scales: true }),
     wakes: row.wakes ?? false,
     holds: row.holds ?? false,

@@ -4,7 +4,7 @@ import type { NetworkService } from "../../network/model.ts";
 import { type Content, digestOf, type Frame, type FrameSummary } from "./haproxy/configuration.ts";
 import { fitsCommand, missingFiles, type Refusals } from "./plan-certificates.ts";
 import { backendCountFor, mapsOf, withNewPools } from "./plan-maps.ts";
-import { type PoolView, serverWords, wantedServers } from "./plan-servers.ts";
+import { type PoolView, serverWords, wantedPins, wantedServers } from "./plan-servers.ts";
 import { type Pool, poolOf, type Wanted } from "./wanted.ts";
 
 export type Trouble = Pick<EdgeReport, "state" | "problem">;
@@ -12,7 +12,6 @@ export type Trouble = Pick<EdgeReport, "state" | "problem">;
 /** What the machine offers to an HAProxy. */
 export interface Machine extends Omit<Frame, "openPorts" | "backendCount"> {
   readonly program: string;
-  readonly version: string;
   /** Says for each port that is not the edge's own who has it. */
   readonly takenPorts: ReadonlyMap<number, string>;
 }
@@ -22,6 +21,8 @@ export interface RunningFacts {
   /** The backends in use, those that only finish their requests too. */
   readonly owners: ReadonlyMap<string, string>;
   readonly certificates: ReadonlySet<string>;
+  /** True if an upgrade has replaced a library, such as OpenSSL, that the process has loaded. */
+  readonly hasOldLibrary?: boolean;
 }
 
 const OLDEST_VERSION = [2, 6] as const;
@@ -71,6 +72,7 @@ export function planLaunch(
     return { ...frame, backendCount: backendCountFor(wanted.pools.size, backendCount) };
   }
   const isDue =
+    running.hasOldLibrary === true ||
     digestOf({ ...frame, backendCount }) !== digest ||
     !missingFiles(wanted.tls, running.certificates, refusals).every(fitsCommand);
   return isDue ? frame : undefined;
@@ -84,12 +86,16 @@ export function contentOf(
   refusals: Refusals,
 ): Content {
   const backends = withNewPools(new Map(), wanted.pools, backendCount);
+  const pins = new Map<string, string>();
   const servers = [...backends].map(([backend, key]) => {
-    const own = wantedServers(viewOf(poolOf(key)), []);
+    const view = viewOf(poolOf(key));
+    const own = wantedServers(view, []);
+    for (const pin of wantedPins(backend, view, own)) pins.set(...pin);
     return [backend, own.map((server) => [server.name, ...serverWords(server)])] as const;
   });
   return {
     maps: mapsOf(wanted, backends, new Map()),
+    pins,
     servers: new Map(servers),
     certificates: wanted.tls === undefined ? [] : missingFiles(wanted.tls, new Set(), refusals),
   };

@@ -122,3 +122,20 @@ describe("a canary", () => {
     ]);
   });
 });
+
+describe("a new task of a sticky site", () => {
+  const sticky = view([member("a"), member("b")], { sticky: true });
+  const fresh = { weight: 0, unchangedSeconds: 1 };
+  test.each([
+    ["gets no new visitors at first", [server("a")], 0],
+    ["still gets none after a second", [server("a"), server("b", fresh)], 0],
+    ["gets them after two", [server("a"), server("b", { ...fresh, unchangedSeconds: 2 })], 1],
+    ["gets them at once if the other task is down", [server("a", { isUp: false })], 1],
+    ["gets them at once in a new process", [], 1],
+  ])("%s, and a cookie can name it", (_name, observed, weight) => {
+    expect(wantedServers(sticky, observed)[1].weight).toBe(weight);
+    const { join, isSettling } = planServers("b0", sticky, observed);
+    expect(isSettling).toBe(weight === 0);
+    expect(join.some(({ line }) => /^add map pins.* b:10.0.0.5:80$/.test(line))).toBe(true);
+  });
+});

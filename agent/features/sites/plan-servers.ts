@@ -13,6 +13,7 @@ import {
   removeServer,
   setWeight,
 } from "./haproxy/commands.ts";
+import { type Pins, pinsOf, planPins } from "./plan-pins.ts";
 import type { Pool } from "./wanted.ts";
 
 /** What decides a backend's servers. */
@@ -24,6 +25,8 @@ export interface PoolView {
   readonly members: readonly NetworkMember[];
   readonly canary: SiteOrder["canary"];
   readonly detours?: SiteOrder["detours"];
+  readonly sticky?: boolean | undefined;
+  readonly newVersion?: SiteOrder["newVersion"];
   /** HAProxy's path of a unix socket that gets the requests while no task can take them. */
   readonly backup: string | undefined;
 }
@@ -42,6 +45,8 @@ export interface WantedServer {
   readonly name: string;
   readonly address: string;
   readonly weight: number;
+  /** True for a new task of a sticky site, which for now gets only the requests that name it. */
+  readonly isSettling?: boolean;
   readonly options: readonly string[];
 }
 
@@ -51,6 +56,7 @@ export interface ServersPlan {
   readonly leave: readonly Command[];
   /** True while the backend has a server that it should lose. */
   readonly isDraining: boolean;
+  readonly isSettling: boolean;
 }
 
 const BACKUP = "backup";
@@ -67,18 +73,21 @@ const TASK_OPTIONS: readonly string[] = [
 /** A request that retries its connect still refers to the server for a moment. */
 const REMOVE_AFTER_SECONDS = 3;
 
+/** Within this time, every edge knows a new task. HAProxy counts whole seconds. */
+const SETTLE_SECONDS = 2;
+
 export function taskOf(serverName: string): TaskId | undefined {
   return serverName === BACKUP ? undefined : (serverName.split(":")[0] as TaskId);
 }
 
 /** Returns the tasks that get requests. */
 export function usedTasks(servers: readonly ObservedServer[]): readonly UsedTask[] {
-  return servers.flatMap(({ name, isUp, weight }) => {
-    const [, taskId, host = "", port] = /^([^:]+):(.+):(\d+)$/.exec(name) ?? [];
-    return isUp && weight > 0 && taskId
-      ? [{ taskId: taskId as TaskId, host, port: Number(port) }]
-      : [];
-  });
+  return servers.flatMap(({ name, isUp, weight }) => (isUp && weight > 0 && taskAt(name)) || []);
+}
+
+export function taskAt(serverName: string): UsedTask | undefined {
+  const [, taskId, host = "", port] = /^([^:]+):(.+):(\d+)$/.exec(serverName) ?? [];
+  return taskId ? { taskId: taskId as TaskId, host, port: Number(port) } : undefined;
 }
 
 /** Returns where this host reaches the task's port, or undefined if it can't. */
@@ -96,7 +105,7 @@ function protocolWords({ protocol }: Pick<Pool, "protocol">): readonly string[] 
 }
 
 export function wantedServers(
-  { pool, isOrdered, members, canary, detours = [], backup }: PoolView,
+  { pool, isOrdered, members, canary, detours = [], sticky, backup }: PoolView,
   observed: readonly ObservedServer[],
 ): readonly WantedServer[] {
   if (!isOrdered) return [];
@@ -115,20 +124,61 @@ export function wantedServers(
     const name = `${member.taskId}:${host}:${port}`;
     return [{ name, address, target, isCanary: canaries.has(member.taskId) }];
   });
-  const down = new Set(observed.flatMap((one) => (one.isEnabled && !one.isUp ? [one.name] : [])));
+  const down = downNames(observed);
   const usable = tasks.filter(({ name }) => !down.has(name));
   const canaryCount = usable.filter(({ isCanary }) => isCanary).length;
   const weights = weightsOf(canary?.percent ?? 0, canaryCount, usable.length - canaryCount);
-  const servers = tasks.map(({ name, address, target, isCanary }) => ({
+  const weighted = tasks.map(({ name, address, target, isCanary }) => ({
     name,
     address,
     weight: isCanary ? weights.canary : weights.stable,
     options: [...TASK_OPTIONS, ...protocolWords(target)],
   }));
+  const servers = sticky ? withSettling(weighted, observed) : weighted;
   if (backup === undefined) return servers;
   // Without the pool, a later request would follow an earlier one to the backup.
   const options = ["backup", "pool-max-conn", "0", ...protocolWords(pool)];
   return [...servers, { name: BACKUP, address: `unix@${backup}`, weight: 1, options }];
+}
+
+/**
+ * A visitor's next request may go to another edge, which would not honour a cookie for a task that
+ * it does not know yet. So a new task gets no new visitors at first, unless no other task can.
+ */
+function withSettling(
+  servers: readonly WantedServer[],
+  observed: readonly ObservedServer[],
+): readonly WantedServer[] {
+  const byName = new Map(observed.map((server) => [server.name, server]));
+  const isSettled = ({ name }: WantedServer): boolean => {
+    const { isEnabled = false, weight = 0, unchangedSeconds = 0 } = byName.get(name) ?? {};
+    return isEnabled && (weight > 0 || unchangedSeconds >= SETTLE_SECONDS);
+  };
+  if (!servers.some((one) => one.weight > 0 && isSettled(one) && byName.get(one.name)?.isUp)) {
+    return servers;
+  }
+  return servers.map((one) =>
+    one.weight === 0 || isSettled(one) ? one : { ...one, weight: 0, isSettling: true },
+  );
+}
+
+export function wantedPins(
+  backend: string,
+  { pool, sticky, newVersion }: PoolView,
+  wanted: readonly WantedServer[],
+  observed: readonly ObservedServer[] = [],
+): Pins {
+  if (!sticky) return new Map();
+  const down = downNames(observed);
+  const balanced = wanted.flatMap(({ name, weight, isSettling }) => {
+    const taskId = taskOf(name);
+    return taskId && (weight > 0 || isSettling) && !down.has(name) ? [{ name, taskId }] : [];
+  });
+  return pinsOf(backend, pool.serviceId, balanced, newVersion);
+}
+
+function downNames(observed: readonly ObservedServer[]): ReadonlySet<string> {
+  return new Set(observed.flatMap((one) => (one.isEnabled && !one.isUp ? [one.name] : [])));
 }
 
 /** Returns the weights of one task of each kind that come closest to the canaries' share. */
@@ -159,13 +209,23 @@ export function planServers(
   backend: string,
   view: PoolView,
   observed: readonly ObservedServer[],
+  observedPins: Pins = new Map(),
 ): ServersPlan {
   const wanted = wantedServers(view, observed);
   const byName = new Map(observed.map((server) => [server.name, server]));
+  const joinOf = (server: WantedServer): readonly Command[] =>
+    planJoin(`${backend}/${server.name}`, server, byName.get(server.name));
+  const settling = wanted.filter(({ isSettling }) => isSettling);
+  // A server gets its pins before its weight, so that its first answer already sets its cookie.
   // The heavier servers come first, so that the weights are never all 0.
-  const join = wanted
-    .toSorted((a, b) => b.weight - a.weight)
-    .flatMap((server) => planJoin(`${backend}/${server.name}`, server, byName.get(server.name)));
+  const join = [
+    ...settling.flatMap(joinOf),
+    ...planPins(wantedPins(backend, view, wanted, observed), observedPins),
+    ...wanted
+      .filter(({ isSettling }) => !isSettling)
+      .toSorted((a, b) => b.weight - a.weight)
+      .flatMap(joinOf),
+  ];
   const names = new Set(wanted.map(({ name }) => name));
   const unwanted = observed.filter(({ name }) => !names.has(name));
   const known = new Set(view.members.map(({ taskId }) => taskId));
@@ -174,7 +234,7 @@ export function planServers(
     const isGone = taskId !== undefined && !known.has(taskId);
     return planLeave(`${backend}/${server.name}`, server, isGone);
   });
-  return { join, leave, isDraining: unwanted.length > 0 };
+  return { join, leave, isDraining: unwanted.length > 0, isSettling: settling.length > 0 };
 }
 
 function planJoin(

@@ -1,11 +1,14 @@
 /** Decides what the edges must know of one service. */
 
 import { labelOf } from "../../../shared/domain/label-values.ts";
+import { STICKY_LABEL } from "../../../shared/domain/network/labels.ts";
+import { isUnreachable } from "../../../shared/domain/node-absence.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { rangeOf, wakes, wantedReplicas } from "../../../shared/domain/replica-range.ts";
 import { servedSpec } from "../../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
+import { STRIP_LABEL, WAIT_LABEL } from "../../../shared/features/sites/application-labels.ts";
 import {
   CANARY_SHARE_LABEL,
   redirectsOf,
@@ -17,7 +20,7 @@ import type { Detour, SiteOrder } from "../../../shared/features/sites/sites-top
 import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
-import { isHeldBack } from "../../orchestrator/canary.ts";
+import { hasCanary, isHeldBack } from "../../orchestrator/canary.ts";
 import { compareSpecs } from "../../orchestrator/dirty.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { ownerOf } from "./claims.ts";
@@ -48,7 +51,12 @@ export function planSite(
   if (routes.length + redirects.length === 0) return { order: undefined, wakeAt: null };
   const tasks = tx.by("task", "service", service.id);
   const versions = versionsOf(tx, service, tasks);
-  const canary = canaryOf(service, versions);
+  const newVersion = newVersionOf(service, versions);
+  const percent = labelOf(service.spec, CANARY_SHARE_LABEL);
+  const waitMs = labelOf(spec, WAIT_LABEL);
+  const lost = tasks.flatMap(({ id, nodeId, status }) =>
+    status.state === "running" && isUnreachable(tx.get("node", nodeId)) ? [id] : [],
+  );
   const detours = versions.flatMap((version) => detoursOf(routes, version));
   const holdsUntil = holdsUntilOf(tasks, inheritedMs);
   const holds = now < holdsUntil;
@@ -58,7 +66,12 @@ export function planSite(
     name: spec.Name ?? "",
     routes,
     redirects,
-    ...(canary && { canary }),
+    ...(newVersion && percent !== undefined && { canary: { tasks: newVersion.tasks, percent } }),
+    ...(isSticky(service, versions) && { sticky: true }),
+    ...(newVersion && { newVersion }),
+    ...(labelOf(spec, STRIP_LABEL) === "on" && { strips: true }),
+    ...(waitMs !== undefined && { waitMs }),
+    ...(lost.length > 0 && { lost }),
     ...(detours.length > 0 && { detours }),
     ...(rangeOf(spec) && { scales: true }),
     // No request would start a task of a pinned service.
@@ -103,14 +116,22 @@ function versionsOf(tx: ReadTx, service: Service, tasks: readonly Task[]): reado
 }
 
 /** Lists the canary's tasks from their creation, so that an edge knows them before they run. */
-function canaryOf(service: Service, versions: readonly Version[]): SiteOrder["canary"] {
-  const percent = labelOf(service.spec, CANARY_SHARE_LABEL);
-  if (percent === undefined || !isHeldBack(service)) return undefined;
+function newVersionOf(service: Service, versions: readonly Version[]): SiteOrder["newVersion"] {
+  if (!isHeldBack(service)) return undefined;
   const previous = service.previousSpecVersion ?? 0;
   const tasks = versions
     .filter(({ specVersion, isOutdated }) => specVersion > previous && !isOutdated)
     .flatMap((version) => version.tasks.map(({ id }) => id));
-  return tasks.length === 0 ? undefined : { tasks, percent };
+  return tasks.length === 0 ? undefined : { after: previous, tasks };
+}
+
+/**
+ * An update with a canary is sticky until its last old task is gone. After the promotion a visitor
+ * keeps only its task: to keep its version, all visitors would crowd on the last old tasks.
+ */
+function isSticky(service: Service, versions: readonly Version[]): boolean {
+  if (labelOf(servedSpec(service), STICKY_LABEL) === "on") return true;
+  return hasCanary(service.spec) && versions.some(({ isOutdated }) => isOutdated);
 }
 
 const targetOf = ({ port, protocol }: HttpRoute): string => `${port} ${protocol}`;

@@ -1,5 +1,6 @@
 /** Keeps the edges' orders, and plans only the services that a change concerns. */
 
+import { isUnreachable } from "../../../shared/domain/node-absence.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import { servedSpec } from "../../../shared/domain/served-spec.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
@@ -33,6 +34,8 @@ export class SiteTable {
   readonly #dirty = new Set<ServiceId>();
   /** The owners of these places may have changed. */
   readonly #contested = new Set<string>();
+  /** These nodes have gone down or come back. */
+  readonly #fallen = new Set<NodeId>();
   readonly #wakes = new Map<ServiceId, Instant>();
   readonly #inherited = new Map<ServiceId, Instant>();
   /** The first orders are sent even if there are none, since the last leader may have left some. */
@@ -56,7 +59,9 @@ export class SiteTable {
       }
       case "node": {
         const [was, is] = [change.before, change.after].map((node) => !!node && isEdge(node));
-        return was !== is && this.#noteAllEdges();
+        const hasFallen = isUnreachable(change.before) !== isUnreachable(change.after);
+        if (hasFallen) this.#fallen.add((change.after ?? change.before).id);
+        return (was !== is && this.#noteAllEdges()) || hasFallen;
       }
       case "cluster":
         return this.#noteAllEdges();
@@ -82,11 +87,17 @@ export class SiteTable {
     for (const place of this.#contested) {
       for (const { id } of tx.by("service", "httpPlace", place)) this.#dirty.add(id);
     }
+    for (const id of this.#sites.size === 0 ? [] : this.#fallen) {
+      for (const { serviceId } of tx.by("task", "node", id)) {
+        if (this.#sites.has(serviceId)) this.#dirty.add(serviceId);
+      }
+    }
     for (const [id, at] of this.#wakes) if (at <= now) this.#dirty.add(id);
     const serving = new Set([...this.#dirty].flatMap((id) => servedPlaces(this.#sites.get(id))));
     for (const id of this.#dirty) this.#planSite(tx, id, now, serving);
     this.#dirty.clear();
     this.#contested.clear();
+    this.#fallen.clear();
     const orders = this.#mustOrder ? this.#orders(tx) : undefined;
     this.#mustOrder = false;
     return { orders, wakeAt: this.#wakes.size === 0 ? null : Math.min(...this.#wakes.values()) };

@@ -7,7 +7,8 @@ import { type Label, SWITCH } from "../service-labels.ts";
 export const STICKY_LABEL: Label = {
   name: "skep.lb.sticky",
   ...SWITCH,
-  about: "With `on`, a client reaches the same task each time.",
+  about:
+    "With `on`, a client reaches the same task each time. A site does that [by a cookie](../guides/https.md#sticky-sessions).",
 };
 
 export const CLIENT_IP_LABEL: Label = {

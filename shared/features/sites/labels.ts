@@ -5,6 +5,7 @@ import { portOf } from "../../domain/published-ports.ts";
 import { type Label, lacks } from "../../domain/service-labels.ts";
 import type { ServiceSpec } from "../../domain/spec.ts";
 import { cached } from "../../util/cached.ts";
+import { STRIP_LABEL, WAIT_LABEL } from "./application-labels.ts";
 import { type HostName, isWildcard } from "./host-name.ts";
 import { type HttpRedirect, type HttpRoute, ROOT_PATH } from "./route.ts";
 import {
@@ -78,6 +79,8 @@ export const HTTP_LABELS: readonly Label[] = [
   REDIRECT_LABEL,
   TLS_LABEL,
   CANARY_SHARE_LABEL,
+  STRIP_LABEL,
+  WAIT_LABEL,
 ];
 
 const NONE: readonly never[] = [];

@@ -22,6 +22,19 @@ export interface SiteOrder {
   readonly redirects: readonly HttpRedirect[];
   /** While both kinds are ready, these tasks together get `percent` and all others the rest. */
   readonly canary?: { readonly tasks: readonly TaskId[]; readonly percent: number };
+  /** A cookie keeps each visitor with one task. */
+  readonly sticky?: true;
+  /**
+   * Set while a canary waits. These tasks have the new version, and a visitor whose task is gone
+   * gets another of its version. `after` tells one canary of the service from the next.
+   */
+  readonly newVersion?: { readonly after: number; readonly tasks: readonly TaskId[] };
+  /** Tasks get a request without its route's path. */
+  readonly strips?: true;
+  /** How long a request may wait for a task, if not for the usual time. */
+  readonly waitMs?: number;
+  /** The tasks whose node is down. An edge that can't reach one ends its requests. */
+  readonly lost?: readonly TaskId[];
   /** Set during an update that changes a port or a protocol. */
   readonly detours?: readonly Detour[];
   /** The service has `skep.scale`, so the edges report its load every second. */

@@ -17,6 +17,7 @@ function begin({ ports }: TestEdge, address: string, { headers, ...options } = {
     headers: { host, ...headers },
     rejectUnauthorized: false,
     agent: false,
+    maxHeaderSize: 1 << 20,
     ...options,
   });
 }
@@ -50,7 +51,10 @@ export async function webSocket(edge: TestEdge, address: string) {
 }
 
 export function h2Session({ ports }: TestEdge) {
-  const session = connect(`https://127.0.0.1:${ports.https}`, { rejectUnauthorized: false });
+  const session = connect(`https://127.0.0.1:${ports.https}`, {
+    rejectUnauthorized: false,
+    maxHeaderListPairs: 1_000,
+  });
   onTestFinished(() => session.destroy());
   return session;
 }

@@ -113,6 +113,10 @@ function requests(release): void {
     expect((await ask("shop.test", "t-1_")).body).toBe(`t-1_.${thumbprint}`);
     expect((await ask("other.test", "t-1_")).status).toBe(404);
     expect((await ask("shop.test", "<b>")).status).toBe(308);
+    // A CDN redirects the CA to HTTPS.
+    const securely = (host) => visit(edge, `${host}/.well-known/acme-challenge/t-1_`);
+    expect((await securely("shop.test")).body).toBe(`t-1_.${thumbprint}`);
+    expect((await securely("other.test")).status).toBe(404);
   });
 
   test("changes certificates, and keeps the old one if it refuses the new one", async () => {

@@ -7,7 +7,8 @@ let tasksMade = 0;
 
 /**
  * Answers with its id and the request. A path that ends in `/slow` waits for `finish`, and one that
- * ends in `/echo` returns the body as it arrives. A WebSocket gets its bytes back.
+ * ends in `/echo` returns the body as it arrives. `/headers/COUNT/BYTES` answers with such headers.
+ * A WebSocket gets its bytes back.
  */
 export class TestTask {
   readonly id = `task${++tasksMade}`;
@@ -21,11 +22,16 @@ export class TestTask {
       const { url, method, headers } = request;
       const end = () => response.end(JSON.stringify({ task: this.id, url, method, headers }));
       if (protocol === "h2c") response.addTrailers({ "grpc-status": "0" });
+      const [, count = 0, bytes] = /^\/headers\/(\d+)\/(\d+)$/.exec(url) ?? [];
+      for (let at = 0; at < count; at++) response.setHeader(`x-${at}`, "~".repeat(bytes));
       if (url.endsWith("/echo")) request.pipe(response);
       else if (url.endsWith("/slow")) this.waiting.push(end);
       else request.resume().on("end", end);
     };
-    this.#server = protocol === "h2c" ? createH2Server(answer) : createServer(answer);
+    this.#server =
+      protocol === "h2c"
+        ? createH2Server(answer)
+        : createServer({ maxHeaderSize: 1 << 20 }, answer);
     this.#server.on("connection", (socket) => this.#sockets.add(socket));
     this.#server.on("upgrade", (_request, socket) => {
       socket.write(
@@ -40,6 +46,11 @@ export class TestTask {
 
   finish(): void {
     for (const end of this.waiting.splice(0)) end();
+  }
+
+  /** Takes no new connection, and leaves the open ones hanging. */
+  cutOff(): void {
+    this.#server.close();
   }
 
   /** Ends as a process does on a signal, in the middle of its requests. */

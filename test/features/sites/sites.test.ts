@@ -365,3 +365,43 @@ describe("a leaving task's stop signal", () => {
     expect((await leaving()).exchange("c")).toBe(true);
   });
 });
+
+describe("what an application needs", () => {
+  test("reaches the edges from its labels, and replaces no task", async () => {
+    const { cluster, orderOf } = await serving();
+    const before = cluster.running("web");
+    const Labels = { "skep.lb.sticky": "on", "skep.http.strip": "on", "skep.http.wait": "2m" };
+    await cluster.send(site(1, undefined, { Labels }));
+    await cluster.run(5);
+    expect(orderOf()).toMatchObject({ sticky: true, strips: true, waitMs: 120_000 });
+    expect(cluster.running("web")).toEqual(before);
+  });
+
+  test("is a visitor's version while a canary waits, also without a share", async () => {
+    const more = { Labels: { "skep.update.canary": "1" }, Mode: { Replicated: { Replicas: 3 } } };
+    const { cluster, orderOf } = await serving(site(1, undefined, more));
+    expect(orderOf().sticky).toBeUndefined();
+    const olds = cluster.running("web").map(({ id }) => id);
+    await cluster.send(site(2, undefined, more));
+    await cluster.run(20);
+    const tasks = cluster.running("web").flatMap(({ id }) => (olds.includes(id) ? [] : id));
+    expect(orderOf()).toMatchObject({ sticky: true, newVersion: { tasks: [tasks[0]] } });
+    await cluster.act("web", "promote-update");
+    await cluster.run(1);
+    expect([orderOf().sticky, orderOf().newVersion]).toEqual([true, undefined]);
+    await cluster.run(60);
+    expect(orderOf().sticky).toBeUndefined();
+  });
+
+  test("is to know the tasks of a node that is down, until it is back", async () => {
+    const { cluster, orderOf } = await serving();
+    const [{ id, nodeId }] = cluster.running("web");
+    const { status } = cluster.store.view((tx) => tx.get("node", nodeId));
+    await cluster.changeNode(nodeId, { status: { ...status, state: "down" } });
+    await cluster.run(1);
+    expect(orderOf().lost).toEqual([id]);
+    await cluster.changeNode(nodeId, { status });
+    await cluster.run(1);
+    expect(orderOf().lost).toBeUndefined();
+  });
+});

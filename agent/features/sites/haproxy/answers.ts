@@ -117,3 +117,9 @@ export function readStickTable(answer: string): ReadonlyMap<number, number> {
   const rows = [...answer.matchAll(/ key=(\d+) .* conn_cnt=(\d+)/g)];
   return new Map(rows.map(([, key, count]) => [Number(key), Number(count)]));
 }
+
+/** Reads the open requests from `show sess`, each with HAProxy's id of it. */
+export function readRequests(answer: string): readonly { id: string; server: string }[] {
+  const rows = [...answer.matchAll(/^(0x[0-9a-f]+): .* srv=(\S+) /gm)];
+  return rows.map(([, id = "", server = ""]) => ({ id, server }));
+}

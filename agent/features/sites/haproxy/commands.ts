@@ -37,13 +37,13 @@ function command(success: RegExp, ...words: readonly (string | number)[]): Comma
   return { line: lineOf(...words), success };
 }
 
-export const addEntry = (map: MapName, key: string, value: string): Command =>
+export const addEntry = (map: MapName | "pins", key: string, value: string): Command =>
   command(SILENCE, "add", "map", `${map}.map`, key, value);
 
-export const setEntry = (map: MapName, key: string, value: string): Command =>
+export const setEntry = (map: MapName | "pins", key: string, value: string): Command =>
   command(SILENCE, "set", "map", `${map}.map`, key, value);
 
-export const removeEntry = (map: MapName, key: string): Command =>
+export const removeEntry = (map: MapName | "pins", key: string): Command =>
   command(SILENCE, "del", "map", `${map}.map`, key);
 
 /** `server` has the form `BACKEND/NAME`. The new server takes no request until it is enabled. */
@@ -64,6 +64,10 @@ export const setWeight = (server: string, weight: number): Command =>
 
 export const endRequests = (server: string): Command =>
   command(SILENCE, "shutdown", "sessions", "server", server);
+
+/** Unlike `endRequests`, this works in a process that is stopping. The request may just have ended. */
+export const endRequest = (id: string): Command =>
+  command(/^$|^No such session/, "shutdown", "session", id);
 
 /** HAProxy keeps a server that still has idle connections. A later pass tries again. */
 export const removeServer = (server: string): Command =>

@@ -8,6 +8,7 @@ import { CERTIFICATE_LIST, lineOf, MAPS, type MapName } from "./commands.ts";
 import { BUCKETS_A_BACKEND, httpFrontend, httpsFrontend } from "./frontends.ts";
 import { DEFAULTS, globalSection } from "./global.ts";
 import { ownBackends } from "./own-backends.ts";
+import { USE_PINNED } from "./sticky.ts";
 
 export const CONFIGURATION_FILE = "haproxy.cfg";
 const FALLBACK_FILE = "fallback.pem";
@@ -23,6 +24,7 @@ export const STANDARD_PORTS: Ports = { http: HTTP_PORT, https: HTTPS_PORT };
 export interface Frame {
   /** Changes when the program's file is replaced. */
   readonly programId: string;
+  readonly version: string;
   /** The process gives up root for this user, once it has its ports. */
   readonly user: { readonly uid: number; readonly gid: number };
   readonly adminSocket: string;
@@ -45,6 +47,8 @@ export interface FrameSummary extends Pick<Frame, "openPorts" | "backendCount"> 
 /** What the socket can change. */
 export interface Content {
   readonly maps: Readonly<Record<MapName, ReadonlyMap<string, string>>>;
+  /** This map follows the servers, and the others follow the orders. */
+  readonly pins: ReadonlyMap<string, string>;
   /** Holds each server's name and options, by backend. */
   readonly servers: ReadonlyMap<string, readonly (readonly string[])[]>;
   readonly certificates: readonly CertificateFile[];
@@ -84,7 +88,9 @@ export function filesOf(frame: Frame, content: Content, fallbackPem: string): Ma
   const backends = Array.from({ length: backendCount }, (_, index) => {
     const name = backendName(index);
     const servers = (content.servers.get(name) ?? []).map((words) => lineOf("server", ...words));
-    return [`backend ${name}`, `id ${FIRST_BACKEND_ID + index}`, ...servers].join("\n  ");
+    return [`backend ${name}`, `id ${FIRST_BACKEND_ID + index}`, USE_PINNED, ...servers].join(
+      "\n  ",
+    );
   });
   const buckets = [...RESPONSE_BOUNDS_MS.map((bound) => `:${bound}`), "0:"];
   const listed = content.certificates.map(({ name, hosts }) => lineOf(name, ...hosts));
@@ -94,6 +100,7 @@ export function filesOf(frame: Frame, content: Content, fallbackPem: string): Ma
       `${map}.map`,
       textOf([...content.maps[map]].map((entry) => lineOf(...entry))),
     ]),
+    ["pins.map", textOf([...content.pins].map((entry) => lineOf(...entry)))],
     ["buckets.map", textOf(buckets.map((range, bucket) => `${range} ${bucket}`))],
     // The first certificate is the default, and the filter keeps it from claiming any name.
     [CERTIFICATE_LIST, textOf([`${FALLBACK_FILE} !*`, ...listed])],

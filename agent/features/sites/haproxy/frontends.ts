@@ -1,17 +1,11 @@
 /** Writes the frontends of ports 443 and 80. Each concern's rules come from a file of their own. */
+import { CHALLENGE } from "./challenge.ts";
 import { CERTIFICATE_LIST } from "./commands.ts";
 import type { Frame } from "./configuration.ts";
 import { FIND_ROUTE, ROUTE_BACKEND } from "./route-entry.ts";
-import {
-  HANDOVER_SOCKET,
-  HOST,
-  NOT_FOUND,
-  quoted,
-  SET_HOST,
-  SETTING,
-  setting,
-  WILDCARD,
-} from "./terms.ts";
+import { STICKY } from "./sticky.ts";
+import { IS_STRIPPED, STRIP } from "./strip.ts";
+import { HANDOVER_SOCKET, HOST, NOT_FOUND, quoted, SET_HOST, SETTING, setting } from "./terms.ts";
 import { VISITOR } from "./visitor.ts";
 
 export const BUCKETS_A_BACKEND = 16;
@@ -39,27 +33,25 @@ export function httpsFrontend(frame: Frame): string {
   http-request set-var(txn.path) path
   http-request set-var(txn.start) date(0,ms)
   ${VISITOR}
+  ${CHALLENGE}
   ${FIND_ROUTE}
+  ${STICKY}
+  ${STRIP}
   http-response set-var(txn.bucket) date(0,ms),sub(txn.start),map_int_int(buckets.map)
   http-response track-sc0 be_id,mul(${BUCKETS_A_BACKEND}),add(txn.bucket) table responses
   # The servers of a process that is stopping can't be changed, so its last requests move on.
-  use_backend successor if { stopping }
+  use_backend successor if { stopping } !${IS_STRIPPED}
   use_backend %[${ROUTE_BACKEND}]
   default_backend unknown
 `;
 }
 
 export function httpFrontend(frame: Frame): string {
-  const thumbprint = setting(SETTING.thumbprint);
-  const answer = `content-type text/plain lf-string "%[path,field(4,/)].%[${thumbprint}]"`;
   return `frontend http
   ${bindOf(frame, frame.ports.http)}
-  acl routed ${HOST},map_str(hosts.map) -m found
-  acl routed ${WILDCARD},map_str(hosts.map) -m found
-  acl challenge path_reg ^/[.]well-known/acme-challenge/[A-Za-z0-9_-]{1,256}$
   ${SET_HOST}
+  ${CHALLENGE}
   ${NOT_FOUND} unless routed
-  http-request return status 200 ${answer} if challenge { ${thumbprint} -m found }
   http-request redirect code 308 location https://%[${HOST}]%[pathq]
 `;
 }

@@ -29,10 +29,12 @@ export interface WakerOptions {
   readonly onHeld: (serviceId: ServiceId) => void;
 }
 
+/** A request waits this long, unless its site says otherwise. */
 export const HOLD_MS = 30_000;
 export const MAX_HELD_OF_SITE = 1_000;
 const MAX_HELD = 5_000;
 const RETRY_MS = 100;
+const KEEP_ALIVE_MS = 15_000;
 /** A refused request may send the rest of its body for this long. */
 const LINGER_MS = 5_000;
 
@@ -46,6 +48,7 @@ interface Gate {
   readonly server: Server;
   readonly waiting: Set<Held>;
   tasks: readonly UsedTask[];
+  holdMs: number;
   turn: number;
   retry: Timer | undefined;
 }
@@ -62,18 +65,30 @@ export class Waker {
   readonly #heldByService = new Map<ServiceId, number>();
   #held = 0;
   /** Holds the task of each connection that is being passed on. They outlast their gate. */
-  readonly #passing = new Map<Socket, TaskId>();
+  readonly #passing = new Map<Socket, UsedTask>();
 
   constructor(options: WakerOptions) {
     this.#options = options;
   }
 
   /** Returns the name of the pool's socket in the jail. The socket listens on return. */
-  open(pool: Pool, { folder, gid }: Jail): string {
+  open(pool: Pool, { folder, gid }: Jail, holdMs: number = HOLD_MS): string {
     const name = `w${shortHash(pool.key).slice(0, 12)}`;
-    if (this.#gates.has(pool.key)) return name;
+    const known = this.#gates.get(pool.key);
+    if (known !== undefined) {
+      known.holdMs = holdMs;
+      return name;
+    }
     const server = createServer({ pauseOnConnect: true, allowHalfOpen: true });
-    const gate: Gate = { pool, server, waiting: new Set(), tasks: [], turn: 0, retry: undefined };
+    const gate: Gate = {
+      pool,
+      server,
+      waiting: new Set(),
+      tasks: [],
+      holdMs,
+      turn: 0,
+      retry: undefined,
+    };
     server.on("connection", (client) => this.#admit(gate, client));
     server.on("error", (error) => {
       this.#options.logger.warn({ err: messageOf(error) }, "the edge cannot hold requests");
@@ -113,7 +128,16 @@ export class Waker {
 
   /** True while a request that waited here is open at the task. HAProxy does not know that. */
   uses(taskId: TaskId): boolean {
-    return [...this.#passing.values()].includes(taskId);
+    return this.passedTo.some((task) => task.taskId === taskId);
+  }
+
+  /** The task of each request that waited here and is still open. */
+  get passedTo(): readonly UsedTask[] {
+    return [...this.#passing.values()];
+  }
+
+  endRequestsOf(taskId: TaskId): void {
+    for (const [client, task] of this.#passing) if (task.taskId === taskId) client.destroy();
   }
 
   close(): void {
@@ -128,7 +152,7 @@ export class Waker {
       this.#refuse(gate, client);
       return;
     }
-    this.#hold(gate, { client, until: this.#options.clock.now() + HOLD_MS, timer: undefined });
+    this.#hold(gate, { client, until: this.#options.clock.now() + gate.holdMs, timer: undefined });
     if (gate.retry === undefined) this.#release(gate);
   }
 
@@ -166,7 +190,7 @@ export class Waker {
   /** No byte is read before the task has accepted, so a failed connect loses nothing. */
   async #pass(gate: Gate, held: Held, to: UsedTask): Promise<void> {
     const { client } = held;
-    this.#passing.set(client, to.taskId);
+    this.#passing.set(client, to);
     const task = await this.#options.dial(to);
     if (task === undefined) {
       this.#passing.delete(client);
@@ -174,6 +198,8 @@ export class Waker {
       return;
     }
     task.on("error", () => task.destroy());
+    // This finds a dead node while no manager says so.
+    task.setKeepAlive(true, KEEP_ALIVE_MS);
     task.once("close", () => {
       this.#passing.delete(client);
       client.destroySoon();

@@ -90,6 +90,16 @@ test.each([
   expect(waker.heldOf(POOL.serviceId)).toBe(0);
 });
 
+test("a request waits as long as its site says", async () => {
+  waker.open(POOL, { folder, gid: 0 }, 4 * HOLD_MS);
+  const answer = post("abc");
+  await held().toBe(1);
+  await clock.advance(4 * HOLD_MS - 1);
+  expect(waker.heldOf(POOL.serviceId)).toBe(1);
+  await clock.advance(1);
+  expect(await answer).toMatch(/^503/);
+});
+
 test("a request beyond the limit gets a 503 at once", async () => {
   const clients = [];
   while (clients.length < MAX_HELD_OF_SITE) {

@@ -1,0 +1,32 @@
+/**
+ * Writes the rules that keep a visitor with one task. The cookie `skep-SITE` has the value
+ * `SITE.VERSION.TASK`, and ../plan-pins.ts says what each backend's entries in the map `pins` are.
+ * A cookie only chooses among those entries, so a forged one gets no other task than a fair one can.
+ */
+import { ROUTE_BACKEND, routeHas, routeSetting } from "./route-entry.ts";
+
+const OF_BACKEND = "concat(/,txn.pinned)";
+const PIN = "map_str(pins.map)";
+const has = (name: string): string => `{ var(txn.${name}) -m found }`;
+
+/** No rule can compute a cookie's name, so this goes through all values and stops at the site's. */
+const SITES_COOKIE = "{ req.cook(),set-var(txn.seen),regsub([.].*,),strcmp(txn.site) -m int eq 0 }";
+const OTHER_VERSION = `!{ var(txn.answer),field(2,.),${OF_BACKEND},strcmp(txn.version) -m int eq 0 }`;
+
+export const STICKY: string = `http-request set-var(txn.site) ${routeSetting("sticky")} if ${routeHas("sticky")}
+  http-request set-var(txn.pinned) ${ROUTE_BACKEND} if ${has("site")}
+  http-request set-var(txn.cookie) var(txn.seen) if ${has("site")} ${SITES_COOKIE}
+  http-request set-var(txn.version) var(txn.cookie),field(2,.),${OF_BACKEND}
+  http-request set-var(txn.count) var(txn.version),${PIN}
+  http-request set-var(txn.server) rand,mod(txn.count),concat(/,txn.version),${PIN} if ${has("count")}
+  http-request set-var(txn.server) var(txn.cookie),field(3,.),${OF_BACKEND},${PIN}
+  http-response set-var(txn.answer) srv_name,${OF_BACKEND},${PIN} if ${has("site")}
+  http-response unset-var(txn.answer) if { var(txn.answer),strcmp(txn.cookie) -m int eq 0 }
+  # A failed connect may have sent this one request to the other version.
+  http-response unset-var(txn.answer) if ${has("count")} ${OTHER_VERSION}
+  http-response add-header set-cookie "skep-%[var(txn.site)]=%[var(txn.answer)]; Path=/; Secure; HttpOnly; SameSite=None" if ${has("answer")}
+  # A shared cache would give all its visitors this cookie.
+  http-response add-header cache-control private if ${has("answer")}`;
+
+/** Each site's backend has this rule. HAProxy balances as usual if the server is down. */
+export const USE_PINNED: string = `use-server %[var(txn.server)] if ${has("server")}`;
