@@ -1,5 +1,6 @@
 /** The skepd process: its options, its log, its signals and its exit status. */
 
+import { whyNeedsLinux } from "../shared/domain/needs-linux.ts";
 import { SKEP_VERSION } from "../shared/domain/version.ts";
 import { waitForFarServers } from "../shared/node/far-servers.ts";
 import { closeInheritedFiles } from "../shared/node/inherited-files.ts";
@@ -25,6 +26,9 @@ function configure(): { readonly config: SkepdConfig; readonly warnings: readonl
     readFile: readConfigFile,
     version: SKEP_VERSION,
   });
+  // The help works anywhere: a Mac makes the manual page of a server's package from it.
+  const why = result.kind === "text" ? undefined : whyNeedsLinux(process.platform);
+  if (why !== undefined) return refuse(`a node ${why}`);
   switch (result.kind) {
     case "config": {
       const refusal = checkOnMachine(result.config);
@@ -70,7 +74,7 @@ function stopOn(
 }
 
 async function main(): Promise<void> {
-  closeInheritedFiles();
+  if (process.platform === "linux") closeInheritedFiles();
   boundExit();
   const { config, warnings } = configure();
   const logger = createLogger({

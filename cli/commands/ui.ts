@@ -50,7 +50,8 @@ async function ui(context: CliContext, options: UiOptions): Promise<void> {
 }
 
 function openBrowser(address: string): void {
-  const browser = spawn("xdg-open", [address], { stdio: "ignore", detached: true });
+  const opener = process.platform === "darwin" ? "open" : "xdg-open";
+  const browser = spawn(opener, [address], { stdio: "ignore", detached: true });
   // Machines without a desktop have no xdg-open; the address is printed.
   browser.on("error", () => {});
   browser.unref();

@@ -8,10 +8,12 @@ import { suggest } from "./suggest.ts";
 /** Each script falls back to the names of files when skep suggests nothing. */
 const SCRIPTS = {
   bash: `_skep() {
-  local words
+  local words last
   read -ra words <<<"\${COMP_LINE:0:COMP_POINT}x"
-  words[-1]=\${words[-1]%x}
-  mapfile -t COMPREPLY < <("$1" __complete -- "\${words[@]:1}" 2>/dev/null)
+  # The bash of macOS has no negative indexes and no mapfile.
+  last=$((\${#words[@]} - 1))
+  words[last]=\${words[last]%x}
+  IFS=$'\\n' read -d '' -ra COMPREPLY < <("$1" __complete -- "\${words[@]:1}" 2>/dev/null) || true
   # bash replaces only what follows the = of --flag=value.
   [[ $COMP_WORDBREAKS != *=* ]] || COMPREPLY=("\${COMPREPLY[@]#*=}")
 }

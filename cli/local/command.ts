@@ -2,12 +2,18 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Command } from "commander";
+import { whyNeedsLinux } from "../../shared/domain/needs-linux.ts";
 import type { CliContext } from "../context.ts";
+import { CliError, EXIT } from "../exit.ts";
 import { parseCount, usageError } from "../units.ts";
 import { down, up } from "./up.ts";
 
 export function registerLocal(program: Command, context: CliContext): void {
   const local = program.command("local").description("Try out a cluster on this machine");
+  local.hook("preAction", () => {
+    const why = whyNeedsLinux(process.platform);
+    if (why !== undefined) throw new CliError(EXIT.failed, `a local cluster ${why}`);
+  });
   local
     .command("up", { isDefault: true })
     .description("Start it with an example service; Ctrl-C takes everything down")

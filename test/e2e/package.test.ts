@@ -1,4 +1,4 @@
-/** Installs and runs the npm package, the Debian package and the image. */
+/** Installs and runs the npm package, the Debian packages, the plain archive and the image. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -6,8 +6,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { inspectPackage } from "../../cli/features/setup/packages/inspect-driver.ts";
+import { INSTALLED } from "../../cli/features/setup/packages/layout.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import { arm64Emulator, layOutArm64Runtime } from "../lib/arm64.ts";
+import { condaRuntime } from "../lib/bundled-package.ts";
 import { type CommandResult, runCommand } from "../lib/cluster.ts";
 import { layOutBusybox } from "../lib/engine.ts";
 import { outputOf } from "../lib/hosts/lan.ts";
@@ -21,6 +25,7 @@ import { eventually } from "../lib/wait.ts";
 
 const BUILD_TIMEOUT_MS = 900_000;
 const CONFIG = "/etc/skep/skepd.json";
+const BUNDLED = `skep_${SKEP_VERSION}_amd64.deb`;
 const STATE = "/var/lib/skep";
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const NEEDED = [
@@ -51,9 +56,14 @@ beforeAll(async () => {
   // The commit's date is unknown where the tests cannot see git's history.
   const settings = ["SOURCE_DATE_EPOCH=0", ...(IS_LONG ? [] : ["WITHOUT_IMAGE=1"])];
   const build = ["-C", ROOT, ...settings, "npm", "run", "package", "--", folder];
+  if (IS_LONG) {
+    const runtimes = [await condaRuntime(), await layOutArm64Runtime(join(folder, "arm64"))];
+    build.push(...runtimes.flatMap((runtime) => ["--runtime", runtime]));
+  }
+  const last = IS_LONG ? "-arm64.tar.gz" : ".deb";
   const child = spawn("env", build, { stdio: ["ignore", "pipe", "inherit"] });
   built = once(child, "exit");
-  for await (const line of createInterface(child.stdout)) if (line.endsWith(".deb")) break;
+  for await (const line of createInterface(child.stdout)) if (line.endsWith(last)) break;
 }, BUILD_TIMEOUT_MS);
 afterAll(async () => {
   await built;
@@ -85,6 +95,62 @@ describe("the npm package", { timeout: 300_000 }, () => {
 
     await expectToRunCluster(join(place, "node_modules/.bin/skep"), join(folder, "cluster"));
   });
+
+  test("has the files that the CLI puts into a server's package", async () => {
+    const named = (listing: string, pattern: RegExp): readonly string[] =>
+      [...listing.matchAll(pattern)].map(([, path = ""]) => path).sort();
+    const deb = await here("dpkg-deb", "--contents", join(folder, `skep_${SKEP_VERSION}_all.deb`));
+    expect(named(deb, /^-.* \.\/usr\/lib\/skep\/(.*)$/gm)).toEqual(
+      named(await here("tar", "-tzf", tarball()), /^package\/(.*)$/gm),
+    );
+  });
+
+  test("installs where Node.js says macOS, and names what needs Linux", async () => {
+    const preload = join(folder, "darwin.cjs");
+    writeFileSync(preload, 'Object.defineProperty(process, "platform", { value: "darwin" });');
+    const onMac = (...words: readonly string[]): Promise<CommandResult> =>
+      runCommand("env", [`NODE_OPTIONS=--require=${preload}`, ...words]);
+    const place = join(folder, "mac");
+    const alone = ["--offline", "--cache", join(folder, "empty"), "--no-audit", "--no-fund"];
+    const installed = await onMac("npm", "install", "-g", "--prefix", place, ...alone, tarball());
+    expect(installed, installed.stderr).toMatchObject({ code: 0 });
+
+    const [skep, skepd] = [join(place, "bin/skep"), join(place, "bin/skepd")];
+    const stderr = expect.stringContaining("needs Linux, and this is macOS");
+    expect(await onMac(skepd)).toMatchObject({ code: 2, stderr });
+    expect(await onMac(skep, "local")).toMatchObject({ code: 1, stderr });
+    expect(await onMac(skep, "local", "down")).toMatchObject({ code: 1, stderr });
+    expect((await onMac(skepd, "--help")).stdout).toContain("Usage: skepd");
+  });
+});
+
+test("a package that dpkg-deb has compressed with xz is read too", async () => {
+  const tree = join(folder, "repacked");
+  await here("dpkg-deb", "--raw-extract", join(folder, `skep_${SKEP_VERSION}_all.deb`), tree);
+  rmSync(join(tree, INSTALLED.root, "dist"), { recursive: true });
+  await here("dpkg-deb", "-Zxz", "-z0", "--build", tree, `${tree}.deb`);
+  const expected = { version: SKEP_VERSION, architecture: "all" };
+  expect(await inspectPackage(`${tree}.deb`)).toMatchObject(expected);
+});
+
+test("skepd and skep of the package for arm64 run under qemu", LONG, async () => {
+  const root = join(folder, "on-arm64");
+  await here("dpkg-deb", "--extract", join(folder, `skep_${SKEP_VERSION}_arm64.deb`), root);
+  const [qemu, ...node] = [...(await arm64Emulator()), join(root, INSTALLED.node)];
+  const host = `unix://${root}/skep.sock`;
+  writeFileSync(join(root, "skepd.json"), JSON.stringify({ hosts: [host], engine: "none" }));
+  const flags = ["--config-file", `${root}/skepd.json`];
+  flags.push("--data-root", `${root}/data`, "--exec-root", `${root}/run`);
+  const skepd = spawn(qemu, [...node, join(root, INSTALLED.skepd), ...flags], { stdio: "inherit" });
+  const ended = once(skepd, "exit");
+  onTestFinished(() => void skepd.kill("SIGKILL"));
+  const ask = ["--silent", "--fail", "--unix-socket", `${root}/skep.sock`, "http://skep/version"];
+  const version = await eventually("skepd answers", 180_000, () => here("curl", ...ask));
+  expect(JSON.parse(version)).toMatchObject({ Arch: "arm64" });
+  const info = await here(qemu, ...node, join(root, INSTALLED.skep), "-H", host, "info");
+  expect(info).toMatch(/^Swarm: +inactive$/m);
+  skepd.kill("SIGTERM");
+  expect(await ended).toEqual([0, null]);
 });
 
 describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300_000 }, () => {
@@ -142,6 +208,35 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     expect(await machine.runOk("docker", "info", "--format", "{{.Swarm.NodeID}}")).toBe(nodeId);
   });
 
+  const programOf = async (pid: string): Promise<string> =>
+    machine.runOk("readlink", `/proc/${pid}/exe`);
+  const skepdPid = (): Promise<string> =>
+    machine.runOk("systemctl", "show", "--value", "--property=MainPID", "skepd");
+  const managerPid = (): Promise<string> => machine.runOk("pgrep", "-f", "dist/manager/main.js");
+
+  test("the package with a runtime takes its place, and keeps the tasks", LONG, async () => {
+    const before = await containers();
+    await install(share(BUNDLED));
+    await eventually("the manager answers", 60_000, () => machine.runOk("skep", "node", "ls"));
+    expect(await programOf(await skepdPid())).toBe(INSTALLED.node);
+    expect(await programOf(await managerPid())).toBe(INSTALLED.node);
+    expect(await containers()).toBe(before);
+    await answers();
+  });
+
+  test("a skepd whose runtime was replaced still starts its manager", LONG, async () => {
+    const [skepd, manager] = [await skepdPid(), await managerPid()];
+    await machine.runOk("dpkg", "--unpack", join(machine.folder, BUNDLED));
+    expect(await programOf(skepd)).toContain("(deleted)");
+    await machine.runOk("sh", "-c", `kill -KILL ${manager}`);
+    await eventually("a new manager answers", 90_000, async () => {
+      expect(await programOf(await managerPid())).toBe(INSTALLED.node);
+      return machine.runOk("skep", "service", "ls");
+    });
+    expect(await skepdPid()).toBe(skepd);
+    await machine.runOk("dpkg", "--configure", "--pending");
+  });
+
   test("an upgrade keeps tasks and configuration", LONG, async () => {
     const before = await containers();
     const configuration = '{ "metrics-addr": "127.0.0.1:9400" }\n';
@@ -167,9 +262,28 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     expect([await has(CONFIG), await has(STATE)]).toEqual([false, false]);
   });
   test("the manual's commands install the deb package", async () => {
+    // CI builds only the package without a runtime.
+    copyFileSync(IS_LONG ? join(folder, BUNDLED) : deb, join(machine.folder, BUNDLED));
     const state = await follow("The Debian package", "skep info");
     expect(state).toMatch(/^Swarm: +inactive$/m);
     await machine.runOk("apt-get", "purge", "--yes", "skep");
+    expect(await has(INSTALLED.root)).toBe(false);
+  });
+
+  test("the manual's commands install and remove the plain archive", LONG, async () => {
+    share(`skep-${SKEP_VERSION}-linux-amd64.tar.gz`);
+    expect(await follow("The plain archive", "skep info")).toMatch(/^Swarm: +inactive$/m);
+    const root = `/opt/skep-${SKEP_VERSION}`;
+    expect(await programOf(await skepdPid())).toBe(`${root}/runtime/bin/node`);
+    expect(await machine.runOk("systemctl", "is-enabled", "skepd")).toBe("enabled");
+
+    await machine.runOk("sh", "-c", `echo '{}' > ${CONFIG}; ${root}/install`);
+    expect(await machine.runOk("cat", CONFIG)).toBe("{}");
+    await machine.runOk("chmod", "o+w", root);
+    expect((await machine.run(`${root}/install`)).stderr).toContain(`can change ${root}.`);
+
+    await follow("Remove the plain archive", `rm -r ${STATE} ${CONFIG}`);
+    expect(await Promise.all([root, "/usr/local/bin/skep"].map(has))).toEqual([false, false]);
   });
 
   test("the container image runs skepd", { ...LONG, timeout: BUILD_TIMEOUT_MS }, async () => {

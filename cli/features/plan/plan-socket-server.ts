@@ -1,9 +1,8 @@
 /**
  * The Docker API that a plan's client sees: the swarm is the plan, and the rest can only be read.
  */
-import { mkdtemp, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
@@ -11,6 +10,7 @@ import { isSwarmNetwork, splitTarget } from "../../../shared/domain/docker-api.t
 import { listenOnSocket } from "../../../shared/node/unix-socket.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { ApiClient } from "../../api-client.ts";
+import { makeSocketFolder } from "../../ssh-tunnel.ts";
 import { destinationOf } from "./destination.ts";
 
 export interface PlanSocket {
@@ -21,8 +21,7 @@ export interface PlanSocket {
 }
 
 export async function openPlanSocket(api: ApiClient, planId: string): Promise<PlanSocket> {
-  // Only this user can enter the folder.
-  const folder = await mkdtemp(join(tmpdir(), "skep-plan-"));
+  const folder = makeSocketFolder();
   const path = join(folder, "docker.sock");
   const refused: string[] = [];
   const server = createServer((request, response) => {

@@ -5,7 +5,9 @@ import type { CliContext } from "../../../context.ts";
 import { SKEPD_SOCKET } from "../../../docker-context.ts";
 import { CliError, EXIT } from "../../../exit.ts";
 
-export const MISSING = "this needs the docker CLI with its compose plugin (docker-compose-plugin)";
+export const MISSING: string =
+  "this needs the docker CLI with its compose plugin: Docker Desktop, Docker's package " +
+  "docker-compose-plugin, docker-compose of Debian 13, or docker-compose-v2 of Ubuntu";
 
 export interface Run {
   readonly input?: string | undefined;
