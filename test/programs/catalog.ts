@@ -11,6 +11,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/swarm/scenario.ts",
       "tries what Swarm's users rely on, on Skep or on Docker's own Swarm",
     ],
+    setup: [
+      "features/setup/scenario.ts",
+      "follows the tutorial from bare servers to a site, interrupts `skep setup`, and upgrades",
+    ],
     "api-sockets": [
       "features/api-sockets/scenario.ts",
       "uses the tasks' Docker sockets on every runtime, while daemons and leaders come and go",

@@ -1,0 +1,5 @@
+import { longTests } from "../../programs/tests.ts";
+
+export const program = longTests({
+  files: ["setup", "setup-troubles", "tutorial"].map((name) => `test/e2e/${name}.test.ts`),
+});
