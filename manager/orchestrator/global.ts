@@ -131,7 +131,7 @@ function planNode(plan: Plan, service: Service, nodeId: string): void {
     }
   }
   if (part === "paused" && node?.spec.Availability === "pause") {
-    // The node would not take them, so they would hold up an update. It gets others once it is active.
+    // These tasks would hold up an update. The node gets new ones once it is active again.
     plan.act(...removals(slot?.tasks.filter(awaitsNode) ?? []));
   }
   if (part !== "full") return;

@@ -471,11 +471,15 @@ test("a task that fits the spec again does not stop for its successor in a gap",
   const { model, seconds, isKept } = await running(replicas(1));
   const place = (Constraints: string[]) =>
     model.changeService("s", (spec) => ({ ...spec, TaskTemplate: { Placement: { Constraints } } }));
-  model.fate = ({ status: { state } }) =>
-    ["starting", "running"].includes(state) ? state : undefined;
-  await model.nodeGoesDown("n1");
+  let last = "preparing";
+  model.fate = ({ status: { state } }) => ([last, "running"].includes(state) ? state : undefined);
+  await model.changeNode("n1", () => ({ spec: { Availability: "pause" } }));
   await place(["node.id!=n1"]);
+  await seconds(1);
+  expect(model.wanted("s")).toEqual(["1:running@1", "1:preparing@2"]);
+  await model.nodeGoesDown("n1");
   await place([]);
+  last = "starting";
   await seconds(40);
   expect(isKept()).toBe(true);
   expect(model.wanted("s")).toEqual(["1:running@1", "1:starting@3"]);

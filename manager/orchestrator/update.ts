@@ -372,7 +372,7 @@ function startSlot({ plan, service, rules, run }: Input, slot: Slot): void {
   // One old task stays: until the new one runs, or with stop-first until that is prepared.
   const candidates = rules.startFirst ? live : live.filter(isAtWork);
   const old = present(candidates) ?? furthest(candidates);
-  // An old task that fits the spec has only lost its node, and must not stop before the new one runs.
+  // An old task that fits the spec has only lost its node, so it stays until the new one runs.
   const isSuccessor = !rules.startFirst && old !== undefined && plan.view.isDirty(old, nodes);
   const waits = isSuccessor || (!rules.startFirst && live.some((task) => mustStop(task, nodes)));
   const task = plan.newTask(service, slot.key, "running", waits ? now : undefined);
