@@ -9,7 +9,7 @@ import { CliError, EXIT } from "../../exit.ts";
 import { CONTROL_PORT } from "../../local/plan.ts";
 import { type Machine, MachineError } from "./machines/machine.ts";
 import type { MachinePlan, Plan } from "./plan/plan.ts";
-import { type ApiSwarm, clusterNode, readCluster } from "./survey/facts-driver.ts";
+import { type ApiSwarm, clusterNode, managerAddressesOf } from "./survey/facts-driver.ts";
 import type { ClusterNode } from "./survey/survey.ts";
 
 const READY_TIMEOUT_MS = 120_000;
@@ -47,12 +47,12 @@ export async function joinCluster(
   own: MachinePlan,
   manager: ApiClient,
 ): Promise<void> {
-  const [{ JoinTokens }, { managerAddresses }] = await Promise.all([
+  const [{ JoinTokens }, nodes] = await Promise.all([
     manager.call<ApiSwarm>("/swarm", { signal }),
-    readCluster(manager, signal),
+    manager.call<readonly ApiNode[]>("/nodes", { signal }),
   ]);
   const JoinToken = own.isManager ? JoinTokens.Manager : JoinTokens.Worker;
-  const body = { ...addressesOf(own), RemoteAddrs: managerAddresses, JoinToken };
+  const body = { ...addressesOf(own), RemoteAddrs: managerAddressesOf(nodes), JoinToken };
   await machine.api
     .call("/swarm/join", { method: "POST", body, signal })
     .catch((error: unknown) => {

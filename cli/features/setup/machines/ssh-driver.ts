@@ -1,8 +1,9 @@
 /** A machine behind the system's `ssh`. All commands share one connection. */
 import { type ChildProcessWithoutNullStreams as Child, spawn } from "node:child_process";
-import { once } from "node:events";
+import { once, setMaxListeners } from "node:events";
 import type { Socket } from "node:net";
 import { Duplex, type Readable } from "node:stream";
+import { Slots } from "../../../../shared/node/slots.ts";
 import { ApiClient } from "../../../api-client.ts";
 import { SKEPD_SOCKET } from "../../../docker-context.ts";
 import { CliError, EXIT } from "../../../exit.ts";
@@ -35,6 +36,8 @@ const SSH_FAILED = 255;
 const TIMEOUT_MS = 60_000;
 /** A person may have to look up a fingerprint. */
 const PROMPT_TIMEOUT_MS = 600_000;
+/** sshd allows ten commands on a connection, and each request to skepd is one. */
+const MAX_REQUESTS = 5;
 const MAX_OUTPUT = 16 * 1024 * 1024;
 
 /** Joins standard input and output to skepd's socket. Every Debian and Ubuntu has perl-base. */
@@ -56,6 +59,8 @@ export class SshMachine implements Machine {
   readonly #controlPath: string;
   readonly #signal: AbortSignal;
   readonly #children = new Set<Child>();
+  readonly #requests = new Slots(MAX_REQUESTS);
+  readonly #closed = new AbortController();
   #password: string | undefined;
 
   /** @param controlPath of the shared connection's socket, in a folder that only the user can open */
@@ -63,6 +68,8 @@ export class SshMachine implements Machine {
     this.address = address;
     this.#controlPath = controlPath;
     this.#signal = signal;
+    // Every command and request that is under way listens.
+    setMaxListeners(0, signal, this.#closed.signal);
     this.api = new ApiClient({
       name: address.text,
       address: { kind: "dial", dial: () => this.#dial() },
@@ -109,6 +116,7 @@ export class SshMachine implements Machine {
   }
 
   close(): void {
+    this.#closed.abort(new CliError(EXIT.interrupted, "interrupted"));
     for (const child of this.#children) stop(child);
   }
 
@@ -129,9 +137,20 @@ export class SshMachine implements Machine {
     );
   }
 
+  #dial(): Promise<Duplex> {
+    return new Promise((resolve, reject) => {
+      const hold = async (): Promise<void> => {
+        const stream = await this.#relay();
+        resolve(stream);
+        await new Promise((closed) => stream.once("close", closed));
+      };
+      this.#requests.run(this.#closed.signal, hold).catch(reject);
+    });
+  }
+
   /** A request has its own signal and bound, so that a clean-up can ask skepd after Ctrl-C. */
-  async #dial(): Promise<Duplex> {
-    const options = { variables: { socket: SKEPD_SOCKET }, signal: new AbortController().signal };
+  async #relay(): Promise<Duplex> {
+    const options = { variables: { socket: SKEPD_SOCKET }, signal: this.#closed.signal };
     const child = await this.#start(RELAY, options);
     const stderr = collect(child.stderr);
     const answer = Promise.race([once(child.stdout.resume(), "data"), once(child, "close")]);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { clusterOf, machine, member } from "../testing.ts";
-import { checkMachines } from "./checks.ts";
+import { checkMachines, mayExtend } from "./checks.ts";
 
 const refusalsOf = (...args) => Object.fromEntries(checkMachines(...args).refusals);
 
@@ -58,4 +58,19 @@ test("a member passes, and keeps its name against a new machine", () => {
     "root@c": expect.stringContaining("the same name as root@a"),
     "root@b": expect.stringContaining("`skep node rm b`"),
   });
+});
+
+test.each([
+  ["an interrupted run has just made", "a", false, {}, true],
+  ["has services", "a", true, {}, false],
+  ["has other nodes", "az", false, {}, false],
+  ["this computer has set up", "az", true, { z: "root@z" }, true],
+])("new machines and a cluster that %s", (_name, nodes, hasServices, known, may) => {
+  const cluster = clusterOf(
+    [...nodes].map((name) => [name, true]),
+    { hasServices },
+  );
+  const first = machine("a", member("a"));
+  expect(mayExtend(cluster, [first, machine("b")], known)).toBe(may);
+  expect(mayExtend(cluster, [first], known), "its own machines are always fine").toBe(true);
 });

@@ -63,6 +63,22 @@ export function checkMachines(
   return { refusals, warnings };
 }
 
+/**
+ * False if new machines would join a cluster that this computer does not know and that is in use. One
+ * that an interrupted run has just made is unknown too, but has no services and no other nodes.
+ * @param known logins by the node's id
+ */
+export function mayExtend(
+  cluster: ClusterFacts,
+  machines: readonly Surveyed[],
+  known: Readonly<Record<string, string>>,
+): boolean {
+  const members = machines.filter((one) => nodeOf(one, cluster) !== undefined);
+  if (members.length === machines.length) return true;
+  if (cluster.nodes.some(({ id }) => Object.hasOwn(known, id))) return true;
+  return members.length === cluster.nodes.length && !cluster.hasServices;
+}
+
 function twinOf({ facts }: Surveyed, others: readonly Surveyed[]): Surveyed | undefined {
   return others.find((one) => facts.identity !== "" && one.facts.identity === facts.identity);
 }
@@ -96,7 +112,7 @@ function membershipFault({ membership, hasClusterState, isInSwarm }: Facts): str
     case "inactive":
       break;
     case "active":
-      return `it is in another Skep cluster. To extend that one, run \`skep setup\` with one of its managers first. To take the machine out of it, ${leave}`;
+      return `it is in another Skep cluster. To extend that one, run \`skep setup\` with only its machines, and then \`skep node add\`. To take the machine out of it, ${leave}`;
     case "locked":
       return "it is a locked manager of a Skep cluster. Run `skep unlock` there";
     default:

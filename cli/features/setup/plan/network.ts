@@ -50,7 +50,9 @@ export function chooseAddresses(
     senders.set(`${to} ${ip}`, (senders.get(`${to} ${ip}`) ?? new Set<string>()).add(from));
   }
   const reach = (login: string, ip: string): number => senders.get(`${login} ${ip}`)?.size ?? 0;
-  const anchors = near === undefined ? preferred(machines[0]?.facts.addresses ?? []) : [near];
+  const isTried = senders.size > 0;
+  const anchors =
+    near === undefined ? preferred(machines[0]?.facts.addresses ?? [], isTried) : [near];
   const options = anchors.map((anchor) => {
     const chosen = machines.map(({ login, facts }) => {
       const ranks = (ip: string): readonly number[] => [
@@ -59,7 +61,7 @@ export function chooseAddresses(
         reach(login, ip),
         commonBits(ip, anchor),
       ];
-      return [login, best(preferred(facts.addresses), ranks) ?? ""] as const;
+      return [login, best(preferred(facts.addresses, isTried), ranks) ?? ""] as const;
     });
     const isAlike = chosen.every(([, ip]) => isPrivate(ip) === isPrivate(anchor));
     const answers = chosen.reduce((sum, [login, ip]) => sum + reach(login, ip), 0);
@@ -68,13 +70,21 @@ export function chooseAddresses(
   return new Map(best(options, ({ ranks }) => ranks)?.chosen);
 }
 
-/** A private address beside a public one on its device is the provider's own, as at DigitalOcean. */
-function preferred(addresses: readonly HostAddress[]): readonly string[] {
-  const isShared = (device: string): boolean =>
-    addresses.some(({ ip, ...one }) => one.device === device && !isIpv6(ip) && !isPrivate(ip));
-  const rank = ({ ip, device }: HostAddress): number =>
-    (isPrivate(ip) ? (device !== "" && isShared(device) ? 4 : 0) : 2) + Number(isIpv6(ip));
-  return addresses.toSorted((a, b) => rank(a) - rank(b)).map(({ ip }) => ip);
+/**
+ * Private before public, and IPv4 before IPv6. A private address beside a public one on its device may
+ * be the provider's own, as at DigitalOcean, so it counts only if another machine can try it.
+ */
+function preferred(addresses: readonly HostAddress[], isTried: boolean): readonly string[] {
+  const isBesidePublic = (device: string): boolean =>
+    addresses.some((one) => one.device === device && !isIpv6(one.ip) && !isPrivate(one.ip));
+  const rank = ({ ip, device }: HostAddress): number => {
+    if (!isPrivate(ip)) return 2;
+    if (device === "" || !isBesidePublic(device)) return 0;
+    return isTried ? 1 : 3;
+  };
+  const order = (a: HostAddress, b: HostAddress): number =>
+    rank(a) - rank(b) || Number(isIpv6(a.ip)) - Number(isIpv6(b.ip));
+  return addresses.toSorted(order).map(({ ip }) => ip);
 }
 
 /** The first of the items with the highest ranks, of which an earlier one weighs more. */

@@ -69,8 +69,12 @@ describe("a new cluster", () => {
     expect(planOf(bare("a"), { network }).refusals.get("root@a")).toContain("only 203.0.113.1");
   });
 
-  test("of one machine ignores a private address on the public device", () => {
-    expect(ipsOf(planOf([machine("a", address("10.10.0.5/16", "eth0"))]))).toEqual(["203.0.113.1"]);
+  test("takes a private address on the public device only if it has answered", () => {
+    const machines = ["a", "b"].map((one, at) =>
+      machine(one, address(`10.10.0.${at + 1}/16`, "eth0")),
+    );
+    expect(ipsOf(planOf(machines))).toEqual(["10.10.0.1", "10.10.0.2"]);
+    expect(ipsOf(planOf(machines.slice(0, 1)))).toEqual(["203.0.113.1"]);
   });
 
   test("lets only a manager's login use the socket", () => {

@@ -54,22 +54,28 @@ export interface ApiSwarm {
 
 export async function readCluster(api: ApiClient, signal: AbortSignal): Promise<ClusterFacts> {
   const query = { filters: filtersQuery(["scope=swarm"]) };
-  const [swarm, nodes, networks] = await Promise.all([
+  const [swarm, nodes, networks, services] = await Promise.all([
     api.call<ApiSwarm>("/swarm", { signal }),
     api.call<readonly ApiNode[]>("/nodes", { signal }),
     api.call<readonly NetworkSpec[]>("/networks", { query, signal }),
+    api.call<readonly unknown[]>("/services", { signal }),
   ]);
   return {
     nodes: nodes.map(clusterNode),
-    managerAddresses: nodes.flatMap(({ ManagerStatus: status }) =>
-      status?.Reachability === "reachable" ? status.Addr : [],
-    ),
+    managerAddresses: managerAddressesOf(nodes),
+    hasServices: services.length > 0,
     isEncrypted: swarm.Spec.NetworkDefaults?.Encrypted === true,
     dataPathPort: Number(swarm.DataPathPort) || DEFAULT_DATA_PATH.port,
     subnets: networks
       .flatMap(({ IPAM }) => IPAM?.Config ?? [])
       .flatMap(({ Subnet = "" }) => parseCidr(Subnet) ?? []),
   };
+}
+
+export function managerAddressesOf(nodes: readonly ApiNode[]): readonly string[] {
+  return nodes.flatMap(({ ManagerStatus: status }) =>
+    status?.Reachability === "reachable" ? status.Addr : [],
+  );
 }
 
 export function clusterNode(node: ApiNode): ClusterNode {

@@ -49,7 +49,7 @@ const ASK = `exec perl -MIO::Socket::IP -e '
     wait if $number >= 200;
     next if fork // die "fork: $!\\n";
     my ($ip, $port, $protocol, $answer) = split m{[\\s/]};
-    alarm 5;
+    alarm 8;
     my $socket = IO::Socket::IP->new(
       PeerHost => $ip, PeerPort => $port, Proto => $protocol, GetAddrInfoFlags => 0) or exit;
     my ($text, $bits) = ("", "");

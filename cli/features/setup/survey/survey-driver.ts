@@ -2,10 +2,11 @@
 import type { ApiClient } from "../../../api-client.ts";
 import type { CliContext } from "../../../context.ts";
 import { CliError, EXIT } from "../../../exit.ts";
+import { readKnownClusters } from "../../../known-clusters.ts";
 import { orMachineError } from "../machines/login-driver.ts";
 import { type Machine, MachineError } from "../machines/machine.ts";
 import { MachineProgress } from "../machines/progress.ts";
-import { checkMachines } from "../plan/checks.ts";
+import { checkMachines, mayExtend } from "../plan/checks.ts";
 import { readCluster, readFacts } from "./facts-driver.ts";
 import { type Prober, probePorts } from "./probe-driver.ts";
 import { type ClusterFacts, nodeOf, type Probe } from "./survey.ts";
@@ -88,7 +89,9 @@ async function findCluster(
       if (!(error instanceof CliError) || error.exitCode === EXIT.interrupted) throw error;
       throw new CliError(error.exitCode, `${login}: cannot read its cluster: ${error.message}`);
     });
-    if (nodeOf(first, found) !== undefined) return { api: machine.api, facts: found };
+    if (nodeOf(first, found) === undefined) continue;
+    const known = readKnownClusters(process.env).machines;
+    return mayExtend(found, machines, known) ? { api: machine.api, facts: found } : undefined;
   }
   return undefined;
 }

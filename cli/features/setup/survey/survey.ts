@@ -22,6 +22,7 @@ export interface ClusterFacts {
   readonly nodes: readonly ClusterNode[];
   /** HOST:PORT of each manager that is reachable. */
   readonly managerAddresses: readonly string[];
+  readonly hasServices: boolean;
   readonly isEncrypted: boolean;
   readonly dataPathPort: number;
   /** Of its overlay networks. */
