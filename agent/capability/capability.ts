@@ -93,6 +93,11 @@ export interface RunningCapability {
   /** Returns the capability's part of /metrics. */
   metrics?(): readonly MetricFamily[];
   /**
+   * Called first when the node stops, while its session and its tasks still work. The node waits for
+   * it, so it must end within 20 s.
+   */
+  prepareStop?(why: StopReason): void | Promise<void>;
+  /**
    * Unless the reason is "leave", the tasks keep running, and what they need must stay in place.
    */
   stop?(why: StopReason): void | Promise<void>;

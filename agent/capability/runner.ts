@@ -84,6 +84,13 @@ export class CapabilityRunner {
     return this.#started.flatMap(({ running }) => running.metrics?.() ?? []);
   }
 
+  /** Never rejects. */
+  prepareStop(why: StopReason): Promise<void> {
+    return this.#callAll("a capability could not prepare its stop", (one) =>
+      one.prepareStop?.(why),
+    );
+  }
+
   /** Never rejects. From this call on, no capability hears of changes. */
   async stop(why: StopReason): Promise<void> {
     const started = this.#started.toReversed();

@@ -116,6 +116,7 @@ export async function startAgent(
       session.readdress();
     },
     async stop(why) {
+      await runner.prepareStop(why);
       if (why === "leave") {
         const bound = AbortSignal.timeout(REMOVE_TIMEOUT_MS);
         await worker.removeAll(bound);

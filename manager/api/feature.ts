@@ -6,7 +6,7 @@
 import type { Secret, Service } from "../../shared/domain/objects.ts";
 import type { WhyReport } from "../../shared/domain/plan-report.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
-import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { ServiceSpec, SwarmSpec } from "../../shared/domain/spec.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { MetricFamily } from "../../shared/util/metrics.ts";
@@ -58,6 +58,8 @@ export interface ManagerFeature {
   readonly beforeRemove?: (tx: WriteTx, service: Service) => void;
   /** Throws a ClusterError to refuse a secret's first or next data, or its removal. */
   readonly checkSecret?: (tx: ReadTx, write: SecretWrite) => void;
+  /** Throws a ClusterError to refuse a client's update of the cluster's spec. */
+  readonly checkCluster?: (tx: ReadTx, spec: SwarmSpec, stored: SwarmSpec) => void;
   /** Starts when this manager begins to lead, and in each plan. It runs until the signal aborts. */
   readonly duty?: (ports: DutyPorts, signal: AbortSignal) => void;
   /** Like `duty`, but never in a plan. It may talk to nodes and to servers outside the cluster. */

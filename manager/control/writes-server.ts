@@ -148,13 +148,18 @@ export class LeaderWrites {
   }
 
   async #planSwarmUpdate(request: UpdateRequest, spec: SwarmSpec): Promise<(tx: WriteTx) => void> {
-    const { store, freshSecrets, prepareRotation } = this.#ports;
+    const { store, features, freshSecrets, prepareRotation } = this.#ports;
     const fresh = freshSecrets();
     const change = { ...request, id: request.id as ClusterId, spec };
     const before = store.view((tx) => tx.get("cluster", change.id));
     const wanted = before && wantedRoot(before, spec);
     const prepared = before && wanted && (await prepareRotation(before.rootCa, wanted));
-    return (tx) => updateCluster(tx, change, fresh, prepared);
+    return (tx) => {
+      const stored = tx.get("cluster", change.id)?.spec ?? {};
+      updateCluster(tx, change, fresh, prepared);
+      const next = tx.get("cluster", change.id)?.spec ?? {};
+      for (const { checkCluster } of features) checkCluster?.(tx, next, stored);
+    };
   }
 
   async #planUpdate(request: UpdateRequest): Promise<Write> {

@@ -47,6 +47,8 @@ export interface Context {
   readonly bindsHostPort?: boolean;
   /** True if the service has the label `skep.http`. */
   readonly isSite?: boolean;
+  /** True if a label says who may enter the site. */
+  readonly isProtected?: boolean;
 }
 
 export interface Filter<Demand> {

@@ -20,6 +20,8 @@ const READ_API: Feature = { name: "the label skep.api=read", level: 3, path: [] 
 const BOUND_PORT: Feature = { name: "a host-mode port in skep.publish.bind", level: 3, path: [] };
 /** An older agent would report the task as running before it listens. */
 const SITE: Feature = { name: "the label skep.http", level: 3, path: [] };
+/** An older agent would let other tasks reach the routed ports. */
+const PROTECTED: Feature = { name: "a site with rules about who may enter", level: 4, path: [] };
 
 /** Users know the labels, and not the field that managers write from them. */
 const FROM_LABELS = "a label for devices, privileges, shared memory or engine options";
@@ -31,7 +33,8 @@ export function levelFilter(shape: Shape): Filter<Feature> {
     .toSorted((a, b) => b.level - a.level);
   return {
     name: "level",
-    demand: (spec: TaskSpec, { readsApi, bindsHostPort, isSite }) =>
+    demand: (spec: TaskSpec, { readsApi, bindsHostPort, isSite, isProtected }) =>
+      (isProtected ? PROTECTED : undefined) ??
       newestFirst.find((feature) => valuesOf(spec, feature).length > 0) ??
       (readsApi ? READ_API : undefined) ??
       (bindsHostPort ? BOUND_PORT : undefined) ??

@@ -4213,6 +4213,8 @@ export namespace skep {
 
             restored?: (skep.v1.ClusterRestore.$Properties|null);
 
+            httpTrust?: (skep.v1.HttpTrust.$Properties|null);
+
             static create(properties: skep.v1.Cluster.$Shape): skep.v1.Cluster & skep.v1.Cluster.$Shape;
             static create(properties?: skep.v1.Cluster.$Properties): skep.v1.Cluster;
 
@@ -4269,10 +4271,55 @@ export namespace skep {
 
                 restored?: (skep.v1.ClusterRestore.$Properties|null);
 
+                httpTrust?: (skep.v1.HttpTrust.$Properties|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.Cluster.$Properties;
+        }
+
+        interface IHttpTrust extends skep.v1.HttpTrust.$Properties {
+        }
+
+        class HttpTrust {
+
+            constructor(properties?: skep.v1.HttpTrust.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            networks: string[];
+
+            header: string;
+
+            proxyProtocol: boolean;
+
+            static create(properties: skep.v1.HttpTrust.$Shape): skep.v1.HttpTrust & skep.v1.HttpTrust.$Shape;
+            static create(properties?: skep.v1.HttpTrust.$Properties): skep.v1.HttpTrust;
+
+            static encode(message: skep.v1.HttpTrust.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HttpTrust & skep.v1.HttpTrust.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace HttpTrust {
+
+            interface $Properties {
+
+                networks?: (string[]|null);
+
+                header?: (string|null);
+
+                proxyProtocol?: (boolean|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.HttpTrust.$Properties;
         }
 
         interface IClusterRestore extends skep.v1.ClusterRestore.$Properties {

@@ -14259,6 +14259,8 @@ export const skep = $root.skep = (() => {
 
             Cluster.prototype.restored = null;
 
+            Cluster.prototype.httpTrust = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -14323,6 +14325,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 45, wireType 0 =*/360).bool(message.httpAccessLog);
                 if (message.restored != null && $Object.hasOwnProperty.call(message, "restored"))
                     $root.skep.v1.ClusterRestore.encode(message.restored, writer.uint32(/* id 48, wireType 2 =*/386).fork(), _depth + 1).ldelim();
+                if (message.httpTrust != null && $Object.hasOwnProperty.call(message, "httpTrust"))
+                    $root.skep.v1.HttpTrust.encode(message.httpTrust, writer.uint32(/* id 60, wireType 2 =*/482).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14515,6 +14519,12 @@ export const skep = $root.skep = (() => {
                             message.restored = $root.skep.v1.ClusterRestore.decode(reader, reader.size(), $undefined, _depth + 1, message.restored);
                             continue;
                         }
+                    case 60: {
+                            if (wireType !== 2)
+                                break;
+                            message.httpTrust = $root.skep.v1.HttpTrust.decode(reader, reader.size(), $undefined, _depth + 1, message.httpTrust);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -14634,6 +14644,11 @@ export const skep = $root.skep = (() => {
                     if (error)
                         return "restored." + error;
                 }
+                if (message.httpTrust != null && $Object.hasOwnProperty.call(message, "httpTrust")) {
+                    let error = $root.skep.v1.HttpTrust.verify(message.httpTrust, _depth + 1);
+                    if (error)
+                        return "httpTrust." + error;
+                }
                 return null;
             };
 
@@ -14644,6 +14659,148 @@ export const skep = $root.skep = (() => {
             };
 
             return Cluster;
+        })();
+
+        v1.HttpTrust = (function() {
+
+            const HttpTrust = function (properties) {
+                this.networks = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            HttpTrust.prototype.networks = $util.emptyArray;
+
+            HttpTrust.prototype.header = "";
+
+            HttpTrust.prototype.proxyProtocol = false;
+
+            HttpTrust.create = function(properties) {
+                return new HttpTrust(properties);
+            };
+
+            HttpTrust.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.networks != null && message.networks.length)
+                    for (let i = 0; i < message.networks.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.networks[i]);
+                if (message.header != null && $Object.hasOwnProperty.call(message, "header") && message.header !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.header);
+                if (message.proxyProtocol != null && $Object.hasOwnProperty.call(message, "proxyProtocol") && message.proxyProtocol !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.proxyProtocol);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            HttpTrust.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.HttpTrust();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.networks && message.networks.length))
+                                message.networks = [];
+                            message.networks.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.header = value;
+                            else
+                                delete message.header;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.proxyProtocol = value;
+                            else
+                                delete message.proxyProtocol;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            HttpTrust.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.networks != null && $Object.hasOwnProperty.call(message, "networks")) {
+                    if (!$Array.isArray(message.networks))
+                        return "networks: array expected";
+                    for (let i = 0; i < message.networks.length; ++i)
+                        if (!$util.isString(message.networks[i]))
+                            return "networks: string[] expected";
+                }
+                if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
+                    if (!$util.isString(message.header))
+                        return "header: string expected";
+                if (message.proxyProtocol != null && $Object.hasOwnProperty.call(message, "proxyProtocol"))
+                    if (typeof message.proxyProtocol !== "boolean")
+                        return "proxyProtocol: boolean expected";
+                return null;
+            };
+
+            HttpTrust.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.HttpTrust";
+            };
+
+            return HttpTrust;
         })();
 
         v1.ClusterRestore = (function() {

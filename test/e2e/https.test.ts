@@ -4,15 +4,27 @@ import { certificates } from "../features/sites/certificates.ts";
 import { deploys } from "../features/sites/deploys.ts";
 import { notReady } from "../features/sites/not-ready.ts";
 import { oneHost } from "../features/sites/one-host.ts";
+import { proxies } from "../features/sites/proxies.ts";
 import { refusals } from "../features/sites/refusals.ts";
 import { restarts } from "../features/sites/restarts.ts";
 import { routes } from "../features/sites/routes.ts";
+import { rules } from "../features/sites/rules.ts";
 import { upkeep } from "../features/sites/upkeep.ts";
 import { World } from "../features/sites/world.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { unavailable } from "../lib/machine.ts";
 
-const TRIALS = { routes, refusals, deploys, "not ready": notReady, restarts, upkeep, certificates };
+const TRIALS = {
+  routes,
+  refusals,
+  deploys,
+  "not ready": notReady,
+  restarts,
+  upkeep,
+  rules,
+  proxies,
+  certificates,
+};
 
 describe.skipIf(unavailable(...HOSTS_NEED, "openssl"))("https:", () => {
   let world: World;

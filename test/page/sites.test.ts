@@ -38,6 +38,7 @@ describe.skipIf(unavailable("chromium"))("the page's sites", () => {
   test("lead to the service, which links to its addresses", async () => {
     await page.getByLabel("Find routes").fill("/api");
     await expect.poll(rows).toEqual([expect.stringMatching(/5% to the canary.*Expires in 54 d/)]);
+    expect((await rows())[0]).toMatch(/Only from 192.0.2.0\/24.*secret users.*100 requests in 10s/);
     await page.getByRole("link", { name: "shop_api", exact: true }).click();
     await page.getByRole("heading", { name: "shop_api" }).waitFor();
     const address = page.getByRole("link", { name: "shop.example.com/api" });

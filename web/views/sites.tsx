@@ -21,7 +21,14 @@ import { useAnswer } from "./answer-client.ts";
 import { NodeLink, None, ProblemsNow, ServiceLink, Unanswered, useFirst } from "./lists.tsx";
 import { capitalized } from "./service/change-words.ts";
 import { SiteLink } from "./sites/site-link.tsx";
-import { certificateText, issuerText, type SiteRow, siteRows } from "./sites/site-rows.ts";
+import {
+  certificateText,
+  edgesText,
+  issuerText,
+  ruleTexts,
+  type SiteRow,
+  siteRows,
+} from "./sites/site-rows.ts";
 import { troubleText } from "./trouble-first.ts";
 
 /** The live state has neither the edges' reports nor the certificates, so the view asks again. */
@@ -90,7 +97,7 @@ function Report({ report }: { readonly report: HttpReport }): JSX.Element {
         )}
         {more}
       </Card>
-      <Card title="Edges" aside="The nodes that take requests on ports 80 and 443" flush>
+      <Card title="Edges" aside={edgesText(report.Trust)} flush>
         <Table
           caption="Edges"
           class="listing"
@@ -117,6 +124,11 @@ function Route({ row }: { readonly row: SiteRow }): JSX.Element {
           <ServiceLink name={Service} />
         </div>
         {RedirectTo !== undefined && <div class="detail">Redirects to {RedirectTo}</div>}
+        {ruleTexts(route).map((text) => (
+          <div key={text} class="detail">
+            {text}
+          </div>
+        ))}
       </th>
       <td>
         <Badge tone={state.tone} plain>

@@ -1,4 +1,4 @@
-/** Reads HAProxy's line about a request. haproxy/configuration.ts has its format. */
+/** Reads HAProxy's line about a request. haproxy/frontends.ts has its format. */
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { HEADER_LIMITS } from "./haproxy/global.ts";
 import { taskOf } from "./plan-servers.ts";

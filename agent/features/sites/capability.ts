@@ -96,6 +96,9 @@ export async function startEdge(
         ? []
         : edgeFamilies(state.state === "running", loop.status.figures);
     },
+    async prepareStop(why) {
+      if (why === "shutdown" || why === "leave") await loop.giveNotice();
+    },
     async stop(why) {
       try {
         await Promise.all([loop.close(), saved.close()]);

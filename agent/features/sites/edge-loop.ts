@@ -2,6 +2,7 @@
 
 import type { SiteOrder } from "../../../shared/features/sites/sites-topic.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
+import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock, Instant } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
@@ -12,6 +13,7 @@ import { AccessLog } from "./access-log-driver.ts";
 import { EdgeStatus } from "./edge-status.ts";
 import type { Program } from "./haproxy/program-driver.ts";
 import { Launcher } from "./launcher-driver.ts";
+import { Leaving, NOTICE_MS } from "./leaving.ts";
 import { LostTasks } from "./lost-tasks-driver.ts";
 import { NewestOrders } from "./newest-orders.ts";
 import type { Orders } from "./orders.ts";
@@ -45,6 +47,7 @@ export class EdgeLoop {
   readonly #options: EdgeLoopOptions;
   readonly #passes: Reconciler;
   readonly #orders = new NewestOrders();
+  readonly #leaving = new Leaving();
   readonly #processes: Processes;
   readonly #launcher: Launcher;
   readonly #waker: Waker;
@@ -87,8 +90,24 @@ export class EdgeLoop {
 
   /** @param mayStart is false while HAProxy, unless it runs, must wait for the managers' keys */
   order(orders: Orders, mayStart: boolean): void {
-    this.#orders.put(orders, mayStart);
+    this.#leaving.put(orders);
+    this.#orders.put(this.#leaving.ordersAt(this.#options.clock.now()), mayStart);
     this.#passes.wake();
+  }
+
+  /** True from the moment at which the health path begins to fail. */
+  get isLeaving(): boolean {
+    return this.#orders.wanted.isLeaving;
+  }
+
+  /** Fails the health path, and serves until a load balancer that watches it has noticed. */
+  async giveNotice(): Promise<void> {
+    const { clock, logger, signal } = this.#options;
+    this.#leaving.stop();
+    this.#passes.wake();
+    if (!this.#leaving.isWatched || this.#processes.current === undefined) return;
+    logger.info({ seconds: NOTICE_MS / 1_000 }, "the edge fails its health path before it stops");
+    await sleep(clock, NOTICE_MS, signal);
   }
 
   /** Holds the stop of each task that has just left, until HAProxy is done with it. */
@@ -119,12 +138,15 @@ export class EdgeLoop {
 
   async #run(): Promise<Instant | null> {
     const { clock } = this.#options;
+    this.#orders.put(this.#leaving.ordersAt(clock.now()), this.#orders.mayStart);
     const wanted = this.#orders.wanted;
     const holds = this.#holds.all;
     const isTick = Math.abs(clock.now() - this.#tickedAt) >= TICK_MS;
     if (isTick) this.#tickedAt = clock.now();
     if (await this.#processes.find()) this.#launcher.noteCrash();
     if (isTick) await this.#processes.readMeters(wanted.scaled);
+    if (isTick)
+      this.#leaving.isWatched = (await this.#processes.current?.instance.isWatched()) === true;
     let isDone = true;
     if (wanted.sites.size === 0) await this.#end();
     else isDone = await this.#serve(wanted, isTick);

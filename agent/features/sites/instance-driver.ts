@@ -136,6 +136,11 @@ export class Instance implements RunningFacts {
     for (const backend of backends) this.#unsettled.add(backend);
   }
 
+  /** True if something has recently asked this process's health path. */
+  async isWatched(): Promise<boolean> {
+    return / key=1 /.test(await this.socket.ask("show table health"));
+  }
+
   async readService(id: ServiceId): Promise<void> {
     for (const backend of this.backendsOf(id)) await this.#readServers(backend);
   }

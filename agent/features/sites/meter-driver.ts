@@ -41,7 +41,7 @@ export class InstanceMeter {
   }
 
   async #read(isFull: boolean, scaled: readonly ServiceId[]): Promise<void> {
-    const started = (await this.#counts("https 1"))[0]?.started ?? 0;
+    const started = (await this.#counts("-1 1")).reduce((sum, row) => sum + row.started, 0);
     const isBusy = started !== this.#started || this.#wasOpen;
     this.#started = started;
     if (!isBusy && !isFull) return;

@@ -7,8 +7,11 @@ import type { Rows } from "../../../shared/domain/topic.ts";
 import { MAX_WAIT_MS } from "../../../shared/features/sites/application-labels.ts";
 import type { CertificateOrder } from "../../../shared/features/sites/certificates-topic.ts";
 import { type HostName, parseHostName } from "../../../shared/features/sites/host-name.ts";
+import { parseNetwork } from "../../../shared/features/sites/network-list.ts";
 import { type HttpRoute, parseRoutePath } from "../../../shared/features/sites/route.ts";
-import type { SitesOrder } from "../../../shared/features/sites/sites-topic.ts";
+import { MAX_PERIOD_MS, MAX_REQUESTS } from "../../../shared/features/sites/rule-labels.ts";
+import type { EntryRules, SitesOrder } from "../../../shared/features/sites/sites-topic.ts";
+import { parseTrust } from "../../../shared/features/sites/trust.ts";
 import {
   boolean,
   choice,
@@ -28,12 +31,21 @@ import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
 export interface Orders {
   readonly sites: Rows<SitesOrder> | undefined;
   readonly certificates: Rows<CertificateOrder> | undefined;
+  /** True while the edge is about to stop. leaving.ts decides that. */
+  readonly isLeaving?: boolean;
 }
 
 const TARGET = object({ port: integer(1, 65_535), protocol: choice("http", "h2c") });
 
+const RULES = object({
+  allow: list(string),
+  users: list(string),
+  rate: object({ requests: integer(1, MAX_REQUESTS), periodMs: integer(1_000, MAX_PERIOD_MS) }),
+});
+
 const SITES_ROW = object({
-  kind: choice("site", "settings"),
+  kind: choice("site", "protected", "settings"),
+  rules: RULES,
   id: string,
   name: string,
   routes: list(object({ host: string, path: string, ...TARGET.fields })),
@@ -50,6 +62,7 @@ const SITES_ROW = object({
   holds: boolean,
   accessLog: boolean,
   autolock: boolean,
+  trust: object({ networks: list(string), header: string, proxyProtocol: boolean }),
 });
 
 const CERTIFICATES_ROW = object({
@@ -97,11 +110,13 @@ export function rowsParser<Order>(
 export function parseSitesOrder(document: unknown, key: string): SitesOrder {
   const row = conform(document, SITES_ROW, key);
   if (present(row.kind, "kind") === "settings") {
-    return { kind: "settings", accessLog: row.accessLog ?? false, autolock: row.autolock ?? true };
+    const { accessLog = false, autolock = true, trust } = row;
+    return { kind: "settings", accessLog, autolock, ...(trust && { trust: parseTrust(trust) }) };
   }
   const { tasks = [], percent } = row.canary ?? {};
+  const isOpen = row.kind === "site" && row.rules === undefined;
   return {
-    kind: "site",
+    ...(isOpen ? { kind: "site" } : { kind: "protected", rules: rulesOf(row.rules) }),
     id: matching(row.id, /^[\w-]{1,64}$/, "id", "an id") as ServiceId,
     name: present(row.name, "name"),
     routes: (row.routes ?? []).map(({ host, path = "", ...target }) => ({
@@ -134,6 +149,26 @@ export function parseSitesOrder(document: unknown, key: string): SitesOrder {
     ...(row.scales && { scales: true }),
     wakes: row.wakes ?? false,
     holds: row.holds ?? false,
+  };
+}
+
+function rulesOf({ allow, users, rate }: TypeOf<typeof RULES> = {}): EntryRules {
+  if (!allow && !users && !rate) refuse("rules", "expected a rule that this edge knows");
+  return {
+    ...(allow && {
+      allow: allow.map(
+        (one) => parseNetwork(one) ?? refuse("allow", `${show(one)}: expected a network`),
+      ),
+    }),
+    ...(users && {
+      users: users.map((one) => matching(one, /^[0-9A-F]{64}$/, "users", "a digest")),
+    }),
+    ...(rate && {
+      rate: {
+        requests: present(rate.requests, "requests"),
+        periodMs: present(rate.periodMs, "periodMs"),
+      },
+    }),
   };
 }
 

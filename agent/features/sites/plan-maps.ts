@@ -1,9 +1,12 @@
 /** Decides which pool has which backend and where the routes lead, and plans the maps' changes. */
+import { FORWARDED_FOR } from "../../../shared/features/sites/trust.ts";
 import { addEntry, type Command, type MapName, removeEntry, setEntry } from "./haproxy/commands.ts";
 import { backendName, type Content } from "./haproxy/configuration.ts";
-import { routeEntry } from "./haproxy/route-entry.ts";
+import { SHARED } from "./haproxy/entry-rules.ts";
+import { isProtected, routeEntry } from "./haproxy/route-entry.ts";
 import { SETTING } from "./haproxy/terms.ts";
-import { type PoolKey, REDIRECT, type Wanted } from "./wanted.ts";
+import { ruleMapsOf } from "./rule-maps.ts";
+import { type PoolKey, REDIRECT, UNKNOWN, type Wanted } from "./wanted.ts";
 
 export type Maps = Content["maps"];
 /** Holds the pool of each backend that is in use. */
@@ -40,19 +43,26 @@ export function mapsOf(
   owners: Owners,
   observedSettings: ReadonlyMap<string, string>,
 ): Maps {
-  const { redirects, accessLog, tls } = wanted;
+  const { redirects, sharedHosts, accessLog, trust, isLeaving, tls } = wanted;
   const backends = new Map([...owners].map(([backend, pool]) => [pool, backend]));
   const routes = new Map<string, string>();
   for (const [prefix, { key, settings }] of wanted.routes) {
     const backend = key === REDIRECT ? REDIRECT : backends.get(key);
-    if (backend !== undefined) routes.set(prefix, routeEntry(backend, settings));
+    const entry = routeEntry(backend ?? UNKNOWN, settings);
+    // A protected path must not fall to a shorter one while its pool has no backend.
+    if (backend !== undefined || isProtected(entry)) routes.set(prefix, entry);
   }
   const thumbprint = tls === undefined ? observedSettings.get(SETTING.thumbprint) : tls.thumbprint;
   const settings = new Map<string, string>();
   if (thumbprint !== undefined) settings.set(SETTING.thumbprint, thumbprint);
   if (accessLog) settings.set(SETTING.accessLog, "on");
-  const hosts = new Map([...wanted.hosts].map((host) => [host, "on"]));
-  return { backends: owners, routes, redirects, hosts, settings };
+  if (isLeaving) settings.set(SETTING.leaving, "on");
+  if (trust && trust.header !== FORWARDED_FOR) settings.set(SETTING.header, trust.header);
+  const hosts = new Map(
+    [...wanted.hosts].map((host) => [host, sharedHosts.has(host) ? SHARED : "on"]),
+  );
+  const ofRules = ruleMapsOf([...wanted.sites.values()], sharedHosts, trust);
+  return { backends: owners, routes, redirects, hosts, settings, ...ofRules };
 }
 
 export interface MapsPlan {
@@ -62,19 +72,38 @@ export interface MapsPlan {
   readonly route: readonly Command[];
 }
 
-/** Entries come before others go, and a redirect's target exists while a route leads to it. */
+/** Each of these is complete before a route needs it, and until no route does. */
+const BEFORE_ROUTES = ["settings", "trust", "allow", "users", "places", "redirects"] as const;
+
+/**
+ * Entries come before others go. Protected routes come first and go last, so that their paths never
+ * fall to an open route in between.
+ */
 export function planMaps(wanted: Maps, observed: Maps): MapsPlan {
-  const put = (map: MapName): readonly Command[] =>
+  const put = (map: MapName, chosen = (_value: string) => true): readonly Command[] =>
     [...wanted[map]].flatMap(([key, value]) => {
       const before = observed[map].get(key);
-      if (before === value) return [];
+      if (before === value || !chosen(value)) return [];
       return [before === undefined ? addEntry(map, key, value) : setEntry(map, key, value)];
     });
-  const remove = (map: MapName): readonly Command[] =>
-    [...observed[map].keys()].flatMap((key) => (wanted[map].has(key) ? [] : removeEntry(map, key)));
-  const maps = ["settings", "redirects", "hosts", "routes"] as const;
+  const remove = (map: MapName, chosen = (_value: string) => true): readonly Command[] =>
+    [...observed[map]].flatMap(([key, value]) =>
+      wanted[map].has(key) || !chosen(value) ? [] : removeEntry(map, key),
+    );
+  const isOpen = (entry: string): boolean => !isProtected(entry);
+  const isShared = (value: string): boolean => value === SHARED;
   return {
     claim: put("backends"),
-    route: [...maps.flatMap(put), ...maps.toReversed().flatMap(remove)],
+    route: [
+      ...BEFORE_ROUTES.flatMap((map) => put(map)),
+      ...put("hosts", isShared),
+      ...put("routes", isProtected),
+      ...put("routes", isOpen),
+      ...remove("routes", isOpen),
+      ...remove("routes", isProtected),
+      ...put("hosts", (value) => !isShared(value)),
+      ...remove("hosts"),
+      ...BEFORE_ROUTES.toReversed().flatMap((map) => remove(map)),
+    ],
   };
 }

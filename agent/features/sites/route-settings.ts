@@ -5,7 +5,11 @@ import type { RouteSettings } from "./haproxy/route-entry.ts";
 import { tagOf } from "./plan-pins.ts";
 
 export function routeSettingsOf(site: SiteOrder, route: HttpRoute): RouteSettings {
+  const { allow, users, rate } = site.rules ?? {};
   return {
+    allow: allow && site.id,
+    auth: users && site.id,
+    rate: rate && `${site.id}/${rate.requests}/${rate.periodMs}`,
     sticky: site.sticky && tagOf(site.id),
     strip: site.strips && route.path !== ROOT_PATH ? route.path : undefined,
   };

@@ -64,7 +64,7 @@ export class SavedOrders {
   }
 
   /** The rows are unchecked. A damaged file counts as none, since the leader sends all again. */
-  async load(): Promise<Record<keyof Orders, Rows<unknown> | undefined>> {
+  async load(): Promise<Record<"sites" | "certificates", Rows<unknown> | undefined>> {
     return { sites: await this.#read(SITES_FILE), certificates: await this.#read(KEYS_FILE) };
   }
 

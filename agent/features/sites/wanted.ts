@@ -1,4 +1,5 @@
 /** Derives from the orders what every HAProxy of this edge should have, except for the tasks. */
+
 import { createHash } from "node:crypto";
 import type { Rows } from "../../../shared/domain/topic.ts";
 import type {
@@ -6,12 +7,10 @@ import type {
   SiteCertificate,
 } from "../../../shared/features/sites/certificates-topic.ts";
 import type { HostName } from "../../../shared/features/sites/host-name.ts";
-import {
-  ROOT_PATH,
-  type RoutePath,
-  type TaskProtocol,
-} from "../../../shared/features/sites/route.ts";
+import { prefixOf, ROOT_PATH, type TaskProtocol } from "../../../shared/features/sites/route.ts";
+import { sharedHostsOf } from "../../../shared/features/sites/shared-hosts.ts";
 import type { SiteOrder } from "../../../shared/features/sites/sites-topic.ts";
+import type { Trust } from "../../../shared/features/sites/trust.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Branded, ServiceId } from "../../../shared/util/ids.ts";
 import type { RouteSettings } from "./haproxy/route-entry.ts";
@@ -40,6 +39,8 @@ export function poolOf(key: PoolKey): Pool {
 
 /** The backend that answers with redirects. */
 export const REDIRECT = "redirect";
+/** The backend that answers with 404. */
+export const UNKNOWN = "unknown";
 
 export interface RouteTarget {
   readonly key: PoolKey | typeof REDIRECT;
@@ -66,11 +67,16 @@ export interface Wanted {
   /** The sites whose number of tasks follows their load. */
   readonly scaled: readonly ServiceId[];
   readonly pools: ReadonlySet<PoolKey>;
-  /** The keys have the form `host/path/`. The last slash keeps `/api` from matching `/apis`. */
+  /** The keys have the form `host/path/`. */
   readonly routes: ReadonlyMap<string, RouteTarget>;
   readonly redirects: ReadonlyMap<HostName, HostName>;
   readonly hosts: ReadonlySet<HostName>;
+  /** The hosts that a protected site shares with another site. */
+  readonly sharedHosts: ReadonlySet<HostName>;
   readonly accessLog: boolean;
+  readonly trust: Trust | undefined;
+  /** True while the health path must fail, because the edge is about to stop. */
+  readonly isLeaving: boolean;
   /** Undefined while the certificates are unknown. */
   readonly tls: WantedTls | undefined;
 }
@@ -83,9 +89,10 @@ export function wantedOf(orders: Orders): Wanted {
   const redirects = new Map<HostName, HostName>();
   const hosts = new Set<HostName>();
   let accessLog = false;
+  let trust: Trust | undefined;
   for (const order of orders.sites?.values() ?? []) {
     if (order.kind === "settings") {
-      accessLog = order.accessLog;
+      ({ accessLog, trust } = order);
       continue;
     }
     sites.set(order.id, order);
@@ -101,9 +108,22 @@ export function wantedOf(orders: Orders): Wanted {
       hosts.add(host);
     }
   }
-  const { certificates: rows } = orders;
+  const sharedHosts = sharedHostsOf([...sites.values()]);
+  const { certificates: rows, isLeaving = false } = orders;
   const tls = rows && cached(tlsByRows, rows, () => tlsOf(rows));
-  return { sites, scaled, pools, routes, redirects, hosts, accessLog, tls };
+  return {
+    sites,
+    scaled,
+    pools,
+    routes,
+    redirects,
+    hosts,
+    sharedHosts,
+    accessLog,
+    trust,
+    isLeaving,
+    tls,
+  };
 }
 
 interface KeyedRoute extends RouteTarget {
@@ -122,10 +142,6 @@ function keyedRoutesOf(site: SiteOrder): readonly KeyedRoute[] {
     key: `${site.id}:${route.port}:${route.protocol}` as PoolKey,
     settings: routeSettingsOf(site, route),
   }));
-}
-
-function prefixOf(host: HostName, path: RoutePath): string {
-  return path === ROOT_PATH ? `${host}/` : `${host}${path}/`;
 }
 
 const filesByOrder: WeakMap<SiteCertificate, readonly CertificateFile[]> = new WeakMap();

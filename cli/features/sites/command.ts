@@ -1,4 +1,5 @@
 /** `skep http` shows the sites that the edges serve, and why one does not answer. */
+
 import { Argument, type Command } from "commander";
 import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
 import type { HttpReport, RouteReport } from "../../../shared/features/sites/http-report.ts";
@@ -6,6 +7,8 @@ import { plainLine } from "../../../shared/util/plain-text.ts";
 import { type CliContext, warn, withOutput } from "../../context.ts";
 import { type OutputOptions, renderRows } from "../../output.ts";
 import { registerCertificates } from "./certificates.ts";
+import { registerPassword } from "./password.ts";
+import { registerTrust } from "./trust.ts";
 
 const PATH = "/skep/v1/http";
 const ROUTE_COLUMNS = {
@@ -13,6 +16,7 @@ const ROUTE_COLUMNS = {
   Service: "SERVICE",
   Target: "TARGET",
   Ready: "READY",
+  Rules: "RULES",
   Certificate: "CERTIFICATE",
   Problem: "PROBLEM",
 };
@@ -52,6 +56,8 @@ export function registerHttp(program: Command, context: CliContext): void {
       }
       context.write(`${wanted ?? ((await read()).AccessLog ? "on" : "off")}\n`);
     });
+  registerTrust(http, context);
+  registerPassword(http, context);
   registerCertificates(http, context);
 }
 
@@ -66,9 +72,20 @@ function routeRow(route: RouteReport): Record<keyof typeof ROUTE_COLUMNS | "ID",
     Service,
     Target: RedirectTo === undefined ? port : `https://${RedirectTo}`,
     Ready: RedirectTo === undefined ? `${route.ReadyTasks}/${route.WantedTasks}${canary}` : "-",
+    Rules: plainLine(
+      Object.entries(route.Rules ?? {})
+        .map(([name, value]) => `${name}=${shortList(value)}`)
+        .join(" "),
+    ),
     Certificate: Certificate === undefined ? "" : certificateText(Certificate),
     Problem: plainLine([route.Problem, Certificate?.Problem].filter(Boolean).join("; ")),
   };
+}
+
+/** `--format json` has the whole list. */
+function shortList(text: string): string {
+  const items = text.split(",");
+  return items.length <= 3 ? text : `${items.slice(0, 2).join(",")},+${items.length - 2}`;
 }
 
 function certificateText({ Source, State, NotAfter = "" }: CertificateStatus): string {

@@ -1,8 +1,12 @@
 /** The leader's actions behind the routes below /skep/v1/http. */
-import { boolean, conform, object, refuse } from "../../../shared/util/document.ts";
+import { parseTrust, TRUST_LEVEL } from "../../../shared/features/sites/trust.ts";
+import { boolean, conform, list, object, refuse, string } from "../../../shared/util/document.ts";
+import { isSame } from "../../../shared/util/is-same.ts";
 import type { ClusterAction } from "../../api/action.ts";
+import { checkManagersKnow } from "../../store/managers-level.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
 import { reportHttp } from "./report.ts";
+import { trustWarnings } from "./rules/report.ts";
 
 /** Only the leader has the edges' reports. This action writes nothing. */
 export const listRoutes: ClusterAction =
@@ -23,5 +27,28 @@ export const setAccessLog: ClusterAction = (document) => {
       tx.update("cluster", Enabled ? { ...cluster, httpAccessLog: true } : cluster);
     }
     return [];
+  };
+};
+
+const TRUST = object({ Networks: list(string), Header: string, ProxyProtocol: boolean });
+
+/** Replaces the whole setting. */
+export const setTrust: ClusterAction = (document) => {
+  const { Networks, Header: header, ProxyProtocol: proxyProtocol } = conform(document, TRUST, "");
+  const networks = Networks ?? refuse("Networks", "expected a list, which may be empty");
+  const trust = parseTrust({ networks, header, proxyProtocol });
+  return (tx) => {
+    const { httpTrust, ...cluster } = onlyCluster(tx);
+    const wanted = trust.networks.length === 0 ? undefined : trust;
+    if (wanted) checkManagersKnow(tx, { name: "skep http trust", level: TRUST_LEVEL });
+    if (!isSame(wanted, httpTrust)) {
+      tx.update("cluster", wanted ? { ...cluster, httpTrust: wanted } : cluster);
+    }
+    const dropped = (httpTrust?.networks ?? []).filter(
+      (old) => !trust.networks.some((one) => one === old),
+    );
+    const lost =
+      wanted && dropped.length > 0 ? [`the edges no longer trust ${dropped.join(", ")}`] : [];
+    return [...lost, ...trustWarnings(tx)];
   };
 };

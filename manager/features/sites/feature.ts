@@ -1,23 +1,32 @@
 /** Serves services over HTTPS by label. README.md has the picture. */
+
 import type { Service } from "../../../shared/domain/objects.ts";
 import { HTTP_LABELS, placesOf } from "../../../shared/features/sites/labels.ts";
+import { RULE_LABELS } from "../../../shared/features/sites/rule-labels.ts";
 import { changeOf } from "../../api/event.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
-import { listRoutes, setAccessLog } from "./actions.ts";
+import { listRoutes, setAccessLog, setTrust } from "./actions.ts";
 import { grantPlaces } from "./claims.ts";
 import { HTTP_ROUTES } from "./routes.ts";
+import { checkIngressMayOpen, checkUsersSecret } from "./rules/checks.ts";
 import { checkFirstSite, checkSite } from "./site-check.ts";
 import { startSites } from "./sites-loop.ts";
 
 const placesText = ({ spec }: Service): string => placesOf(spec).join(",");
 
 export const SITES: ManagerFeature = {
-  labels: HTTP_LABELS,
+  labels: [...HTTP_LABELS, ...RULE_LABELS],
   check: checkSite,
+  checkSecret: checkUsersSecret,
+  checkCluster: checkIngressMayOpen,
   admit: grantPlaces,
   checkWritten: checkFirstSite,
   actingDuty: startSites,
   routes: HTTP_ROUTES,
-  clusterActions: { "list-http-routes": listRoutes, "set-access-log": setAccessLog },
+  clusterActions: {
+    "list-http-routes": listRoutes,
+    "set-access-log": setAccessLog,
+    "set-http-trust": setTrust,
+  },
   serviceEvent: (before, after) => changeOf("http", placesText(before), placesText(after)),
 };

@@ -21,13 +21,15 @@ import { ownerOf } from "./claims.ts";
 import { portConflicts } from "./edge-ports.ts";
 import { EDGE_REPORTS, type EdgeReports } from "./edge-reports.ts";
 import { edgeWarnings, statusOfEdge } from "./edges.ts";
+import { ruleWarnings, shownRules, trustOf, trustWarnings, usersProblem } from "./rules/report.ts";
 import { planSite } from "./site-order.ts";
 
 export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): HttpReport {
   const reports = views.read(EDGE_REPORTS);
-  const AccessLog = theCluster(tx)?.httpAccessLog === true;
+  const Trust = trustOf(tx);
+  const settings = { AccessLog: theCluster(tx)?.httpAccessLog === true, ...(Trust && { Trust }) };
   const sites = sitesIn(tx);
-  if (sites.length === 0) return { Routes: [], Edges: [], AccessLog, Warnings: [] };
+  if (sites.length === 0) return { Routes: [], Edges: [], ...settings, Warnings: [] };
   const Edges = edgesIn(tx)
     .map((node) => statusOfEdge(node, reports))
     .sort((a, b) => compareNames(a.Node, b.Node));
@@ -36,7 +38,13 @@ export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): HttpRep
   const Routes = sites
     .flatMap((service) => reportSite(tx, service, { reports, certificates, isServed, now }))
     .sort((a, b) => compareNames(a.Host, b.Host) || compareNames(a.Path, b.Path));
-  return { Routes, Edges, AccessLog, Warnings: [...edgeWarnings(Edges), ...portConflicts(tx)] };
+  const Warnings = [
+    ...edgeWarnings(Edges),
+    ...portConflicts(tx),
+    ...trustWarnings(tx),
+    ...sites.flatMap((service) => ruleWarnings(tx, service)),
+  ];
+  return { Routes, Edges, ...settings, Warnings };
 }
 
 interface Around {
@@ -72,6 +80,7 @@ function reportSite(tx: ReadTx, service: Service, around: Around): readonly Rout
     const Certificate = around.certificates.get(Host);
     return { Host, ...(Certificate && { Certificate }) };
   };
+  const [Rules, ofUsers] = [shownRules(tx, service), usersProblem(tx, service)];
   const ofTasks = ready.length > 0 ? "" : whyNoTask(tx, service, tasks);
   return [
     ...routesOf(spec).map((route) => ({
@@ -80,7 +89,8 @@ function reportSite(tx: ReadTx, service: Service, around: Around): readonly Rout
       ...ofService,
       Port: route.port,
       Protocol: route.protocol,
-      Problem: problemOf(placeOf(route)) ?? ofTasks,
+      ...(Rules && { Rules }),
+      Problem: problemOf(placeOf(route)) ?? ofUsers ?? ofTasks,
     })),
     ...redirectsOf(spec).map(({ host, to }) => ({
       ...ofHost(host),

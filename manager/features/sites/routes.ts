@@ -16,4 +16,10 @@ export const HTTP_ROUTES: readonly Route[] = [
     handler: acting("set-access-log"),
     about: "Turns the edges' access logs on or off (`skep http access-log`).",
   },
+  {
+    method: "POST",
+    path: "/skep/v1/http/trust",
+    handler: acting("set-http-trust"),
+    about: "Replaces the proxies whose word about a visitor the edges believe (`skep http trust`).",
+  },
 ];

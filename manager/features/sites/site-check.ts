@@ -3,6 +3,7 @@
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { HTTP_LABEL, hasRoutes, routesOf } from "../../../shared/features/sites/labels.ts";
 import { HTTPS_PORT } from "../../../shared/features/sites/route.ts";
+import { RULE_LABELS } from "../../../shared/features/sites/rule-labels.ts";
 import type { ServiceCheck, WrittenCheck } from "../../api/feature.ts";
 import { edgesIn } from "../../store/sites.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -10,6 +11,7 @@ import { checkClaims } from "./claims.ts";
 import { checkNewPorts, portConflicts } from "./edge-ports.ts";
 import { EDGE_REPORTS, type EdgeReports } from "./edge-reports.ts";
 import { edgeWarnings, statusOfEdge } from "./edges.ts";
+import { checkRules } from "./rules/checks.ts";
 
 function setsRoutes(spec: ServiceSpec, before: ServiceSpec | undefined): boolean {
   return hasRoutes(spec) && spec.Labels?.[HTTP_LABEL.name] !== before?.Labels?.[HTTP_LABEL.name];
@@ -35,15 +37,19 @@ function protocolWarnings(spec: ServiceSpec): readonly string[] {
     .map(({ host, port, path }) => `${path} is a path. For the whole host, write ${host}:${port}`);
 }
 
-export const checkSite: ServiceCheck = (tx, spec, stored, _now, views) => {
+export const checkSite: ServiceCheck = (tx, spec, stored, now, views) => {
   const warnings = [...checkClaims(tx, spec, stored), ...checkNewPorts(tx, spec, stored)];
+  warnings.push(...checkRules(tx, spec, stored, now, views));
   const isSet = setsRoutes(spec, stored?.spec);
   const portsChange = spec.EndpointSpec?.Ports?.length !== stored?.spec.EndpointSpec?.Ports?.length;
   if (isSet || (hasRoutes(spec) && portsChange)) warnings.push(...portConflicts(tx, spec));
-  if (isSet) {
-    warnings.push(...tlsPortWarnings(spec), ...protocolWarnings(spec));
+  if (isSet) warnings.push(...tlsPortWarnings(spec), ...protocolWarnings(spec));
+  // An edge that is cut off serves by the rules that it had.
+  const changesRules = RULE_LABELS.some(
+    ({ name }) => spec.Labels?.[name] !== stored?.spec.Labels?.[name],
+  );
+  if (isSet || (hasRoutes(spec) && changesRules))
     warnings.push(...ofEdges(tx, views.read(EDGE_REPORTS)));
-  }
   return named(spec, warnings);
 };
 

@@ -24,6 +24,7 @@ import { hasCanary, isHeldBack } from "../../orchestrator/canary.ts";
 import { compareSpecs } from "../../orchestrator/dirty.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { ownerOf } from "./claims.ts";
+import { rulesOf } from "./rules/in-force.ts";
 
 export interface SitePlan {
   /** Undefined if the service has no place of its own. */
@@ -60,8 +61,9 @@ export function planSite(
   const detours = versions.flatMap((version) => detoursOf(routes, version));
   const holdsUntil = holdsUntilOf(tasks, inheritedMs);
   const holds = now < holdsUntil;
+  const rules = rulesOf(tx, service);
   const order: SiteOrder = {
-    kind: "site",
+    ...(rules ? { kind: "protected", rules } : { kind: "site" }),
     id: service.id,
     name: spec.Name ?? "",
     routes,

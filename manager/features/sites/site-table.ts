@@ -1,23 +1,27 @@
 /** Keeps the edges' orders, and plans only the services that a change concerns. */
 
+import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { isUnreachable } from "../../../shared/domain/node-absence.ts";
-import type { Service } from "../../../shared/domain/objects.ts";
+import type { Node, Service } from "../../../shared/domain/objects.ts";
 import { servedSpec } from "../../../shared/domain/served-spec.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
 import { isEdge } from "../../../shared/features/sites/edge-nodes.ts";
 import { placesOf } from "../../../shared/features/sites/labels.ts";
 import { placeOf } from "../../../shared/features/sites/route-text.ts";
+import { RULES_LEVEL } from "../../../shared/features/sites/rule-labels.ts";
 import {
   SETTINGS_KEY,
   type SiteOrder,
   type SitesOrder,
 } from "../../../shared/features/sites/sites-topic.ts";
+import { parseTrust } from "../../../shared/features/sites/trust.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import { edgesIn, sitesIn } from "../../store/sites.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
+import { forOlderEdge } from "./rules/older-edges.ts";
 import { planSite } from "./site-order.ts";
 
 export interface SitesPlan {
@@ -28,6 +32,8 @@ export interface SitesPlan {
 
 const servedPlaces = (order: SiteOrder | undefined): readonly string[] =>
   order === undefined ? [] : order.routes.map(placeOf);
+
+const knowsRules = (node: Node): boolean => levelOf(node) >= RULES_LEVEL;
 
 export class SiteTable {
   readonly #sites = new Map<ServiceId, SiteOrder>();
@@ -58,10 +64,17 @@ export class SiteTable {
         return this.#sites.has(serviceId);
       }
       case "node": {
-        const [was, is] = [change.before, change.after].map((node) => !!node && isEdge(node));
+        const [was, is] = [change.before, change.after].map((node) =>
+          node && isEdge(node) ? knowsRules(node) : undefined,
+        );
         const hasFallen = isUnreachable(change.before) !== isUnreachable(change.after);
         if (hasFallen) this.#fallen.add((change.after ?? change.before).id);
         return (was !== is && this.#noteAllEdges()) || hasFallen;
+      }
+      case "secret": {
+        const users = [...this.#sites.values()].filter(({ rules }) => rules?.users !== undefined);
+        for (const { id } of users) this.#dirty.add(id);
+        return users.length > 0;
       }
       case "cluster":
         return this.#noteAllEdges();
@@ -124,11 +137,17 @@ export class SiteTable {
   #orders(tx: ReadTx): ReadonlyMap<NodeId, Rows<SitesOrder>> {
     if (this.#sites.size === 0) return new Map();
     const cluster = theCluster(tx);
-    const rows = new Map<string, SitesOrder>(this.#sites).set(SETTINGS_KEY, {
+    const settings: SitesOrder = {
       kind: "settings",
       accessLog: cluster?.httpAccessLog === true,
       autolock: cluster?.spec.EncryptionConfig?.AutoLockManagers === true,
-    });
-    return new Map(edgesIn(tx).map(({ id }) => [id, rows]));
+      ...(cluster?.httpTrust && { trust: parseTrust(cluster.httpTrust) }),
+    };
+    const rows = new Map<string, SitesOrder>(this.#sites).set(SETTINGS_KEY, settings);
+    const edges = edgesIn(tx);
+    const older = edges.every(knowsRules) ? [] : forOlderEdge([...this.#sites.values()]);
+    const olderRows = new Map<string, SitesOrder>(older.map((site) => [site.id, site]));
+    olderRows.set(SETTINGS_KEY, settings);
+    return new Map(edges.map((node) => [node.id, knowsRules(node) ? rows : olderRows]));
   }
 }

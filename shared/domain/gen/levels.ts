@@ -29,6 +29,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Cluster.acme","level":3,"path":["acme"]},
     {"name":"the field Cluster.localCa","level":3,"path":["localCa"]},
     {"name":"the field Cluster.restored","level":4,"path":["restored"]},
+    {"name":"the field Cluster.httpTrust","level":4,"path":["httpTrust"]},
   ],
   volumeHome: [
     {"name":"the field VolumePlace.isBound","level":4,"path":["former","isBound"]},

@@ -342,6 +342,7 @@ export interface Cluster {
   readonly acme?: AcmeAccount;
   readonly localCa?: LocalCa;
   readonly restored?: ClusterRestore;
+  readonly httpTrust?: HttpTrust;
 }
 
 export function encodeCluster(value: Cluster): skep.v1.Cluster.$Properties {
@@ -367,6 +368,7 @@ export function encodeCluster(value: Cluster): skep.v1.Cluster.$Properties {
   if (value.acme !== undefined) wire.acme = encodeAcmeAccount(value.acme);
   if (value.localCa !== undefined) wire.localCa = encodeLocalCa(value.localCa);
   if (value.restored !== undefined) wire.restored = encodeClusterRestore(value.restored);
+  if (value.httpTrust !== undefined) wire.httpTrust = encodeHttpTrust(value.httpTrust);
   return wire;
 }
 
@@ -393,6 +395,7 @@ export function decodeCluster(wire: skep.v1.Cluster.$Properties): Cluster {
   if (wire.acme) value.acme = decodeAcmeAccount(wire.acme);
   if (wire.localCa) value.localCa = decodeLocalCa(wire.localCa);
   if (wire.restored) value.restored = decodeClusterRestore(wire.restored);
+  if (wire.httpTrust) value.httpTrust = decodeHttpTrust(wire.httpTrust);
   return value;
 }
 
@@ -1885,6 +1888,31 @@ export function decodeClusterRestore(wire: skep.v1.ClusterRestore.$Properties): 
   const value: Draft<ClusterRestore> = {
     backupMs: wire.backupMs ?? 0,
     atMs: wire.atMs ?? 0,
+  };
+  return value;
+}
+
+/** The proxies in front of the edges (`skep http trust`). */
+export interface HttpTrust {
+  readonly networks: readonly string[];
+  readonly header: string;
+  readonly proxyProtocol: boolean;
+}
+
+export function encodeHttpTrust(value: HttpTrust): skep.v1.HttpTrust.$Properties {
+  const wire: skep.v1.HttpTrust.$Properties = {
+    header: value.header,
+    proxyProtocol: value.proxyProtocol,
+  };
+  if (value.networks.length > 0) wire.networks = value.networks.slice();
+  return wire;
+}
+
+export function decodeHttpTrust(wire: skep.v1.HttpTrust.$Properties): HttpTrust {
+  const value: Draft<HttpTrust> = {
+    networks: decodeList(wire.networks),
+    header: wire.header ?? "",
+    proxyProtocol: wire.proxyProtocol ?? false,
   };
   return value;
 }

@@ -48,6 +48,7 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "GET", path: "/skep/v1/http/acme", answeredBy: "manager" },
   { method: "POST", path: "/skep/v1/http/acme", answeredBy: "manager" },
   { method: "POST", path: "/skep/v1/http/ca", answeredBy: "manager" },
+  { method: "POST", path: "/skep/v1/http/trust", answeredBy: "manager" },
   { method: "GET", path: "/skep/v1/images", answeredBy: "node" },
   { method: "GET", path: "/skep/v1/images/missing", answeredBy: "node" },
   { method: "GET", path: "/skep/v1/images/progress", answeredBy: "node", page: "operator" },

@@ -1,7 +1,9 @@
 /** The answer of `GET /skep/v1/http`, for `skep http ls` and the page. */
+
 import type { CertificateStatus } from "./certificate-report.ts";
 import type { TaskProtocol } from "./route.ts";
 import type { EdgeState } from "./sites-topic.ts";
+import type { TrustReport } from "./trust.ts";
 
 export interface HttpReport {
   /** Sorted by host and path. */
@@ -9,6 +11,8 @@ export interface HttpReport {
   /** Empty while no service has routes. */
   readonly Edges: readonly EdgeStatus[];
   readonly AccessLog: boolean;
+  /** Absent while the edges trust no proxy. */
+  readonly Trust?: TrustReport;
   /** What keeps edges from serving, whatever the route. */
   readonly Warnings: readonly string[];
 }
@@ -27,6 +31,8 @@ export interface RouteReport {
   readonly WantedTasks: number;
   /** Set while a canary gets this percentage of the requests. */
   readonly CanaryPercent?: number;
+  /** The site's rules and options in force, by the last word of their labels. Absent without any. */
+  readonly Rules?: Readonly<Record<string, string>>;
   readonly Certificate?: CertificateStatus;
   /** Says why the route does not answer. Empty if it does. */
   readonly Problem: string;

@@ -44,3 +44,13 @@ export interface HttpRedirect {
 /** The edges listen on these ports. */
 export const HTTP_PORT = 80;
 export const HTTPS_PORT = 443;
+
+/** Every edge answers this path itself, on both ports and for any host. */
+export const HEALTH_PATH = "/.skep/health";
+/** A connection to this address of the edge's own machine never needs a PROXY header. */
+export const LOCAL_CHECK_ADDRESS = "127.0.0.80";
+
+/** Returns `host/path/`. The last slash keeps `/api` from matching `/apis`. */
+export function prefixOf(host: HostName, path: RoutePath): string {
+  return path === ROOT_PATH ? `${host}/` : `${host}${path}/`;
+}

@@ -11,11 +11,19 @@ import type { Topic } from "../../domain/topic.ts";
 import { choice, conform, integer, list, object, refuse, string } from "../../util/document.ts";
 import type { ServiceId, TaskId } from "../../util/ids.ts";
 import { plainLine } from "../../util/plain-text.ts";
+import type { Network } from "./network-list.ts";
 import type { HttpRedirect, HttpRoute } from "./route.ts";
+import type { Rate } from "./rule-labels.ts";
+import type { Trust } from "./trust.ts";
 
 /** The key of this row is the service's id. No two rows have the same host and path. */
 export interface SiteOrder {
-  readonly kind: "site";
+  /**
+   * A row with `rules` is `protected`. An edge of 0.3.0 would ignore a new field and serve the site
+   * to anybody, but it skips a row of an unknown kind, also one that it finds on its disk.
+   */
+  readonly kind: "site" | "protected";
+  readonly rules?: EntryRules;
   readonly id: ServiceId;
   readonly name: string;
   readonly routes: readonly HttpRoute[];
@@ -45,6 +53,19 @@ export interface SiteOrder {
   readonly holds: boolean;
 }
 
+/** Says who may enter a site. A visitor must pass each rule that is set. */
+export interface EntryRules {
+  readonly allow?: readonly Network[];
+  /**
+   * Holds the SHA-256 digest of `PASSWORD_DIGEST:USER:SERVICE_ID` for each user, in capital hex
+   * digits. The password's digest is SHA-1 in base64, as in an htpasswd file.
+   */
+  readonly users?: readonly string[];
+  readonly rate?: Rate;
+}
+
+export const MAX_USERS = 1_000;
+
 /**
  * These tasks have an earlier spec, and don't serve this port with this protocol. They get those
  * routes' requests at `instead`. Without `instead`, they get none of them.
@@ -59,6 +80,7 @@ export interface SettingsOrder {
   readonly accessLog: boolean;
   /** The edge must keep no key on its disk. */
   readonly autolock: boolean;
+  readonly trust?: Trust;
 }
 
 export type SitesOrder = SiteOrder | SettingsOrder;

@@ -1,6 +1,8 @@
 /** Runs the edge's capability with a real HAProxy. The test plays the leader and the network. */
+import { execFileSync } from "node:child_process";
+import { visit } from "./clients.ts";
 import { createHash } from "node:crypto";
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
@@ -75,6 +77,25 @@ export class TestEdge {
 
   installScript(script: string): void {
     writeFileSync(join(this.folder, "haproxy"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  }
+
+  /** Starts a second HAProxy, in TCP mode, which ends with the test. */
+  async startBalancer(sections: string): Promise<void> {
+    const folder = mkdtempSync(join(this.folder, "balancer-"));
+    const defaults = "defaults\n timeout connect 5s\n timeout client 30s\n timeout server 30s";
+    writeFileSync(join(folder, "cfg"), `global\n maxconn 100\n${defaults}\n${sections}\n`);
+    execFileSync(join(this.folder, "haproxy"), ["-D", "-f", "cfg", "-p", "pid"], { cwd: folder });
+    const pid = Number(readFileSync(join(folder, "pid"), "utf8"));
+    onTestFinished(() => void process.kill(pid, "SIGKILL"));
+  }
+
+  /** Waits until skepd has read HAProxy's counters again, and so knows who asked the health path. */
+  async noticeWatcher(id: string, host: string): Promise<void> {
+    await visit(this, host);
+    await this.until(
+      "the request is counted",
+      () => this.reports.sites.get(`load/${id}`)?.total > 0,
+    );
   }
 
   async startSkepd(): Promise<void> {

@@ -405,3 +405,88 @@ describe("what an application needs", () => {
     expect(orderOf().lost).toBeUndefined();
   });
 });
+
+describe("a site's rules", () => {
+  const ALLOW = { Labels: { "skep.http.allow": "10.0.0.0/8" } };
+  const RULES = { allow: ["10.0.0.0/8"] };
+
+  async function upgraded() {
+    const all = await world();
+    for (const id of ["a", "b", "c"])
+      await all.change(id, id === "a" ? { "skep.edge": "on" } : {}, "0.4.0");
+    return all;
+  }
+
+  test("reach no older edge, which closes all their hosts and runs none of their tasks", async () => {
+    const { cluster, change, edges, orderOf, list } = await upgraded();
+    await cluster.send(
+      site(1, "shop.test:80/admin", { ...ALLOW, Mode: { Replicated: { Replicas: 0 } } }),
+    );
+    await change("c", { "skep.edge": "on" });
+    await cluster.send(
+      member("shop", 1, "slow", { Labels: { "skep.http": "shop.test:80,blog.test" } }),
+    );
+    await cluster.send(
+      site(1, "shop.test:80/admin", { ...ALLOW, Mode: { Replicated: { Replicas: 6 } } }),
+    );
+    await cluster.run(20);
+    expect(orderOf()).toMatchObject({ kind: "protected", rules: RULES });
+    const placesOn = (id: string) =>
+      [...edges.orders.get(id).values()].flatMap(({ name, routes = [] }) =>
+        routes.map(({ host, path }) => `${host}${path} ${name}`),
+      );
+    expect(placesOn("c")).toEqual(["blog.test/ s_shop", "shop.test/ protected-sites"]);
+    expect(new Set(cluster.running("web").map(({ nodeId }) => nodeId))).toEqual(
+      new Set(["a", "b"]),
+    );
+    expect(list().Warnings.join()).toMatch(/web: the edge \S+ answers its requests with 503/);
+    await change("c", { "skep.edge": "on" }, "0.4.0");
+    await cluster.run(1);
+    expect(placesOn("c")).toEqual(placesOn("a"));
+  });
+
+  test("outlast their label until the outdated tasks have ended", async () => {
+    const { cluster, orderOf } = await upgraded();
+    await cluster.send(site(1, undefined, ALLOW));
+    await cluster.run(20);
+    const [old] = cluster.running("web");
+    await cluster.send(site(2));
+    while (cluster.running("web").some(({ id }) => id === old.id)) {
+      expect(orderOf().rules).toEqual(RULES);
+      await cluster.run(0.5);
+    }
+    await cluster.run(20);
+    expect(orderOf()).toMatchObject({ kind: "site" });
+  });
+
+  test("end at once if no task is replaced, and do not return with the next deploy", async () => {
+    const { cluster, orderOf } = await upgraded();
+    for (const [spec, rules] of [[site(1, undefined, ALLOW), RULES], [site(1)], [site(2)]]) {
+      await cluster.send(spec);
+      await cluster.run(0.5);
+      expect(orderOf().rules).toEqual(rules);
+      await cluster.run(20);
+    }
+  });
+
+  test("let nobody in without their secret, and an invalid label is named", async () => {
+    const { cluster, orderOf, list, report } = await upgraded();
+    await cluster.send(site(1));
+    // 0.3.0 has stored these labels unchecked.
+    const labels = { "skep.http.auth": "secret:gone", "skep.http.rate": "few" };
+    await cluster.store.update((tx) => {
+      const { spec, ...service } = tx.get("service", cluster.service("web").id);
+      tx.update("service", {
+        ...service,
+        spec: { ...spec, Labels: { ...spec.Labels, ...labels } },
+      });
+    });
+    await cluster.run(20);
+    report("a", EDGE_KEY, RUNNING);
+    expect(orderOf().rules).toEqual({ users: [] });
+    expect(list().Routes[0].Problem).toContain(
+      "nobody can enter, because the secret gone does not exist",
+    );
+    expect(list().Warnings).toEqual([expect.stringContaining("web: skep.http.rate has no effect")]);
+  });
+});

@@ -41,6 +41,7 @@ export function fakeSites({ services, nodes }: FakeCluster): HttpReport {
       Path: "/api",
       Port: 8000,
       CanaryPercent: 5,
+      Rules: { allow: "192.0.2.0/24", auth: "secret:users", rate: "100/10s" },
       Certificate: valid(54),
     }),
     route("www.shop.example.com", "shop_web", {

@@ -2,6 +2,7 @@
 
 import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
 import type { RouteReport } from "../../../shared/features/sites/http-report.ts";
+import type { TrustReport } from "../../../shared/features/sites/trust.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
 import type { Tone } from "../../service-state.ts";
@@ -52,4 +53,31 @@ export function certificateText(status: CertificateStatus, now: Instant): string
 export function issuerText({ Source, Secret, Issuer }: CertificateStatus): string {
   if (Source === "secret") return `secret ${Secret}`;
   return Source === "local" ? "the cluster's local CA" : (Issuer ?? "");
+}
+
+const MAX_SHOWN_NETWORKS = 3;
+
+function networksText(networks: readonly string[]): string {
+  const more = networks.length - MAX_SHOWN_NETWORKS;
+  return networks.slice(0, MAX_SHOWN_NETWORKS).join(", ") + (more > 0 ? ` and ${more} more` : "");
+}
+
+const RULE_TEXTS: Readonly<Record<string, (value: string) => string>> = {
+  allow: (value) => `Only from ${networksText(value.split(","))}`,
+  auth: (value) => `Password from the ${value.replace(":", " ")}`,
+  rate: (value) => `At most ${value.replace("/", " requests in ")} for each visitor`,
+  sticky: () => "A visitor stays with one task",
+  strip: () => "The task gets the path without this prefix",
+  wait: (value) => `A request waits up to ${value} for a task`,
+};
+
+export function ruleTexts({ Rules = {} }: RouteReport): readonly string[] {
+  return Object.entries(Rules).map(
+    ([name, value]) => RULE_TEXTS[name]?.(value) ?? `${name}=${value}`,
+  );
+}
+
+export function edgesText(trust: TrustReport | undefined): string {
+  const text = "The nodes that take requests on ports 80 and 443";
+  return trust === undefined ? text : `${text}, behind proxies at ${networksText(trust.Networks)}`;
 }

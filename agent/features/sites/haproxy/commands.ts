@@ -12,7 +12,17 @@ export interface Command {
   readonly success: RegExp;
 }
 
-export const MAPS = ["backends", "routes", "redirects", "hosts", "settings"] as const;
+export const MAPS = [
+  "backends",
+  "routes",
+  "redirects",
+  "hosts",
+  "settings",
+  "trust",
+  "allow",
+  "users",
+  "places",
+] as const;
 export type MapName = (typeof MAPS)[number];
 
 export const CERTIFICATE_LIST = "certificates.list";

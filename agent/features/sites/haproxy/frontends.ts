@@ -1,12 +1,15 @@
 /** Writes the frontends of ports 443 and 80. Each concern's rules come from a file of their own. */
+import { UNKNOWN } from "../wanted.ts";
 import { CHALLENGE } from "./challenge.ts";
 import { CERTIFICATE_LIST } from "./commands.ts";
 import type { Frame } from "./configuration.ts";
+import { ENTRY_RULES } from "./entry-rules.ts";
+import { healthRules } from "./health.ts";
 import { FIND_ROUTE, ROUTE_BACKEND } from "./route-entry.ts";
 import { STICKY } from "./sticky.ts";
-import { IS_STRIPPED, STRIP } from "./strip.ts";
+import { STRIP } from "./strip.ts";
 import { HANDOVER_SOCKET, HOST, NOT_FOUND, quoted, SET_HOST, SETTING, setting } from "./terms.ts";
-import { VISITOR } from "./visitor.ts";
+import { CAME_BY_HTTP, CAME_BY_HTTPS, FIND_PROXY, FIND_VISITOR, NAME_VISITOR } from "./visitor.ts";
 
 export const BUCKETS_A_BACKEND = 16;
 
@@ -14,7 +17,38 @@ function bindOf({ addresses }: Frame, port: number): string {
   return `bind ${addresses.map((address) => `${address}:${port}`).join(",")} v6only`;
 }
 
-/** Every rule here runs for every request. */
+const TO_HTTPS = `http-request redirect code 308 location https://%[${HOST}]%[pathq]`;
+
+function firstRules(frame: Frame): string {
+  return `log ring@access local0
+  option dontlognull
+  log-format "%ci %b %s %ST %B %Ta %HM %[var(txn.host),url_enc] %[var(txn.path)]"
+  ${FIND_PROXY}
+  http-request set-log-level silent unless { ${setting(SETTING.accessLog)} -m found }
+  ${SET_HOST}
+  http-request set-var(txn.path) path
+  http-request set-var(txn.start) date(0,ms)
+  ${healthRules(frame)}
+  ${CHALLENGE}`;
+}
+
+/** Every rule here runs for every request of a site. */
+const SITE_RULES = `# The maps and servers of a process that is stopping can't be changed, so its last requests move on as they came.
+  http-request set-var(txn.moves) bool(1) if { stopping }
+  http-request allow if { var(txn.moves) -m found }
+  ${FIND_VISITOR}
+  ${FIND_ROUTE}
+  ${TO_HTTPS} if ${CAME_BY_HTTP} { var(txn.route) -m found }
+  ${NAME_VISITOR}
+  ${ENTRY_RULES}
+  ${STICKY}
+  ${STRIP}
+  http-response set-var(txn.bucket) date(0,ms),sub(txn.start),map_int_int(buckets.map)
+  http-response track-sc0 be_id,mul(${BUCKETS_A_BACKEND}),add(txn.bucket) table responses
+  use_backend successor if { var(txn.moves) -m found }
+  use_backend %[${ROUTE_BACKEND}]
+  default_backend ${UNKNOWN}`;
+
 export function httpsFrontend(frame: Frame): string {
   const { user, jail, ports, openPorts } = frame;
   const tls = `ssl crt-list ${CERTIFICATE_LIST} alpn h2,http/1.1`;
@@ -25,33 +59,20 @@ export function httpsFrontend(frame: Frame): string {
   return `frontend https
   ${listener} ${tls}
   bind ${quoted(`${jail}/${HANDOVER_SOCKET}`)} mode 600 uid ${user.uid} accept-proxy
-  log ring@access local0
-  option dontlognull
-  log-format "%ci %b %s %ST %B %Ta %HM %[var(txn.host),url_enc] %[var(txn.path)]"
-  http-request set-log-level silent unless { ${setting(SETTING.accessLog)} -m found }
-  ${SET_HOST}
-  http-request set-var(txn.path) path
-  http-request set-var(txn.start) date(0,ms)
-  ${VISITOR}
-  ${CHALLENGE}
-  ${FIND_ROUTE}
-  ${STICKY}
-  ${STRIP}
-  http-response set-var(txn.bucket) date(0,ms),sub(txn.start),map_int_int(buckets.map)
-  http-response track-sc0 be_id,mul(${BUCKETS_A_BACKEND}),add(txn.bucket) table responses
-  # The servers of a process that is stopping can't be changed, so its last requests move on.
-  use_backend successor if { stopping } !${IS_STRIPPED}
-  use_backend %[${ROUTE_BACKEND}]
-  default_backend unknown
+  ${firstRules(frame)}
+  ${SITE_RULES}
 `;
 }
 
+/** Serves a site only to a visitor who has come to a trusted proxy by HTTPS. */
 export function httpFrontend(frame: Frame): string {
   return `frontend http
   ${bindOf(frame, frame.ports.http)}
-  ${SET_HOST}
-  ${CHALLENGE}
+  ${firstRules(frame)}
+  http-request set-var(txn.secure) bool(1) if ${CAME_BY_HTTPS}
+  http-request set-log-level silent unless { var(txn.secure) -m found }
   ${NOT_FOUND} unless routed
-  http-request redirect code 308 location https://%[${HOST}]%[pathq]
+  ${TO_HTTPS} unless { var(txn.secure) -m found }
+  ${SITE_RULES}
 `;
 }

@@ -1,14 +1,14 @@
 /** Writes the backends that serve no site. */
-import { REDIRECT } from "../wanted.ts";
+
+import { REDIRECT, UNKNOWN } from "../wanted.ts";
+import { VISITORS_TABLE } from "./entry-rules.ts";
+import { HEALTH_TABLE } from "./health.ts";
 import { HANDOVER_SOCKET, HOST, NOT_FOUND, WILDCARD } from "./terms.ts";
 
 export function ownBackends(): string {
   const target = (host: string): string =>
     `http-request set-var(txn.target) ${host},map_str(redirects.map)`;
-  return `backend unknown
-  # HAProxy knows only the maps that a rule names. skepd keeps each backend's owner in this one.
-  http-request set-var(txn.owner) be_name,map_str(backends.map)
-  http-request set-var(txn.routed) ${HOST},map_str(hosts.map)
+  return `backend ${UNKNOWN}
   ${NOT_FOUND}
 
 backend ${REDIRECT}
@@ -21,5 +21,7 @@ backend successor
 
 backend responses
   stick-table type integer size 1m store conn_cnt
-`;
+
+${VISITORS_TABLE}
+${HEALTH_TABLE}`;
 }

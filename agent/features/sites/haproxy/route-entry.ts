@@ -15,6 +15,14 @@ export function routeEntry(backend: string, settings: RouteSettings): string {
   return [backend, ...FIELDS.map((name) => settings[name] ?? "")].join(":").replace(/:+$/, "");
 }
 
+/** True if the entry has a rule about who may enter. */
+export function isProtected(entry: string): boolean {
+  return entry
+    .split(":")
+    .slice(1, FIELDS.indexOf("rate") + 2)
+    .some((value) => value !== "");
+}
+
 const LOOKUP = "concat(,txn.path,/),map_beg(routes.map)";
 
 /** The expressions below work after these rules, in the frontend and in a backend. */

@@ -1,13 +1,13 @@
 /** Writes the rules that take a route's path off a request. */
 import { routeHas, routeSetting } from "./route-entry.ts";
 
-export const IS_STRIPPED = "{ var(txn.prefix) -m found }";
+const IS_STRIPPED = "{ var(txn.prefix) -m found }";
 
 /**
  * A pattern can't hold a variable, so the prefix goes in front of the path, and a back reference
- * finds it there again. A process that is stopping leaves the path to its successor.
+ * finds it there again.
  */
-export const STRIP: string = `http-request set-var(txn.prefix) ${routeSetting("strip")} if ${routeHas("strip")} !{ stopping }
+export const STRIP: string = `http-request set-var(txn.prefix) ${routeSetting("strip")} if ${routeHas("strip")}
   http-request set-header x-forwarded-prefix %[var(txn.prefix)] if ${IS_STRIPPED}
   http-request set-path %[var(txn.prefix)]=%[var(txn.path)] if ${IS_STRIPPED}
   http-request replace-path '^([^=]*)=\\1/?(.*)' '/\\2' if ${IS_STRIPPED}`;

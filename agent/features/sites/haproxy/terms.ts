@@ -4,13 +4,27 @@
 export const HANDOVER_SOCKET = "handover.sock";
 
 /** The keys of the map `settings`. */
-export const SETTING = { thumbprint: "thumbprint", accessLog: "access-log" } as const;
+export const SETTING = {
+  thumbprint: "thumbprint",
+  accessLog: "access-log",
+  header: "header",
+  leaving: "leaving",
+} as const;
 
 export const SET_HOST = "http-request set-var(txn.host) req.fhdr(host),field(1,:/),rtrim(.),lower";
 export const HOST = "var(txn.host)";
 export const WILDCARD: string = `${HOST},regsub(^[^.]+,*)`;
-export const NOT_FOUND =
-  'http-request return status 404 content-type text/plain string "404 Not Found\\nNo site has this address.\\n"';
+
+/** Joins the lines of a frontend or a backend. */
+export const rules = (...lines: readonly string[]): string => lines.join("\n  ");
+
+/** Returns the rule for a page of the edge's own. More headers and a condition may follow it. */
+export function answer(status: number, reason: string, sentence: string): string {
+  const page = JSON.stringify(`${status} ${reason}\n${sentence}\n`);
+  return `http-request return status ${status} content-type text/plain string ${page} hdr cache-control no-store`;
+}
+
+export const NOT_FOUND: string = answer(404, "Not Found", "No site has this address.");
 
 export const setting = (key: string): string => `str(${key}),map_str(settings.map)`;
 

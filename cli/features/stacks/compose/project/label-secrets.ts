@@ -6,6 +6,7 @@ import {
   REDIS_SECRET,
 } from "../../../../../shared/features/autoscale/secret-labels.ts";
 import { TLS_LABEL } from "../../../../../shared/features/sites/labels.ts";
+import { AUTH_LABEL } from "../../../../../shared/features/sites/rule-labels.ts";
 import { SECRET_LABELS } from "../../../../../shared/features/volume-backups/backup-secrets.ts";
 import { bareText } from "../../../../../shared/util/typed-text.ts";
 import type { Project } from "./model.ts";
@@ -13,6 +14,7 @@ import type { Project } from "./model.ts";
 /** The value of each is the name of a secret. */
 const LABELS: readonly Pick<Label<string>, "name" | "parse" | "respell">[] = [
   TLS_LABEL,
+  AUTH_LABEL,
   REDIS_SECRET,
   PROMQL_SECRET,
   ...Object.values(SECRET_LABELS),

@@ -1,0 +1,91 @@
+/**
+ * Writes the rules that refuse visitors. They run in the frontend, so a refused request reaches no
+ * backend: it wakes no service, and counts for no scaling. A lookup that fails refuses the request.
+ */
+import { MAX_PERIOD_MS } from "../../../../shared/features/sites/rule-labels.ts";
+import { ROUTE_BACKEND, routeHas, routeSetting } from "./route-entry.ts";
+import { answer, HOST, rules, WILDCARD } from "./terms.ts";
+import { IS_PROXIED } from "./visitor.ts";
+
+/** In the map `hosts`, this value marks a host that a protected site shares with another. */
+export const SHARED = "shared";
+/** In the map `places`, this value stands for a site without rules. */
+export const OPEN = "-";
+
+const IS_SHARED = `{ var(txn.hosted) -m str ${SHARED} }`;
+const PLACE = "concat(,txn.plain,/),map_beg(places.map)";
+const UNCLEAR = answer(400, "Bad Request", "This path can be read in several ways.");
+
+/**
+ * An application may read `//admin`, `/%61dmin`, `/ADMIN`, `/admin;x` and `/x/../admin` as `/admin`.
+ * So the path is made as plain as any server would make it, and must then still belong to the same
+ * site or to an open one. The task gets the path as it came.
+ */
+const PATHS = rules(
+  `http-request set-var(txn.hosted) ${HOST},map_str(hosts.map)`,
+  `http-request set-var(txn.hosted) ${WILDCARD},map_str(hosts.map) unless { var(txn.hosted) -m found }`,
+  `http-request set-var(txn.plain) var(txn.path),url_dec if ${IS_SHARED}`,
+  `${UNCLEAR} if ${IS_SHARED} !{ var(txn.plain) -m found } || ${IS_SHARED} { var(txn.path) -m sub %00 %2500 }`,
+  `http-request set-var(txn.plain) var(txn.plain),url_dec if ${IS_SHARED}`,
+  String.raw`http-request set-var(txn.plain) 'var(txn.plain),lower,regsub("\x5c",/,g),regsub("[;?#][^/]*","",g)' if ${IS_SHARED}`,
+  String.raw`${UNCLEAR} if ${IS_SHARED} { var(txn.plain) -m reg '/\s*[.][.][.\s]*(/|$)' }`,
+  String.raw`http-request set-var(txn.plain) 'var(txn.plain),concat(/),regsub("([.\s]*/)+\s*",/,g)' if ${IS_SHARED}`,
+  `http-request set-var(txn.guard) ${HOST},${PLACE} if ${IS_SHARED}`,
+  `http-request set-var(txn.guard) ${WILDCARD},${PLACE} if ${IS_SHARED} !{ var(txn.guard) -m found }`,
+  `acl same-site ${ROUTE_BACKEND},map_str(backends.map),field(1,:),strcmp(txn.guard) eq 0`,
+  `${UNCLEAR} if { var(txn.guard) -m found } !{ var(txn.guard) -m str -- ${OPEN} } !same-site`,
+);
+
+/** The keys of the map `allow` are `DIGITS:SITE:` and the first hex digits of an address. */
+const ALLOW = rules(
+  `http-request set-var(txn.allow) ${routeSetting("allow")} if ${routeHas("allow")}`,
+  "acl has-list var(txn.allow) -m found",
+  "http-request set-var(txn.digits) src,hex if has-list",
+  "acl listed var(txn.digits),length,concat(:,txn.allow,:),concat(,txn.digits),map_beg(allow.map) -m found",
+  `${answer(403, "Forbidden", "Your address may not enter this site.")} if has-list !listed`,
+);
+
+/** A table's value has 32 bits, so times count modulo this mask. */
+const MASK = 2 ** 32 - 1;
+const LEFT_MS = `sc1_get_gpt0,add(txn.period),sub(txn.start),and(${MASK})`;
+
+/**
+ * HAProxy's own rates have one period for a whole table. So `gpt0` holds the time of a visitor's
+ * first request, and `gpc0` counts until the period is over. Another thread's clock may be a little
+ * ahead, which must not look like the end. An IPv6 visitor has a whole /64.
+ */
+const RATE = rules(
+  `http-request set-var(txn.rate) ${routeSetting("rate")} if ${routeHas("rate")}`,
+  "acl has-rate var(txn.rate) -m found",
+  "http-request set-var(txn.limit) var(txn.rate),field(2,/) if has-rate",
+  "http-request set-var(txn.period) var(txn.rate),field(3,/) if has-rate",
+  "http-request track-sc1 src,ipmask(32,64),concat(/,txn.rate),sha1,bytes(0,12) table visitors if has-rate",
+  `http-request sc-set-gpt0(1) var(txn.start),and(${MASK}) if has-rate { ${LEFT_MS},sub(txn.period) gt 1000 } { sc1_clr_gpc0 ge 0 }`,
+  `${answer(429, "Too Many Requests", "Try again later.")} hdr retry-after %[${LEFT_MS},div(1000),add(1)] if has-rate !{ sc1_inc_gpc0,sub(txn.limit) le 0 }`,
+);
+
+/** A full table forgets the visitors who have been silent for the longest. */
+export const VISITORS_TABLE: string = `backend visitors
+  stick-table type binary len 12 size 200k expire ${MAX_PERIOD_MS} store gpt0,gpc0
+`;
+
+/** The keys of the map `users` are the digests that `EntryRules.users` describes. */
+const AUTH = rules(
+  `http-request set-var(txn.realm) ${routeSetting("auth")} if ${routeHas("auth")}`,
+  "acl has-users var(txn.realm) -m found",
+  "http-request set-var(txn.user) http_auth_user if has-users",
+  "acl known http_auth_pass,sha1,base64,concat(:,txn.user,:),concat(,txn.realm),sha2,hex,map_str(users.map) -m found",
+  `${answer(401, "Unauthorized", "This site needs a password.")} hdr www-authenticate 'Basic realm="%[var(txn.realm)]", charset="UTF-8"' if has-users !known`,
+  "http-request del-header authorization if has-users",
+  "http-request add-header x-forwarded-user %[var(txn.user)] if has-users",
+);
+
+/** The rate comes before the password, so that it also limits guesses. */
+export const ENTRY_RULES: string = rules(
+  PATHS,
+  ALLOW,
+  RATE,
+  AUTH,
+  "# A CDN would give what it has cached to anybody.",
+  `http-response add-header cache-control private if ${IS_PROXIED} has-list || ${IS_PROXIED} has-users`,
+);

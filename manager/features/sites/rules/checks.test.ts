@@ -1,0 +1,116 @@
+/** The refusals around a site's rules and the trusted proxies, through the API. */
+import { expect, test } from "vitest";
+import { app, file, shopForTest } from "../../stacks/testing.ts";
+
+const [ALLOW, AUTH, RATE] = ["skep.http.allow", "skep.http.auth", "skep.http.rate"];
+const site = (Labels: object, rest = {}) =>
+  app("web", {}, { ...rest, Labels: { "skep.http": "shop.test:80", ...Labels } });
+const publishing = (TargetPort: number, PublishMode = "ingress") => ({
+  EndpointSpec: { Ports: [{ PublishedPort: 8080, TargetPort, PublishMode }] },
+});
+
+async function shop() {
+  const all = await shopForTest();
+  const setIngress = async (access: string) => {
+    const { Version, Spec } = await all.ok("GET", "/swarm");
+    const Labels = { "skep.ingress": access };
+    await all.ok("POST", `/swarm/update?version=${Version.Index}`, { ...Spec, Labels });
+  };
+  return { ...all, setIngress, list: () => all.ok("GET", "/skep/v1/http") };
+}
+
+test("labels are stored in one spelling, and a bad value changes nothing", async () => {
+  const { stockDeploy, list, index } = await shop();
+  const spellings = [
+    [
+      ALLOW,
+      ' ["192.0.2.7", 10.1.2.3/8;\n2001:DB8:0::/32,] ',
+      "192.0.2.7/32,10.0.0.0/8,2001:db8::/32",
+    ],
+    [RATE, "100 per minute", "100/1m"],
+    [RATE, "10r/s", "10/1s"],
+    [RATE, "5 / 10 seconds", "5/10s"],
+  ];
+  for (const [name, typed, stored] of spellings) {
+    await stockDeploy(site({ [name]: typed }));
+    expect(Object.values((await list()).Routes[0].Rules)).toEqual([stored]);
+  }
+  const before = index();
+  const bad = {
+    [ALLOW]: [
+      "",
+      ",",
+      "office",
+      "10.0.0.0/33",
+      "10.0.0.1-10.0.0.9",
+      "010.0.0.1",
+      "10.0.0.0/8\nshow info",
+    ],
+    [AUTH]: ["", "on", "ada:x", "secret:", "secret:a b"],
+    [RATE]: ["", "100", "0/1s", "100/10", "100/0.5s", "100/2h", "1000001/1s", "-1/1s"],
+  };
+  for (const [name, values] of Object.entries(bad)) {
+    for (const value of values) {
+      await expect(stockDeploy(site({ [name]: value })), value).rejects.toThrow(name);
+    }
+  }
+  await expect(stockDeploy(site({ "skep.http.alow": "10.0.0.0/8" }))).rejects.toThrow(ALLOW);
+  const noRoutes = app("db", {}, { Labels: { [ALLOW]: "10.0.0.0/8" } });
+  await expect(stockDeploy(noRoutes)).rejects.toThrow("expected the label skep.http too");
+  expect(index()).toBe(before);
+});
+
+test("a rule and a published routed port refuse each other", async () => {
+  const { stockDeploy } = await shop();
+  const rule = { [RATE]: "5/1s" };
+  const refusal = /skep.http.rate.*the routed port 80 is published/;
+  await stockDeploy(site({}, publishing(80)));
+  await expect(stockDeploy(site(rule, publishing(80)))).rejects.toThrow(refusal);
+  await stockDeploy(site(rule, publishing(22)));
+  for (const mode of ["ingress", "host"]) {
+    await expect(stockDeploy(site(rule, publishing(80, mode)))).rejects.toThrow(refusal);
+  }
+  const moved = site({ ...rule, "skep.http": "shop.test:22" }, publishing(22));
+  await expect(stockDeploy(moved)).rejects.toThrow("the routed port 22 is published");
+});
+
+test("a rule and an open ingress network refuse each other", async () => {
+  const { stockDeploy, setIngress } = await shop();
+  const guarded = site({ [ALLOW]: "10.0.0.0/8" });
+  await setIngress("open");
+  await expect(stockDeploy(guarded)).rejects.toThrow(/skep.http.allow.*ingress network is open/);
+  await setIngress("closed");
+  await stockDeploy(guarded);
+  await expect(setIngress("open")).rejects.toThrow("the rules of the service: shop_web");
+});
+
+test("the users' secret must exist, stay, and stay valid", async () => {
+  const { stockDeploy, deploy, ok, list } = await shop();
+  const Services = [site({ [AUTH]: "secret:users" })];
+  await expect(stockDeploy(Services[0])).rejects.toThrow("the secret users does not exist");
+  const withUsers = (text: string) => deploy({ Services, Secrets: [file("users", text)] });
+  await expect(withUsers("ada:$apr1$x$y")).rejects.toThrow("shop_users has a hash that");
+  await withUsers("ada:x");
+  await expect(withUsers("\n")).rejects.toThrow("the new version has no user");
+  await expect(ok("DELETE", "/secrets/shop_users")).rejects.toThrow("in use by the following");
+  expect((await list()).Routes[0].Rules).toEqual({ auth: "secret:users" });
+});
+
+test("the trusted proxies are replaced as a whole, and a bad value changes nothing", async () => {
+  const { ok, list } = await shop();
+  const trust = (body: object) => ok("POST", "/skep/v1/http/trust", body);
+  await trust({ Networks: ["10.0.0.0/8"], ProxyProtocol: true });
+  const { Warnings } = await trust({ Networks: ["192.0.2.1"], Header: "cf-connecting-ip" });
+  expect(Warnings).toEqual(["the edges no longer trust 10.0.0.0/8"]);
+  for (const Networks of [undefined, ["lb"], ["0.0.0.0/0"], ["10.0.0.0/8;show info"]]) {
+    await expect(trust({ Networks })).rejects.toThrow("Networks: ");
+  }
+  await expect(trust({ Networks: ["10.0.0.1"], Header: "X) if" })).rejects.toThrow("Header: ");
+  expect((await list()).Trust).toEqual({
+    Networks: ["192.0.2.1/32"],
+    Header: "CF-Connecting-IP",
+    ProxyProtocol: false,
+  });
+  await trust({ Networks: [] });
+  expect((await list()).Trust).toBeUndefined();
+});

@@ -1,0 +1,78 @@
+/** Decides which rules of a service are in force. */
+import { labelOf } from "../../../../shared/domain/label-values.ts";
+import type { Service } from "../../../../shared/domain/objects.ts";
+import { isHeld } from "../../../../shared/domain/served-spec.ts";
+import { fullNamesOf, type Label } from "../../../../shared/domain/service-labels.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { isTerminal } from "../../../../shared/domain/task-state.ts";
+import {
+  ALLOW_LABEL,
+  AUTH_LABEL,
+  hasRules,
+  RATE_LABEL,
+} from "../../../../shared/features/sites/rule-labels.ts";
+import type { EntryRules } from "../../../../shared/features/sites/sites-topic.ts";
+import { specRevisionId } from "../../../../shared/util/ids.ts";
+import type { Unclear } from "../../../../shared/util/typed-text.ts";
+import { compareSpecs } from "../../../orchestrator/dirty.ts";
+import { sitesIn } from "../../../store/sites.ts";
+import type { ReadTx } from "../../../store/types.ts";
+import { type Passwords, passwordsOf, userDigestsOf } from "./password-file.ts";
+
+/**
+ * Returns the spec whose value of the label counts. A new rule counts at once, also while its
+ * update is held. A rule that an update or a rollback removes stays until the outdated tasks have
+ * ended, because those may show what it has protected.
+ */
+export function specWith(tx: ReadTx, service: Service, label: Label): ServiceSpec | undefined {
+  const { id, spec, specVersion, previousSpec } = service;
+  if (labelOf(spec, label) !== undefined) return spec;
+  const revision = (version: number): ServiceSpec | undefined =>
+    tx.get("specRevision", specRevisionId(id, version))?.spec;
+  // An automatic rollback leaves no previous spec.
+  const before = previousSpec ?? revision(specVersion - 1);
+  if (before === undefined || labelOf(before, label) === undefined) return undefined;
+  const live = tx.by("task", "service", id).filter(({ status }) => !isTerminal(status.state));
+  const isOutdated = (version: number): boolean =>
+    compareSpecs(revision(version) ?? spec, spec) === "task";
+  const versions = [...new Set(live.map((task) => task.specVersion))];
+  return isHeld(service) || versions.some(isOutdated) ? before : undefined;
+}
+
+/** Returns the full name of the secret that the spec's `skep.http.auth` means. */
+export function usersSecretOf(tx: ReadTx, spec: ServiceSpec | undefined): string | undefined {
+  const name = spec && labelOf(spec, AUTH_LABEL);
+  if (spec === undefined || name === undefined) return undefined;
+  return fullNamesOf(spec, name).find((one) => tx.by("secret", "name", one).length > 0) ?? name;
+}
+
+/** Only the newest version counts. An older one may have a password that was taken away. */
+export function passwordsIn(tx: ReadTx, name: string): Passwords | Unclear {
+  const [secret] = tx.by("secret", "name", name);
+  const create = `skep http password USER | docker secret create ${name} -`;
+  const found = secret
+    ? passwordsOf(secret.data)
+    : { problem: `does not exist: run \`${create}\`` };
+  return "problem" in found ? { problem: `the secret ${name} ${found.problem}` } : found;
+}
+
+/** Returns undefined for an open site. Without a valid secret, no user may enter. */
+export function rulesOf(tx: ReadTx, service: Service): EntryRules | undefined {
+  const inForce = <Value>(label: Label<Value>): Value | undefined => {
+    const spec = specWith(tx, service, label);
+    return spec && labelOf(spec, label);
+  };
+  const [allow, rate] = [inForce(ALLOW_LABEL), inForce(RATE_LABEL)];
+  const secret = usersSecretOf(tx, specWith(tx, service, AUTH_LABEL));
+  const passwords = secret === undefined ? undefined : passwordsIn(tx, secret);
+  const users = passwords && ("problem" in passwords ? [] : userDigestsOf(passwords, service.id));
+  if (!allow && !rate && !users) return undefined;
+  return { ...(allow && { allow }), ...(users && { users }), ...(rate && { rate }) };
+}
+
+/** Includes a service to whose rules a failed update would go back. */
+export function protectedSitesIn(tx: ReadTx): readonly Service[] {
+  const mayGoBack = ({ updateStatus, previousSpec = {} }: Service): boolean =>
+    updateStatus?.state === "updating" && hasRules(previousSpec);
+  return sitesIn(tx).filter((site) => rulesOf(tx, site) !== undefined || mayGoBack(site));
+}

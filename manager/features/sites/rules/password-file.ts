@@ -1,0 +1,76 @@
+/** Reads the secret that `skep.http.auth` names. No problem quotes its text. */
+import { createHash } from "node:crypto";
+import { MAX_USERS } from "../../../../shared/features/sites/sites-topic.ts";
+import { isUserName, SHA_PREFIX } from "../../../../shared/features/sites/users.ts";
+import { cached } from "../../../../shared/util/cached.ts";
+import type { ServiceId } from "../../../../shared/util/ids.ts";
+import type { Unclear } from "../../../../shared/util/typed-text.ts";
+
+/** Holds the SHA-1 digest of each user's password, in base64. */
+export type Passwords = ReadonlyMap<string, string>;
+
+const PLAIN_PREFIX = "{PLAIN}";
+/** nginx allows a comment after the hash. */
+const SHA_DIGEST = /^([A-Za-z0-9+/]{27}=)(?::|$)/;
+/** `$2y$…`, `$apr1$…` and `{SSHA}…`, also with the doubled `$` of a Compose file. */
+const OTHER_HASH = /^(?:\$\$?[\w-]+\$|\{[\w-]+\})/;
+
+const files: WeakMap<Uint8Array, Passwords | Unclear> = new WeakMap();
+
+/** A problem continues "the secret NAME …". One bad line makes the whole file invalid. */
+export function passwordsOf(data: Uint8Array): Passwords | Unclear {
+  return cached(files, data, () => readPasswords(textOf(data)));
+}
+
+/** PowerShell's `>` writes UTF-16. The decoder removes a byte order mark. */
+function textOf(data: Uint8Array): string {
+  const [first, second] = data;
+  if (first === 0xff && second === 0xfe) return new TextDecoder("utf-16le").decode(data);
+  return new TextDecoder(first === 0xfe && second === 0xff ? "utf-16be" : "utf-8").decode(data);
+}
+
+function readPasswords(text: string): Passwords | Unclear {
+  const passwords = new Map<string, string>();
+  for (const [at, typed] of text.split(/\r\n|\r|\n/).entries()) {
+    const line = typed.trim();
+    if (line === "" || line.startsWith("#")) continue;
+    const inLine = (what: string, expected: string): Unclear => ({
+      problem: `has ${what} in line ${at + 1}: expected ${expected}`,
+    });
+    if (/[\p{Cc}\ufffd]/u.test(line)) return inLine("a byte that is no text", "UTF-8");
+    const [, user = "", password = ""] = /^([^:]*?) *: *(.+)$/.exec(line) ?? [];
+    if (!isUserName(user)) return inLine("no user and password", "USER:PASSWORD");
+    if (passwords.has(user)) return inLine("a second password of a user", "one line for each user");
+    const digest = digestOf(password);
+    if (digest === undefined) {
+      const expected = "a line from `skep http password USER` or `htpasswd -s`, or USER:PASSWORD";
+      return inLine("a hash that the edges can't check", expected);
+    }
+    passwords.set(user, digest);
+  }
+  if (passwords.size > MAX_USERS) return { problem: `has more than ${MAX_USERS} users` };
+  if (passwords.size > 0) return passwords;
+  return { problem: "has no user: expected a line from `skep http password USER`" };
+}
+
+function digestOf(password: string): string | undefined {
+  if (password.startsWith(SHA_PREFIX))
+    return SHA_DIGEST.exec(password.slice(SHA_PREFIX.length))?.[1];
+  const isMarked = password.startsWith(PLAIN_PREFIX) && password !== PLAIN_PREFIX;
+  if (!isMarked && OTHER_HASH.test(password)) return undefined;
+  return createHash("sha1")
+    .update(isMarked ? password.slice(PLAIN_PREFIX.length) : password)
+    .digest("base64");
+}
+
+const digests: WeakMap<Passwords, Map<ServiceId, readonly string[]>> = new WeakMap();
+
+/** Returns `EntryRules.users`. Each change of a task plans its site again, so the result is kept. */
+export function userDigestsOf(passwords: Passwords, site: ServiceId): readonly string[] {
+  const bySite = cached(digests, passwords, () => new Map<ServiceId, readonly string[]>());
+  return cached(bySite, site, () =>
+    [...passwords].map(([user, digest]) =>
+      createHash("sha256").update(`${digest}:${user}:${site}`).digest("hex").toUpperCase(),
+    ),
+  );
+}

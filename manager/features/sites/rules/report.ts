@@ -1,0 +1,82 @@
+/** Says which rules a site has, and what keeps them from working. */
+import { levelOf, releasesWith } from "../../../../shared/domain/feature-level.ts";
+import { hostnameOf } from "../../../../shared/domain/hostname.ts";
+import { labelOf, labelProblems } from "../../../../shared/domain/label-values.ts";
+import { STICKY_LABEL } from "../../../../shared/domain/network/labels.ts";
+import type { Service } from "../../../../shared/domain/objects.ts";
+import { servedSpec } from "../../../../shared/domain/served-spec.ts";
+import { HTTP_LABELS } from "../../../../shared/features/sites/labels.ts";
+import {
+  AUTH_LABEL,
+  hasRules,
+  RULE_LABELS,
+  RULES_LEVEL,
+} from "../../../../shared/features/sites/rule-labels.ts";
+import { TRUST_LEVEL, type TrustReport } from "../../../../shared/features/sites/trust.ts";
+import { managersLevel } from "../../../store/managers-level.ts";
+import { edgesIn } from "../../../store/sites.ts";
+import { theCluster } from "../../../store/the-cluster.ts";
+import type { ReadTx } from "../../../store/types.ts";
+import { waysAround } from "./checks.ts";
+import { passwordsIn, specWith, usersSecretOf } from "./in-force.ts";
+
+/** The report has fields of their own for the older labels. */
+const OPTION_LABELS = [
+  STICKY_LABEL,
+  ...HTTP_LABELS.filter(({ level = 0 }) => level >= RULES_LEVEL),
+];
+
+/** Returns `RouteReport.Rules`. */
+export function shownRules(tx: ReadTx, service: Service): Record<string, string> | undefined {
+  const shown = [
+    ...RULE_LABELS.map((label) => ({ label, spec: specWith(tx, service, label) })),
+    ...OPTION_LABELS.map((label) => ({ label, spec: servedSpec(service) })),
+  ].flatMap(({ label, spec = {} }) => {
+    const text = labelOf(spec, label) === undefined ? undefined : spec.Labels?.[label.name];
+    return text === undefined || text === "off" ? [] : [[label.name.replace(/.*\./, ""), text]];
+  });
+  return shown.length === 0 ? undefined : Object.fromEntries(shown);
+}
+
+/** Says why no visitor can enter, if the site's secret is the cause. */
+export function usersProblem(tx: ReadTx, service: Service): string | undefined {
+  const secret = usersSecretOf(tx, specWith(tx, service, AUTH_LABEL));
+  const passwords = secret === undefined ? undefined : passwordsIn(tx, secret);
+  return passwords && "problem" in passwords
+    ? `nobody can enter, because ${passwords.problem}`
+    : undefined;
+}
+
+/** No request can cause these, but a label that 0.3.0 has stored can, or a node that has joined. */
+export function ruleWarnings(tx: ReadTx, service: Service): readonly string[] {
+  const { spec } = service;
+  const warnings = [...labelProblems(spec, RULE_LABELS)].map(
+    ([name, problem]) => `${name} has no effect: ${problem}`,
+  );
+  if (hasRules(spec)) {
+    const around = waysAround(tx, spec, service);
+    warnings.push(...around.map((way) => `visitors can get around its rules, because ${way}`));
+    warnings.push(...olderEdges(tx, RULES_LEVEL, "answers its requests with 503"));
+    if (managersLevel(tx) < RULES_LEVEL) {
+      warnings.push("its rules have no effect while a manager with an older Skep leads");
+    }
+  }
+  return warnings.map((warning) => `${spec.Name}: ${warning}`);
+}
+
+export function trustOf(tx: ReadTx): TrustReport | undefined {
+  const trust = theCluster(tx)?.httpTrust;
+  return (
+    trust && { Networks: trust.networks, Header: trust.header, ProxyProtocol: trust.proxyProtocol }
+  );
+}
+
+export function trustWarnings(tx: ReadTx): readonly string[] {
+  return trustOf(tx) ? olderEdges(tx, TRUST_LEVEL, "trusts no proxy") : [];
+}
+
+function olderEdges(tx: ReadTx, level: number, effect: string): readonly string[] {
+  return edgesIn(tx)
+    .filter((node) => levelOf(node) < level)
+    .map((node) => `the edge ${hostnameOf(node)} ${effect}: upgrade it to ${releasesWith(level)}`);
+}

@@ -1,0 +1,34 @@
+/** Reads the lists of networks in `skep.http.allow` and `skep http trust`. */
+import { show } from "../../util/document.ts";
+import type { Branded } from "../../util/ids.ts";
+import { formatCidr, networkOf, parseCidr, parseIp } from "../../util/ip.ts";
+import { bareText, type Unclear } from "../../util/typed-text.ts";
+
+/** INVARIANT: what `formatCidr` prints for a network without host bits. */
+export type Network = Branded<string, "Network">;
+
+export const MAX_NETWORKS = 400;
+
+/** Also takes a single address. */
+export function parseNetwork(text: string): Network | undefined {
+  const address = parseIp(text);
+  const network = address ? { ...address, prefix: address.width } : parseCidr(text);
+  return network && (formatCidr(networkOf(network)) as Network);
+}
+
+/** Takes commas, semicolons, spaces and line breaks between the networks. */
+export function readNetworks(typed: string): readonly Network[] | Unclear {
+  const items = bareText(typed)
+    .replace(/^\[([^[\]]*)\]$/, "$1")
+    .split(/[\s,;]+/)
+    .map(bareText);
+  const networks = new Set<Network>();
+  for (const item of items.filter((one) => one !== "")) {
+    const network = parseNetwork(item);
+    if (network === undefined) return { problem: `${show(item)} is no address or network` };
+    networks.add(network);
+  }
+  if (networks.size === 0) return { problem: "it names no network" };
+  if (networks.size > MAX_NETWORKS) return { problem: `it has more than ${MAX_NETWORKS} networks` };
+  return [...networks];
+}

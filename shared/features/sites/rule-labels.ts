@@ -1,0 +1,86 @@
+/** The labels that say who may enter a site. */
+import { labelOf } from "../../domain/label-values.ts";
+import { type Label, lacks } from "../../domain/service-labels.ts";
+import type { ServiceSpec } from "../../domain/spec.ts";
+import { parseDuration, respellDuration } from "../../util/duration.ts";
+import type { Unclear } from "../../util/typed-text.ts";
+import { HTTP_LABEL, TLS_LABEL } from "./labels.ts";
+import { MAX_NETWORKS, type Network, parseNetwork, readNetworks } from "./network-list.ts";
+
+export const RULES_LEVEL = 4;
+
+/** A misplaced label has no effect, so nothing but the lack of routes may count as that. */
+const misplaced = (spec: ServiceSpec): string | undefined => lacks(spec, HTTP_LABEL.name);
+
+export const ALLOW_LABEL: Label<readonly Network[]> = {
+  name: "skep.http.allow",
+  level: RULES_LEVEL,
+  expected: "addresses or networks, with commas between them",
+  examples: ["192.0.2.0/24,2001:db8::/32"],
+  parse: (text) => {
+    const networks = text.split(",").map(parseNetwork);
+    const isValid = networks.every((one) => one !== undefined);
+    return isValid && networks.length <= MAX_NETWORKS ? networks : undefined;
+  },
+  respell: (text) => {
+    const networks = readNetworks(text);
+    return "problem" in networks ? networks : networks.join(",");
+  },
+  misplaced,
+  otherWords: ["httpallowlist", "httpwhitelist", "httpipallowlist", "httpips", "allowlist"],
+  about: "Only visitors from [these networks](../guides/site-rules.md#an-allow-list) may enter.",
+};
+
+/** The value is the secret's name as the label has it, which may lack its stack's prefix. */
+export const AUTH_LABEL: Label<string> = {
+  name: "skep.http.auth",
+  level: RULES_LEVEL,
+  expected: "secret:NAME, of a secret with a line from `skep http password` for each user",
+  examples: ["secret:staging-users"],
+  parse: TLS_LABEL.parse,
+  respell: (text) => TLS_LABEL.respell?.(text) ?? text,
+  misplaced,
+  otherWords: ["basicauth", "httpbasicauth", "httppassword", "httpusers", "htpasswd"],
+  about: "Visitors need [a password](../guides/site-rules.md#a-password) from that secret.",
+};
+
+export interface Rate {
+  readonly requests: number;
+  readonly periodMs: number;
+}
+
+export const MAX_REQUESTS = 1_000_000;
+export const MAX_PERIOD_MS = 3_600_000;
+
+export const RATE_LABEL: Label<Rate> = {
+  name: "skep.http.rate",
+  level: RULES_LEVEL,
+  expected: "REQUESTS/PERIOD, like 100/10s, with up to a million requests in 1s to 1h",
+  examples: ["100/10s"],
+  parse: parseRate,
+  respell: respellRate,
+  misplaced,
+  otherWords: ["ratelimit", "httpratelimit", "httplimit", "httpthrottle"],
+  about: "Each visitor may send [that many requests](../guides/site-rules.md#a-rate-limit).",
+};
+
+function parseRate(text: string): Rate | undefined {
+  const [, count, period = ""] = /^([1-9]\d*)\/(.+)$/.exec(text) ?? [];
+  const [requests, periodMs] = [Number(count), Math.round(parseDuration(period) ?? 0)];
+  const isValid = requests <= MAX_REQUESTS && periodMs >= 1_000 && periodMs <= MAX_PERIOD_MS;
+  return isValid ? { requests, periodMs } : undefined;
+}
+
+/** Takes `100 per minute`, and nginx's `10r/s`. */
+function respellRate(text: string): string | Unclear {
+  const [, count, typed] = /^(\d+) *(?:r|req|requests?)? *(?:\/|per ) *(.+)$/i.exec(text) ?? [];
+  if (typed === undefined) return text;
+  const period = respellDuration(/^\d/.test(typed) ? typed : `1${typed}`);
+  return typeof period === "string" ? `${Number(count)}/${period}` : period;
+}
+
+export const RULE_LABELS: readonly Label[] = [ALLOW_LABEL, AUTH_LABEL, RATE_LABEL];
+
+export function hasRules(spec: ServiceSpec): boolean {
+  return RULE_LABELS.some((label) => labelOf(spec, label) !== undefined);
+}

@@ -1,0 +1,106 @@
+/** Only those may enter a site whom its labels let in. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, expect, test } from "vitest";
+import { LONG } from "../../lib/later.ts";
+import { eventually } from "../../lib/wait.ts";
+import { on, WAIT_MS, type World } from "./world.ts";
+
+const SITE = "staging.example.com";
+
+export function rules(use: () => World): void {
+  afterEach(() => use().removeServices());
+
+  const statuses = async (headers = {}): Promise<string> => {
+    const world = use();
+    const answers = await Promise.all(
+      world.edges.map((edge) => world.get(SITE, edge, { headers })),
+    );
+    return String(answers.map(({ status }) => status));
+  };
+  const answer = (status: number, headers = {}) =>
+    eventually(
+      `both edges answer ${status}`,
+      WAIT_MS,
+      async () => (await statuses(headers)) === `${status},${status}`,
+    );
+
+  test("a password protects a site through a new secret, a deploy and a reboot", LONG, async () => {
+    const world = use();
+    const file = join(world.hosts.folder, "users");
+    const newPassword = async () => {
+      const { stdout, stderr } = await world.manager.skep("http", "password", "ada");
+      writeFileSync(file, `\ufeff# staff\r\n${stdout.trim()}\r\n`);
+      const pair = `ada:${/ is (\w+)/.exec(stderr)[1]}`;
+      return { authorization: `Basic ${btoa(pair)}` };
+    };
+    const first = await newPassword();
+    await world.docker("secret", "create", "users", file);
+    await world.create(
+      "staging",
+      `${SITE}:8080`,
+      "--label=skep.http.auth=secret:users",
+      ...on(world.worker),
+    );
+    await answer(200, first);
+    await world.listed(/staging .* auth=secret:users/);
+    const seen = new Set<string>();
+    let isOver = false;
+    const stranger = (async () => {
+      while (!isOver) seen.add(await statuses());
+    })();
+    const second = await newPassword();
+    try {
+      await world.expectNoFailure(world.webSockets(), async () => {
+        await world.manager.skepOk("secret", "set", "users", file);
+        await answer(200, second);
+        await world.deploy("staging", "2", 1);
+      });
+    } finally {
+      isOver = true;
+      await stranger;
+    }
+    expect([[...seen], await statuses(first)]).toEqual([["401,401"], "401,401"]);
+    const refused = [
+      await world.manager.docker("service", "update", "-d", "--publish-add=8099:8080", "staging"),
+      await world.manager.docker("secret", "rm", "users"),
+      await world.manager.skep("network", "ingress", "open"),
+    ];
+    expect(refused.map(({ stderr }) => stderr)).toEqual([
+      expect.stringContaining("the routed port 8080 is published"),
+      expect.stringContaining("in use by the following service: staging"),
+      expect.stringContaining("the rules of the service: staging"),
+    ]);
+    world.edge.cutFrom(world.manager);
+    try {
+      await world.edge.reboot();
+      const { status } = await eventually("the edge answers", 2 * WAIT_MS, () =>
+        world.get(SITE, world.edge),
+      );
+      expect(status).toBe(401);
+    } finally {
+      world.edge.heal(world.manager);
+    }
+    await eventually(
+      "both edges serve",
+      4 * WAIT_MS,
+      async () => (await statuses(second)) === "200,200",
+    );
+  });
+
+  test("a refused visitor wakes no service, and a rate limits the others", LONG, async () => {
+    const world = use();
+    const labels = ["skep.scale=0..2", "skep.http.allow=192.0.2.0/24"].map(
+      (one) => `--label=${one}`,
+    );
+    await world.create("staging", `${SITE}:8080`, "--replicas=0", ...labels, ...on(world.worker));
+    await answer(403);
+    for (let round = 0; round < 20; round++) expect(await statuses()).toBe("403,403");
+    expect(await world.docker("service", "ps", "--quiet", "staging")).toBe("");
+    await world.update("staging", `--label-add=skep.http.allow=${world.hosts.outsider.address}`);
+    await answer(200);
+    await world.update("staging", "--label-add=skep.http.rate=3 per hour");
+    await answer(429);
+    await world.listed(/allow=198.51.100.100\/32 rate=3\/1h/);
+  });
+}
