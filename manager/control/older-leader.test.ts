@@ -37,6 +37,18 @@ test("a label that the leader does not know is not forwarded, however the spec i
   expect(forward(ledBy("0.3.0"), document)).not.toThrow();
 });
 
+test("a stack with such a label is not forwarded either", () => {
+  const deploy = (Labels: object) => () => {
+    const body = { Spec: { Services: [{ Name: "shop_db" }, { Name: "shop_web", Labels }] } };
+    const request = { action: "deploy-stack", argumentsJson: Buffer.from(JSON.stringify(body)) };
+    checkLeaderKnows(ledBy("0.3.0"), LEADER, "b" as NodeId, request, SERVICE_LABELS);
+  };
+  expect(deploy({ "skep.http.auth": "secret:users" })).toThrow(
+    "skep.http.auth needs feature level 4",
+  );
+  expect(deploy({ "skep.http": "shop.test:80" })).not.toThrow();
+});
+
 test("other labels, and those that the service has already, are left to the leader", () => {
   expect(forward(ledBy("0.2.0"), { Labels: { "skep.cron": "* * * * *" } })).not.toThrow();
   expect(forward(ledBy("0.2.0"), { Labels: { "skep.volume": "ssd" } }, "db")).not.toThrow();

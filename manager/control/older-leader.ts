@@ -9,20 +9,22 @@ import type { Node } from "../../shared/domain/objects.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
-import { conform, parseJson } from "../../shared/util/document.ts";
+import { conform, list, map, object, parseJson, string } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId, ServiceId } from "../../shared/util/ids.ts";
 import { checkManagersKnow } from "../store/managers-level.ts";
 import { featuresByTable, newFeature } from "../store/new-feature.ts";
 import { KINDS, TABLE_NAMES } from "../store/schema.ts";
-import type { ReadTx } from "../store/types.ts";
+import type { ReadTx, TableName } from "../store/types.ts";
 import { respellLabels } from "./respell-labels.ts";
 
-/** What the requests that create and update an object have in common. */
+/** The fields of the requests that create or update an object, or deploy a stack. */
 interface Forwarded {
   readonly kind?: string;
   readonly id?: string;
   readonly specJson?: Uint8Array;
+  readonly action?: string;
+  readonly argumentsJson?: Uint8Array;
 }
 
 /** Undefined unless the leader is below this build's level. */
@@ -39,23 +41,44 @@ export function checkLeaderKnows(
   tx: ReadTx,
   leaderId: NodeId,
   self: NodeId | undefined,
-  { kind, id = "", specJson }: Forwarded,
+  request: Forwarded,
   labels: readonly Label[],
 ): void {
   const leader = olderLeader(tx, leaderId);
+  if (leader === undefined) return;
+  const features = featuresByTable(labels);
+  for (const { table, id, typed } of writesOf(tx, request)) {
+    const stored = tx.get("service", id as ServiceId)?.spec;
+    const spec = table === "service" ? respellLabels(typed as ServiceSpec, labels, stored) : typed;
+    const feature = newFeature(features[table], tx.get(table, id), { spec }, levelOf(leader));
+    if (feature !== undefined) checkManagersKnow(tx, feature, self);
+  }
+}
+
+const LABELLED = object({ Name: string, Labels: map(string) });
+const DEPLOY = object({ Spec: object({ Services: list(LABELLED) }) });
+
+interface Write {
+  readonly table: TableName;
+  readonly id: string;
+  readonly typed: unknown;
+}
+
+/** Of a stack's deploy, only the services' labels count. */
+function writesOf(tx: ReadTx, request: Forwarded): readonly Write[] {
+  const { kind, id = "", specJson, action, argumentsJson } = request;
+  if (action === "deploy-stack" && argumentsJson !== undefined) {
+    const services = conform(parseJson(argumentsJson), DEPLOY, "").Spec?.Services ?? [];
+    return services.map(({ Name = "", Labels }) => ({
+      table: "service",
+      id: tx.by("service", "name", Name)[0]?.id ?? "",
+      typed: { Labels },
+    }));
+  }
   const table = TABLE_NAMES.find((name) => name === kind);
   const shape = table && KINDS[table].spec;
-  if (leader === undefined || table === undefined || !shape || specJson === undefined) return;
-  const typed = conform(parseJson(specJson), shape, "");
-  const stored = tx.get("service", id as ServiceId)?.spec;
-  const spec = table === "service" ? respellLabels(typed as ServiceSpec, labels, stored) : typed;
-  const feature = newFeature(
-    featuresByTable(labels)[table],
-    tx.get(table, id),
-    { spec },
-    levelOf(leader),
-  );
-  if (feature !== undefined) checkManagersKnow(tx, feature, self);
+  if (table === undefined || !shape || specJson === undefined) return [];
+  return [{ table, id, typed: conform(parseJson(specJson), shape, "") }];
 }
 
 /** Rewords the refusal of a call or an action that the leader lacks. Returns other errors as they are. */
