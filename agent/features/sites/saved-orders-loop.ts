@@ -5,7 +5,7 @@
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Rows } from "../../../shared/domain/topic.ts";
-import { SETTINGS_KEY } from "../../../shared/features/sites/sites-topic.ts";
+import { SETTINGS_KEY, type SiteOrder } from "../../../shared/features/sites/sites-topic.ts";
 import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
@@ -32,6 +32,12 @@ export function removeSavedOrders(folder: string): Promise<void> {
   return rm(folder, { recursive: true, force: true });
 }
 
+/** Returns a text that changes with the rules, and with the routes that they protect. */
+function rulesIn(rows: Rows<unknown> | undefined): string {
+  const sites = [...(rows?.values() ?? [])] as readonly (Partial<SiteOrder> | null)[];
+  return JSON.stringify(sites.flatMap((site) => (site?.rules ? [site.routes, site.rules] : [])));
+}
+
 export class SavedOrders {
   readonly #options: SavedOrdersOptions;
   readonly #passes: Reconciler;
@@ -39,6 +45,7 @@ export class SavedOrders {
   readonly #written = new Map<string, Rows<object>>();
   #writing: Promise<void> = Promise.resolve();
   #failure = "";
+  #loaded: Rows<unknown> | undefined;
 
   constructor(options: SavedOrdersOptions) {
     this.#options = options;
@@ -65,7 +72,8 @@ export class SavedOrders {
 
   /** The rows are unchecked. A damaged file counts as none, since the leader sends all again. */
   async load(): Promise<Record<"sites" | "certificates", Rows<unknown> | undefined>> {
-    return { sites: await this.#read(SITES_FILE), certificates: await this.#read(KEYS_FILE) };
+    this.#loaded = await this.#read(SITES_FILE);
+    return { sites: this.#loaded, certificates: await this.#read(KEYS_FILE) };
   }
 
   save(orders: Orders): void {
@@ -114,7 +122,17 @@ export class SavedOrders {
       await rm(join(folder, name), { recursive: true, force: true });
       this.#written.delete(name);
     }
-    await this.#writeRows(SITES_FILE, sites);
+    try {
+      await this.#writeRows(SITES_FILE, sites);
+      this.#loaded = undefined;
+    } catch (error) {
+      // After a reboot, the old file would let in whom the new rules keep out.
+      if (rulesIn(sites) !== rulesIn(this.#written.get(SITES_FILE) ?? this.#loaded)) {
+        this.#written.delete(SITES_FILE);
+        await rm(join(folder, SITES_FILE), { force: true });
+      }
+      throw error;
+    }
     if (mayKeepKeys && certificates !== undefined) await this.#writeRows(KEYS_FILE, certificates);
   }
 
