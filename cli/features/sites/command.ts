@@ -35,7 +35,12 @@ export function registerHttp(program: Command, context: CliContext): void {
     http.command("ls").alias("list").description("List hosts, their services and certificates"),
   ).action(async (options: OutputOptions) => {
     const { Routes, Warnings } = await read();
-    context.write(renderRows(Routes.map(routeRow), ROUTE_COLUMNS, Routes, options));
+    // The table has the column only where a site has rules.
+    const { Rules: _, ...others } = ROUTE_COLUMNS;
+    const isShown = options.format !== undefined || Routes.some(({ Rules }) => Rules !== undefined);
+    context.write(
+      renderRows(Routes.map(routeRow), isShown ? ROUTE_COLUMNS : others, Routes, options),
+    );
     for (const warning of Warnings) warn(context, warning);
   });
   withOutput(http.command("edges").description("List the nodes that serve the sites")).action(
@@ -82,7 +87,7 @@ function routeRow(route: RouteReport): Record<keyof typeof ROUTE_COLUMNS | "ID",
   };
 }
 
-/** `--format json` has the whole list. */
+/** `--json` has the whole list. */
 function shortList(text: string): string {
   const items = text.split(",");
   return items.length <= 3 ? text : `${items.slice(0, 2).join(",")},+${items.length - 2}`;
