@@ -34,6 +34,7 @@ export type ToolName =
   | "git"
   | "chromium"
   | "haproxy"
+  | "keepalived"
   | "pebble"
   | "rsync"
   | "restic";
@@ -67,6 +68,7 @@ export const TOOLS: Readonly<Record<ToolName, Tool>> = {
   git: tool("git", "git", "npm's install from a git URL"),
   chromium: tool("chromium", "chromium", "the web page in a browser"),
   haproxy: tool("haproxy", "haproxy", "HTTPS by label"),
+  keepalived: tool("keepalived", "keepalived", "floating addresses"),
   pebble: tool("pebble", "pebble", "certificates from an ACME server of the tests' own"),
   rsync: tool("rsync", "rsync", "moves of volumes"),
   restic: tool("restic", "restic", "backups of volumes"),
