@@ -21,6 +21,8 @@ export interface OverlayNetwork {
   readonly internal: boolean;
   readonly attachable: boolean;
   readonly ingress: boolean;
+  /** Of the ingress network: its tasks accept only their published and routed ports. */
+  readonly closed?: boolean;
   readonly encrypted: boolean;
   readonly options: Labels;
   readonly labels: Labels;
@@ -47,6 +49,8 @@ export interface NetworkPeer {
   readonly wireguardNextKey: WireguardKey | "";
   readonly wireguardNextPort: number;
   readonly gateways: readonly PeerGateway[];
+  /** True if it may connect to routed ports. */
+  readonly edge?: boolean;
 }
 
 export interface PeerGateway {
@@ -81,6 +85,8 @@ export interface NetworkMember {
   /** The node's address, for a task on its host's network. */
   readonly hostAddr: IpAddress | "";
   readonly hostPorts: readonly Port[];
+  /** Those of the task's own spec, which may be older than its service's. */
+  readonly routedPorts?: readonly number[];
 }
 
 export interface NetworkService {
@@ -91,6 +97,8 @@ export interface NetworkService {
   /** These ports have no entry in the label `skep.publish.bind`. */
   readonly ports: readonly Port[];
   readonly boundPorts: readonly BoundPorts[];
+  /** Edges connect to these TCP ports of the tasks. */
+  readonly routedPorts?: readonly number[];
   readonly aliases: readonly ServiceAliases[];
   /** Only labels with the prefix `skep.`. */
   readonly labels: Labels;

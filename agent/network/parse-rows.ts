@@ -166,6 +166,7 @@ function parseNetwork(row: Unchecked<OverlayNetwork>): OverlayNetwork {
     internal: row.internal ?? false,
     attachable: row.attachable ?? false,
     ingress: row.ingress ?? false,
+    ...(row.closed === true && { closed: true }),
     encrypted: row.encrypted ?? false,
     options: sorted(row.options),
     labels: sorted(row.labels),
@@ -189,6 +190,7 @@ function parsePeer(row: Unchecked<NetworkPeer>, networkOf: Known): NetworkPeer {
     wireguardNextKey: parseKey(row.wireguardNextKey),
     wireguardNextPort: parsePort(row.wireguardNextPort) ?? 0,
     gateways,
+    ...(row.edge === true && { edge: true }),
   };
 }
 
@@ -235,6 +237,7 @@ function parseMember(row: Unchecked<NetworkMember>, networkOf: Known): NetworkMe
     ready: row.ready ?? false,
     hostAddr,
     hostPorts: parsePorts(row.hostPorts),
+    ...parseRouted(row),
   };
 }
 
@@ -254,6 +257,7 @@ function parseService(row: Unchecked<NetworkService>): NetworkService {
         parseBindAddress(address ?? "") ?? refuse("address of ports", address, "an IP address"),
       ports: parsePorts(ports),
     })),
+    ...parseRouted(row),
     aliases: (row.aliases ?? []).map(({ networkId, names }) => ({
       networkId: (networkId ?? "") as NetworkId,
       names: names ?? [],
@@ -261,6 +265,15 @@ function parseService(row: Unchecked<NetworkService>): NetworkService {
     labels: sorted(row.labels),
     networkIds: (row.networkIds ?? []) as readonly NetworkId[],
   };
+}
+
+type Routed = Pick<NetworkService, "routedPorts">;
+
+function parseRouted(row: Unchecked<Routed>): Routed {
+  const routedPorts = (row.routedPorts ?? []).map(
+    (port) => parsePort(port) ?? refuse("routed port", port, "1 to 65535"),
+  );
+  return routedPorts.length === 0 ? {} : { routedPorts };
 }
 
 function parsePorts(given: Unchecked<readonly Port[]> | null | undefined): readonly Port[] {

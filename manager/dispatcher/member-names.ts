@@ -1,24 +1,30 @@
-/** Gives a task's member rows the names of its container: its host name and its short id. */
+/** Gives a task's member rows its container's host name and short id, and its routed ports. */
 import { expandHostname, type TemplateContext } from "../../shared/domain/expand-spec.ts";
 import { parseDnsName } from "../../shared/domain/network/values.ts";
 import type { Node, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { TemplateError } from "../../shared/domain/template.ts";
+import { hasRoutes, taskPortsOf } from "../../shared/features/sites/labels.ts";
 import { type SpecRevisionId, specRevisionId } from "../../shared/util/ids.ts";
 import { isUnwanted, type MemberRow } from "./network-wire.ts";
 
-type Names = Pick<MemberRow, "hostname" | "hostnameFromNode" | "containerId" | "leaving">;
+type Names = Pick<
+  MemberRow,
+  "hostname" | "hostnameFromNode" | "containerId" | "leaving" | "routedPorts"
+>;
 
 const SHORT_ID = /^[0-9a-f]{12}/;
 const UNDESCRIBED = { hostname: "", os: "", architecture: "" };
 const ANOTHER = { hostname: "x", os: "x", architecture: "x" };
 
 export class MemberNames {
-  /** Only specs that set a host name. */
+  /** Only specs that set a host name or have routes. */
   readonly #specs = new Map<SpecRevisionId, ServiceSpec>();
 
   put(id: SpecRevisionId, revision: SpecRevision | undefined): void {
-    if (revision?.spec.TaskTemplate?.ContainerSpec?.Hostname) this.#specs.set(id, revision.spec);
+    const spec = revision?.spec;
+    const hasHostname = Boolean(spec?.TaskTemplate?.ContainerSpec?.Hostname);
+    if (spec !== undefined && (hasHostname || hasRoutes(spec))) this.#specs.set(id, spec);
     else this.#specs.delete(id);
   }
 
@@ -30,6 +36,7 @@ export class MemberNames {
     const spec = this.#specs.get(specRevisionId(task.serviceId, task.specVersion));
     return {
       ...(spec !== undefined && hostnameOf(spec, task, node)),
+      ...(spec !== undefined && hasRoutes(spec) && { routedPorts: [...taskPortsOf(spec)] }),
       ...(containerId !== undefined && { containerId }),
       ...(isUnwanted(task) && { leaving: true }),
     };
@@ -39,6 +46,7 @@ export class MemberNames {
 /** The managers expand the template, so that a node can't choose more of it than the spec says. */
 function hostnameOf(spec: ServiceSpec, task: Task, { description }: Node): Names {
   const template = spec.TaskTemplate?.ContainerSpec?.Hostname ?? "";
+  if (template === "") return {};
   const service = { id: task.serviceId, name: task.serviceName, labels: spec.Labels ?? {} };
   const on = ({ hostname, os, architecture }: typeof UNDESCRIBED): string => {
     const node = { id: task.nodeId, hostname, os, architecture };

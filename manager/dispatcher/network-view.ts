@@ -6,6 +6,7 @@
  * for its network host.
  */
 
+import { ingressAccessOf } from "../../shared/domain/network/ingress-access.ts";
 import type {
   Cluster,
   Network,
@@ -19,6 +20,7 @@ import type { Instant } from "../../shared/util/clock.ts";
 import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { isSame } from "../../shared/util/is-same.ts";
 import type { Change, ReadTx } from "../store/types.ts";
+import { AdmittedEdges } from "./admitted-edges.ts";
 import { Confirmation } from "./confirmation.ts";
 import { DataAddresses } from "./data-addresses.ts";
 import { MemberNames } from "./member-names.ts";
@@ -32,6 +34,7 @@ import {
   type MemberRow,
   memberIdOf,
   memberRow,
+  type NetworkSettings,
   networkRow,
   networksOfService,
   peerRow,
@@ -68,8 +71,9 @@ export class NetworkView {
   readonly #announcements = new Map<NodeId, Confirmation>();
   readonly #cursors = new Map<NodeId, NetworkCursor>();
   readonly #addresses = new DataAddresses();
+  readonly #edges = new AdmittedEdges();
   #ingress: NetworkId | undefined;
-  #dataPathPort = 0;
+  #settings: NetworkSettings = { dataPathPort: 0, isIngressClosed: true };
   #loading = false;
 
   load(tx: ReadTx): void {
@@ -149,14 +153,15 @@ export class NetworkView {
       network: (id) => {
         const network = this.#audience.networks.get(id)?.network;
         if (network === undefined || !own.has(id)) return undefined;
-        return networkRow(network, own.get(id), this.#dataPathPort);
+        return networkRow(network, own.get(id), this.#settings);
       },
       peer: (id) => {
         const node = this.#nodes.get(id);
         if (node === undefined || ["", networkHost].includes(networkHostOf(node))) return undefined;
         const shared = (node.attachments ?? NONE).filter(({ networkId }) => isOn(networkId));
         if (shared.length === 0) return undefined;
-        return peerRow(node, this.#addresses.of(node), shared);
+        const row = peerRow(node, this.#addresses.of(node), shared);
+        return this.#edges.has(id) ? { ...row, edge: true } : row;
       },
       member: (id) => {
         const networkId = id.slice(id.indexOf("/") + 1) as NetworkId;
@@ -180,6 +185,7 @@ export class NetworkView {
     for (const all of [this.#drains, this.#announcements, this.#cursors]) {
       for (const one of all.values()) one.sweep(now);
     }
+    for (const id of this.#edges.sweep(now)) this.#notePeer(id, this.#nodes.get(id));
   }
 
   // --- tasks
@@ -271,6 +277,7 @@ export class NetworkView {
       this.#nodes.delete(id);
       this.#addresses.removeNode(id);
     } else this.#nodes.set(id, after);
+    if (this.#edges.put(id, after)) this.#notePeer(id, after);
     if (before !== undefined && after !== undefined && sameNode(before, after)) return;
     if (after !== undefined) this.#addresses.putNode(after);
     const [was, is] = [networkHostOf(before), networkHostOf(after)];
@@ -383,9 +390,10 @@ export class NetworkView {
     }
   }
 
-  #putCluster({ dataPathPort }: Cluster): void {
-    if (this.#dataPathPort === dataPathPort) return;
-    this.#dataPathPort = dataPathPort;
+  #putCluster({ dataPathPort, spec }: Cluster): void {
+    const settings = { dataPathPort, isIngressClosed: ingressAccessOf(spec) === "closed" };
+    if (isSame(this.#settings, settings)) return;
+    this.#settings = settings;
     for (const id of this.#audience.networks.keys()) {
       for (const cursor of this.#audience.cursorsOn(id)) cursor.note("network", id);
     }

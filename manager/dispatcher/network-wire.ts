@@ -21,7 +21,7 @@ import { publishedSpec, servedSpec } from "../../shared/domain/served-spec.ts";
 import { taskName } from "../../shared/domain/task-name.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import { leavesPortsToSwarm, TAKES_PORTS_LABEL } from "../../shared/features/migration/stage.ts";
-import { hasRoutes } from "../../shared/features/sites/labels.ts";
+import { hasRoutes, taskPortsOf } from "../../shared/features/sites/labels.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { NetworkId, TaskId } from "../../shared/util/ids.ts";
 import { networksOf, overlaysOf } from "../allocator/needs.ts";
@@ -108,6 +108,7 @@ export function serviceRow(service: Service, networkIds: readonly NetworkId[]): 
     name: spec.Name ?? "",
     virtualIps: (endpoint?.virtualIps ?? NONE).map((one) => ({ ...one })),
     ...portsOfRow(service),
+    ...(hasRoutes(spec) && { routedPorts: [...taskPortsOf(spec)] }),
     aliases: networksOf(spec)
       .filter(({ Aliases }) => (Aliases ?? NONE).length > 0)
       .map(({ Target, Aliases }) => ({ networkId: Target ?? "", names: [...(Aliases ?? NONE)] })),
@@ -139,10 +140,16 @@ function portsOfRow(service: Service): Pick<ServiceRow, "ports" | "boundPorts"> 
   };
 }
 
+/** The cluster's settings that networks depend on. */
+export interface NetworkSettings {
+  readonly dataPathPort: number;
+  readonly isIngressClosed: boolean;
+}
+
 export function networkRow(
   network: Network,
   own: NetworkAttachment | undefined,
-  dataPathPort: number,
+  { dataPathPort, isIngressClosed }: NetworkSettings,
 ): NetworkRow {
   const { spec } = network;
   const { vni = 0, furtherVnis = NONE } = network.driverState ?? {};
@@ -162,6 +169,7 @@ export function networkRow(
     internal: spec.Internal ?? false,
     attachable: spec.Attachable ?? false,
     ingress: spec.Ingress ?? false,
+    ...(spec.Ingress === true && isIngressClosed && { closed: true }),
     encrypted: isEncrypted(spec),
     options: { ...spec.Options },
     labels: { ...spec.Labels },

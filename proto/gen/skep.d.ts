@@ -8203,6 +8203,8 @@ export namespace skep {
 
             furtherVnis: number[];
 
+            closed: boolean;
+
             static create(properties: skep.v1.OverlayNetwork.$Shape): skep.v1.OverlayNetwork & skep.v1.OverlayNetwork.$Shape;
             static create(properties?: skep.v1.OverlayNetwork.$Properties): skep.v1.OverlayNetwork;
 
@@ -8242,6 +8244,8 @@ export namespace skep {
                 dataPathPort?: (number|null);
 
                 furtherVnis?: (number[]|null);
+
+                closed?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -8317,6 +8321,8 @@ export namespace skep {
 
             wireguardNextPort: number;
 
+            edge: boolean;
+
             static create(properties: skep.v1.NetworkPeer.$Shape): skep.v1.NetworkPeer & skep.v1.NetworkPeer.$Shape;
             static create(properties?: skep.v1.NetworkPeer.$Properties): skep.v1.NetworkPeer;
 
@@ -8348,6 +8354,8 @@ export namespace skep {
                 wireguardNextPublicKey?: (Uint8Array|null);
 
                 wireguardNextPort?: (number|null);
+
+                edge?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -8395,6 +8403,8 @@ export namespace skep {
             containerId: string;
 
             leaving: boolean;
+
+            routedPorts: number[];
 
             static create(properties: skep.v1.NetworkMember.$Shape): skep.v1.NetworkMember & skep.v1.NetworkMember.$Shape;
             static create(properties?: skep.v1.NetworkMember.$Properties): skep.v1.NetworkMember;
@@ -8444,6 +8454,8 @@ export namespace skep {
 
                 leaving?: (boolean|null);
 
+                routedPorts?: (number[]|null);
+
                 $unknowns?: Uint8Array[];
             }
 
@@ -8474,6 +8486,8 @@ export namespace skep {
             networkIds: string[];
 
             boundPorts: skep.v1.BoundPorts.$Properties[];
+
+            routedPorts: number[];
 
             static create(properties: skep.v1.NetworkService.$Shape): skep.v1.NetworkService & skep.v1.NetworkService.$Shape;
             static create(properties?: skep.v1.NetworkService.$Properties): skep.v1.NetworkService;
@@ -8506,6 +8520,8 @@ export namespace skep {
                 networkIds?: (string[]|null);
 
                 boundPorts?: (skep.v1.BoundPorts.$Properties[]|null);
+
+                routedPorts?: (number[]|null);
 
                 $unknowns?: Uint8Array[];
             }

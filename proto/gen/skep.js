@@ -27651,6 +27651,8 @@ export const skep = $root.skep = (() => {
 
             OverlayNetwork.prototype.furtherVnis = $util.emptyArray;
 
+            OverlayNetwork.prototype.closed = false;
+
             OverlayNetwork.create = function(properties) {
                 return new OverlayNetwork(properties);
             };
@@ -27689,6 +27691,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 11, wireType 0 =*/88).uint32(message.dataPathPort);
                 if (message.furtherVnis != null && message.furtherVnis.length)
                     writer.uint32(/* id 12, wireType 2 =*/98).uint32s(message.furtherVnis);
+                if (message.closed != null && $Object.hasOwnProperty.call(message, "closed") && message.closed !== false)
+                    writer.uint32(/* id 13, wireType 0 =*/104).bool(message.closed);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -27888,6 +27892,15 @@ export const skep = $root.skep = (() => {
                             message.furtherVnis.push(reader.uint32());
                             continue;
                         }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.closed = value;
+                            else
+                                delete message.closed;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -27968,6 +27981,9 @@ export const skep = $root.skep = (() => {
                         if (!$util.isInteger(message.furtherVnis[i]))
                             return "furtherVnis: integer[] expected";
                 }
+                if (message.closed != null && $Object.hasOwnProperty.call(message, "closed"))
+                    if (typeof message.closed !== "boolean")
+                        return "closed: boolean expected";
                 return null;
             };
 
@@ -28143,6 +28159,8 @@ export const skep = $root.skep = (() => {
 
             NetworkPeer.prototype.wireguardNextPort = 0;
 
+            NetworkPeer.prototype.edge = false;
+
             NetworkPeer.create = function(properties) {
                 return new NetworkPeer(properties);
             };
@@ -28171,6 +28189,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 7, wireType 2 =*/58).bytes(message.wireguardNextPublicKey);
                 if (message.wireguardNextPort != null && $Object.hasOwnProperty.call(message, "wireguardNextPort") && message.wireguardNextPort !== 0)
                     writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.wireguardNextPort);
+                if (message.edge != null && $Object.hasOwnProperty.call(message, "edge") && message.edge !== false)
+                    writer.uint32(/* id 9, wireType 0 =*/72).bool(message.edge);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -28275,6 +28295,15 @@ export const skep = $root.skep = (() => {
                                 delete message.wireguardNextPort;
                             continue;
                         }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.edge = value;
+                            else
+                                delete message.edge;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -28329,6 +28358,9 @@ export const skep = $root.skep = (() => {
                 if (message.wireguardNextPort != null && $Object.hasOwnProperty.call(message, "wireguardNextPort"))
                     if (!$util.isInteger(message.wireguardNextPort))
                         return "wireguardNextPort: integer expected";
+                if (message.edge != null && $Object.hasOwnProperty.call(message, "edge"))
+                    if (typeof message.edge !== "boolean")
+                        return "edge: boolean expected";
                 return null;
             };
 
@@ -28347,6 +28379,7 @@ export const skep = $root.skep = (() => {
                 this.addresses = [];
                 this.aliases = [];
                 this.hostPorts = [];
+                this.routedPorts = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -28384,6 +28417,8 @@ export const skep = $root.skep = (() => {
             NetworkMember.prototype.containerId = "";
 
             NetworkMember.prototype.leaving = false;
+
+            NetworkMember.prototype.routedPorts = $util.emptyArray;
 
             NetworkMember.create = function(properties) {
                 return new NetworkMember(properties);
@@ -28431,6 +28466,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 37, wireType 2 =*/298).string(message.containerId);
                 if (message.leaving != null && $Object.hasOwnProperty.call(message, "leaving") && message.leaving !== false)
                     writer.uint32(/* id 38, wireType 0 =*/304).bool(message.leaving);
+                if (message.routedPorts != null && message.routedPorts.length)
+                    writer.uint32(/* id 39, wireType 2 =*/314).uint32s(message.routedPorts);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -28605,6 +28642,20 @@ export const skep = $root.skep = (() => {
                                 delete message.leaving;
                             continue;
                         }
+                    case 39: {
+                            if (wireType === 2) {
+                                if (!(message.routedPorts && message.routedPorts.length))
+                                    message.routedPorts = [];
+                                reader.uint32s(message.routedPorts);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.routedPorts && message.routedPorts.length))
+                                message.routedPorts = [];
+                            message.routedPorts.push(reader.uint32());
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -28691,6 +28742,13 @@ export const skep = $root.skep = (() => {
                 if (message.leaving != null && $Object.hasOwnProperty.call(message, "leaving"))
                     if (typeof message.leaving !== "boolean")
                         return "leaving: boolean expected";
+                if (message.routedPorts != null && $Object.hasOwnProperty.call(message, "routedPorts")) {
+                    if (!$Array.isArray(message.routedPorts))
+                        return "routedPorts: array expected";
+                    for (let i = 0; i < message.routedPorts.length; ++i)
+                        if (!$util.isInteger(message.routedPorts[i]))
+                            return "routedPorts: integer[] expected";
+                }
                 return null;
             };
 
@@ -28712,6 +28770,7 @@ export const skep = $root.skep = (() => {
                 this.labels = {};
                 this.networkIds = [];
                 this.boundPorts = [];
+                this.routedPorts = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -28733,6 +28792,8 @@ export const skep = $root.skep = (() => {
             NetworkService.prototype.networkIds = $util.emptyArray;
 
             NetworkService.prototype.boundPorts = $util.emptyArray;
+
+            NetworkService.prototype.routedPorts = $util.emptyArray;
 
             NetworkService.create = function(properties) {
                 return new NetworkService(properties);
@@ -28767,6 +28828,8 @@ export const skep = $root.skep = (() => {
                 if (message.boundPorts != null && message.boundPorts.length)
                     for (let i = 0; i < message.boundPorts.length; ++i)
                         $root.skep.v1.BoundPorts.encode(message.boundPorts[i], writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
+                if (message.routedPorts != null && message.routedPorts.length)
+                    writer.uint32(/* id 9, wireType 2 =*/74).uint32s(message.routedPorts);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -28894,6 +28957,20 @@ export const skep = $root.skep = (() => {
                             message.boundPorts.push($root.skep.v1.BoundPorts.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 9: {
+                            if (wireType === 2) {
+                                if (!(message.routedPorts && message.routedPorts.length))
+                                    message.routedPorts = [];
+                                reader.uint32s(message.routedPorts);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.routedPorts && message.routedPorts.length))
+                                message.routedPorts = [];
+                            message.routedPorts.push(reader.uint32());
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -28974,6 +29051,13 @@ export const skep = $root.skep = (() => {
                         if (error)
                             return "boundPorts." + error;
                     }
+                }
+                if (message.routedPorts != null && $Object.hasOwnProperty.call(message, "routedPorts")) {
+                    if (!$Array.isArray(message.routedPorts))
+                        return "routedPorts: array expected";
+                    for (let i = 0; i < message.routedPorts.length; ++i)
+                        if (!$util.isInteger(message.routedPorts[i]))
+                            return "routedPorts: integer[] expected";
                 }
                 return null;
             };

@@ -13,7 +13,7 @@ export interface Topology {
   readonly services: readonly TopologyService[];
 }
 
-export interface Peer {
+export interface Peer extends Pick<NetworkPeer, "edge"> {
   readonly nodeId: string;
   readonly networkHost: string;
   readonly addr: IpAddress;
@@ -29,14 +29,15 @@ type Ids = "taskId" | "networkId" | "overlayId" | "serviceId" | "nodeId";
 
 export interface TopologyMember
   extends Pick<NetworkMember, "id" | "networkHost" | "addresses" | "ready" | "hostAddr">,
-    Partial<Pick<NetworkMember, "leaving">>,
+    Partial<Pick<NetworkMember, "leaving" | "routedPorts">>,
     Readonly<Record<Ids, string>> {
   readonly hostPorts: readonly PublishedPort[];
 }
 
 export type PublishedPort = Omit<Port, "name">;
 
-export interface TopologyService extends Partial<Pick<NetworkService, "boundPorts">> {
+export interface TopologyService
+  extends Partial<Pick<NetworkService, "boundPorts" | "routedPorts">> {
   readonly id: string;
   readonly name: string;
   readonly virtualIps: readonly { readonly networkId: string; readonly addr: IpAddress }[];
@@ -57,6 +58,7 @@ export function topologyOf(model: NetworkModel): Topology {
     peers: [...model.peers()]
       .map((peer) => ({
         ...{ nodeId: peer.nodeId, networkHost: peer.networkHost, addr: peer.addr },
+        ...(peer.edge === true && { edge: true }),
         keys: keysOf(peer),
         gateways: peer.gateways.flatMap((one) => places.split(one.networkId, one.addresses)),
       }))

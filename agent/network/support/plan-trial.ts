@@ -86,6 +86,7 @@ function trialTopology(scope: TrialScope): Topology {
     networkIds: NETWORKS.map((network) => network.id),
     virtualIps: [{ networkId: "front", addr: `10.0.1.${100 + at}` }],
     ports: ports.flatMap((port) => protocols.map((protocol) => published(protocol, port))),
+    routedPorts: [8000],
     boundPorts: [{ address: "127.0.0.1", ports: [published("tcp", 90 + at)] }],
   }));
   const members = services.flatMap(({ id: serviceId }, at) =>
@@ -94,18 +95,18 @@ function trialTopology(scope: TrialScope): Topology {
       taskId: serviceId,
       networkId,
       serviceId,
-      nodeId: "peer",
-      networkHost: "there",
+      nodeId: at === 0 ? "peer" : "own",
+      networkHost: at === 0 ? "there" : HERE,
       addresses: [`${base}.${10 + at}`],
       ready: true,
     })),
   );
   const networks = NETWORKS.map(({ id, vni, base, ingress }) => {
     const subnets = [{ subnet: `${base}.0/24`, gateway: `${base}.1` }];
-    return { id, name: id, vni, ingress, subnets };
+    return { id, name: id, vni, ingress, closed: ingress, subnets };
   });
   const gateways = NETWORKS.map(({ id, base }) => ({ networkId: id, addresses: [`${base}.2`] }));
-  const peers = [{ nodeId: "peer", networkHost: "there", addr: "192.0.2.2", gateways }];
+  const peers = [{ nodeId: "peer", networkHost: "there", addr: "192.0.2.2", gateways, edge: true }];
   const model = new NetworkModel();
   model.apply(parseUpdate({ networks, peers, members, services }, () => undefined).update);
   return withIngressIpv6(topologyOf(model));

@@ -35,6 +35,8 @@ const service = (id: string, virtual: number, ports: Ports, labels = {}) => ({
 });
 
 export const WEB = { virtual: "10.0.1.100", port: 8080 };
+/** The first node is an edge, and routes to this port of web. */
+export const ROUTED = 8000;
 export const STICKY = { virtual: "10.0.1.101", port: 8081 };
 
 export function stateFor(
@@ -43,6 +45,7 @@ export function stateFor(
   tasks: Tasks,
   shared: readonly string[],
   moreWebPorts: Ports,
+  closed: boolean,
 ): skep.v1.NetworkState.$Properties {
   const asker: Tasks = new Map([[ASKER, "n1"]]);
   const members = ["web", "sticky", ""].flatMap((serviceId) =>
@@ -60,13 +63,13 @@ export function stateFor(
   return {
     complete: true,
     networks: NETWORKS.map(({ id, vni, base, ingress }) => ({
-      ...{ id, name: id, vni, ingress },
+      ...{ id, name: id, vni, ingress, closed: ingress && closed },
       subnets: [{ subnet: `${base}.0/24`, gateway: `${base}.${node.last}` }],
     })),
     peers: nodes
       .filter(({ id }) => id !== node.id)
       .map(({ id, networkHost, addr, last }) => ({
-        ...{ nodeId: id, networkHost: networkHost, addr },
+        ...{ nodeId: id, networkHost: networkHost, addr, edge: id === "n1" },
         gateways: NETWORKS.filter((one) => shared.includes(one.id)).map(
           ({ id: networkId, base }) => ({
             ...{ networkId, addresses: [`${base}.${last}/24`] },
@@ -77,7 +80,7 @@ export function stateFor(
       ({ networkId, nodeId }) => nodeId === node.id || shared.includes(networkId),
     ),
     services: [
-      service("web", 100, new Map([[WEB.port, 80], ...moreWebPorts])),
+      { ...service("web", 100, new Map([[WEB.port, 80], ...moreWebPorts])), routedPorts: [ROUTED] },
       service("sticky", 101, new Map([[STICKY.port, 80]]), { "skep.lb.sticky": "on" }),
     ],
   };

@@ -13,6 +13,7 @@ import { LONG, longIf } from "../../lib/later.ts";
 import { unavailable } from "../../lib/machine.ts";
 import { ips } from "../../lib/network-values.ts";
 import { datagramsIn, type ForgedFrame, type ForgedSource, sendFrame } from "../../lib/vxlan.ts";
+import { closedIngress } from "./closed-ingress.ts";
 import {
   ASKER,
   type ClusterNode,
@@ -69,7 +70,7 @@ function rules(command: () => Promise<string>): void {
 
   const tell = async (
     tasks: Tasks,
-    { shared = ["ingress", "front"], ports = NO_PORTS } = {},
+    { shared = ["ingress", "front"], ports = NO_PORTS, closed = true } = {},
   ): Promise<void> => {
     const machines = [first, second, third];
     const nodes = machines.map(
@@ -79,7 +80,7 @@ function rules(command: () => Promise<string>): void {
     );
     for (const [at, machine] of machines.entries()) {
       const node = nodes[at];
-      if (node !== undefined) await machine.apply(stateFor(node, nodes, tasks, shared, ports));
+      await machine.apply(stateFor(node, nodes, tasks, shared, ports, closed));
     }
     await first.virtual(asker, "front");
   };
@@ -317,6 +318,12 @@ function rules(command: () => Promise<string>): void {
     });
   });
 
+  describe("the closed ingress network", () =>
+    closedIngress(() => ({
+      ...{ nft, sandbox, asker, edge: first, other: third, host: second, tasks: containers },
+      tell: (options) => tell(TASKS, options),
+    })));
+
   test("traffic follows tasks that are added and removed", async () => {
     await tell(new Map([[12, "n2"]]));
     expect(names(await ask(asker, "tcp", WEB.virtual, 80, ASKED))).toEqual(["task-12"]);
@@ -374,7 +381,7 @@ function rules(command: () => Promise<string>): void {
       // The forged address's owner would get the ARP answer.
       const known = ["lladdr", macAt(11), "dev", device, "nud", "permanent"];
       await asker.runOk("ip", "neigh", "replace", `${base}.11`, ...known);
-      await ask(asker, "udp", `${base}.11`, 9, 1);
+      await ask(asker, "udp", `${base}.11`, 80, 1);
       await set(macAt(ASKER));
       return (await datagramsIn(target)) > before;
     };

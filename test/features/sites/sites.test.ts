@@ -320,6 +320,42 @@ test("the list counts what edges report, and says why a route has no task", asyn
   expect(shown()).toEqual([[0, "its last task failed: task: non-zero exit (1)"]]);
 });
 
+describe("the nodes' view of a site", () => {
+  async function viewed() {
+    const TaskTemplate = { Placement: { Constraints: ["node.id==b"] } };
+    const { cluster, change } = await serving(site(1, undefined, { TaskTemplate }));
+    const view = new NetworkView();
+    cluster.store.watch(
+      (tx) => view.load(tx),
+      ({ changes }) => {
+        for (const one of changes) view.note(one);
+      },
+    );
+    const cursor = view.open("b", () => {});
+    return { cluster, change, view, next: () => cursor.next(() => view.rowsOf("b"), 0) };
+  }
+
+  test("has the closed network, the routed ports and the edges", async () => {
+    expect((await viewed()).next()).toMatchObject({
+      networks: [{ ingress: true, closed: true }],
+      services: [{ routedPorts: [80] }],
+      members: [{ routedPorts: [80] }],
+      peers: [{ nodeId: "a", edge: true }],
+    });
+  });
+
+  test("keeps a former edge for 30 s", async () => {
+    const { change, view, next } = await viewed();
+    next();
+    await change("a", {});
+    view.sweep(0);
+    view.sweep(29_999);
+    expect(view.rowsOf("b").peer("a").edge).toBe(true);
+    view.sweep(30_000);
+    expect(next().peers.map(({ nodeId, edge }) => [nodeId, edge])).toEqual([["a", undefined]]);
+  });
+});
+
 describe("a leaving task's stop signal", () => {
   /** The task runs on b, and c is on the ingress network too. */
   async function leaving() {

@@ -79,7 +79,9 @@ export function asGroups([first, ...rest]: readonly MeshPort[]): readonly PortGr
   return first === undefined ? [] : [[first, ...rest]];
 }
 
-function cachedByObject<Key extends object, Value>(make: (key: Key) => Value): (key: Key) => Value {
+export function cachedByObject<Key extends object, Value>(
+  make: (key: Key) => Value,
+): (key: Key) => Value {
   const cache = new WeakMap<Key, Value>();
   return (key) => cached(cache, key, () => make(key));
 }

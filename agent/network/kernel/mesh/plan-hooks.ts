@@ -16,6 +16,7 @@ import { eachFamily, FAMILIES, type Family, familyOf, WORDS } from "../nft/famil
 import { baseChain, type NftChain, named } from "../nft/nft-table.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
 import { DROP_QUERIES, UNTRACK_QUERIES, unansweredChains } from "../plan-name-path.ts";
+import { checkAdmission } from "./plan-admission.ts";
 import {
   CHECK_HANDSHAKE,
   CHECK_MIDSTREAM,
@@ -159,6 +160,7 @@ function forwarding(overlays: readonly OverlayPlan[]): readonly CommandText[] {
         cmd`iifname "${overlay.bridge}" oifname != ${ownOf(overlay)} drop`,
         cmd`oifname "${overlay.bridge}" iifname != ${ownOf(overlay)} drop`,
       ]),
+    ...overlays.flatMap(checkAdmission),
     // The other rules, one for each network, concern only new and invalid packets.
     cmd`ct state established accept`,
     // Engines before Docker 28 lead forged packets to a host-mode port on a loopback address.

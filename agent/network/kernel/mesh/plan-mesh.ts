@@ -34,6 +34,7 @@ import {
   type PortGroup,
   publishedBy,
 } from "./mesh-ports.ts";
+import { planAdmission } from "./plan-admission.ts";
 import { planNeighbours, sentTo, suffixOf } from "./plan-bound.ts";
 import { entryZoneSets } from "./plan-entry-zones.ts";
 import { planHooks } from "./plan-hooks.ts";
@@ -73,6 +74,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
   const open = openPorts(desired, ready, balancer);
   const returns = planReturnRoutes(ingress, topology, networkHost);
   const neighbours = planNeighbours(ingress, topology);
+  const admission = planAdmission(ingress, topology, networkHost);
   const chains = open.flatMap(({ name, rules, zones }) => [
     [cmd`p_${name}`, { rules }] as const,
     ...(zones.length === 0 ? [] : [[cmd`z_${name}`, { rules: zones }] as const]),
@@ -86,6 +88,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
         ...renewalSets(ready),
         ...entryZoneSets(returns.numbers),
         ...neighbours.sets,
+        ...admission.sets,
       ]),
       chains: new Map([
         ...chains,
@@ -95,6 +98,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
           hasAddresses: open.some(({ at }) => at !== ""),
         }),
         ...neighbours.chains,
+        ...admission.chains,
       ]),
     },
     returns: returns.table,

@@ -12,6 +12,7 @@ import { MARK_RETURN, RETURNS_TABLE } from "../names.ts";
 import { baseChain, emptyTable, type NftTable, named, nftMap, nftSet } from "../nft/nft-table.ts";
 import { macOf, type OverlayPlan } from "../overlay/plan-overlay.ts";
 import { isIpv6, type Topology } from "../topology.ts";
+import { checkFrames } from "./plan-admission.ts";
 
 const NUMBERS = 0x00ffffff;
 
@@ -70,6 +71,7 @@ export function planReturnRoutes(
         // A container that forges a node's hardware address could divert replies to that node.
         posing: baseChain(cmd`filter hook prerouting priority -10`, [
           cmd`iifname != "${ingress.vxlan}" ether saddr @others drop`,
+          ...checkFrames(ingress),
         ]),
         // This chain runs after br_netfilter (priority 0), in which the inet table marks the
         // packet. Only packets of the ingress bridge have such a mark.

@@ -75,6 +75,7 @@ export function planOverlay(
   const { id, networkId, name, vni, internal, ingress, encrypted } = overlay;
   return {
     ...{ id, networkId, name, vni, internal, ingress, encrypted, subnets },
+    ...(overlay.closed === true && { closed: true }),
     engineName: engineNetworkName(id),
     bridge: bridgeName(id),
     vxlan: vxlanName(id),

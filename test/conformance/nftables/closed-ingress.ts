@@ -1,0 +1,152 @@
+/** Tests who reaches which port of a task at its ingress address. */
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { macOf } from "../../../agent/network/kernel/overlay/plan-overlay.ts";
+import type { Station } from "../../lib/hosts/lan.ts";
+import type { Sandbox } from "../../lib/hosts/sandbox.ts";
+import { LONG } from "../../lib/later.ts";
+import { ips } from "../../lib/network-values.ts";
+import { ASKER, ROUTED } from "./cluster.ts";
+import { Container, type Machine } from "./machine.ts";
+import { ask, hold, serve, whileRule } from "./traffic.ts";
+
+export interface IngressWorld {
+  readonly nft: string;
+  readonly sandbox: Sandbox;
+  /** It has the task 11 and the asker, which belongs to no service. */
+  readonly edge: Machine;
+  /** It has the tasks 12 and 13. */
+  readonly host: Machine;
+  readonly other: Machine;
+  readonly tasks: readonly Container[];
+  readonly asker: Container;
+  readonly tell: (options?: { closed: boolean }) => Promise<void>;
+}
+
+const [PUBLISHED, PRIVATE, ECHO] = [80, 9900, 7];
+const v4 = (last: number): string => `10.0.0.${last}`;
+const v6 = (last: number): string => `fd53:6b65:7000::a00:${last.toString(16)}`;
+const macAt = (last: number): string => macOf(ips(v4(last)));
+
+/** Lists the ports that answer. TCP and UDP, and IPv4 and IPv6, each count by themselves. */
+async function reached(from: Station, last: number): Promise<readonly string[]> {
+  const tries = [v4(last), v6(last)].flatMap((address) =>
+    [PUBLISHED, ROUTED, PRIVATE].flatMap((port) =>
+      (["tcp", "udp"] as const).map(async (protocol) => {
+        const answers = await ask(from, protocol, address, port, 1);
+        return answers.map(() => `${port}/${protocol}`);
+      }),
+    ),
+  );
+  return (await Promise.all(tries)).flat();
+}
+
+const twice = (...ports: string[]): string[] => [...ports, ...ports];
+const ONLY_PUBLISHED = twice("80/tcp", "80/udp");
+const EVERY_PORT = twice("80/tcp", "80/udp", "8000/tcp", "8000/udp", "9900/tcp", "9900/udp");
+
+export function closedIngress(world: () => IngressWorld): void {
+  beforeAll(async () => {
+    const { tasks, sandbox } = world();
+    for (const task of tasks.slice(0, 2)) {
+      await Promise.all([ROUTED, PRIVATE].map((port) => serve(task, port, sandbox.folder)));
+    }
+  });
+  afterAll(() => world().tell());
+
+  /** Changes the asker's network until the test ends. */
+  const change = async (command: string, undo: string): Promise<void> => {
+    await world().asker.runOk("sh", "-c", command);
+    onTestFinished(async () => void (await world().asker.runOk("sh", "-c", undo)));
+  };
+  /** Counts the TCP segments that a task has got, since an answer may go astray. */
+  const segmentsIn = async (task: Container): Promise<string> => {
+    const snmp = await task.runOk("grep", "^Tcp: [0-9]", "/proc/net/snmp");
+    const InSegs = 10;
+    return snmp.split(" ")[InSegs] ?? expect.unreachable();
+  };
+  const arrives = async (task: Container, address: string, port: number): Promise<boolean> => {
+    const before = await segmentsIn(task);
+    await ask(world().asker, "tcp", address, port, 1);
+    return (await segmentsIn(task)) !== before;
+  };
+
+  test.each([11, 12])(
+    "a container on an edge reaches only published ports: task %d",
+    async (at) => {
+      expect(await reached(world().asker, at)).toEqual(ONLY_PUBLISHED);
+    },
+  );
+
+  test("an edge reaches the routed port too, and another node does not", async () => {
+    const { edge, other } = world();
+    expect(await reached(edge.station, 12)).toEqual(twice("80/tcp", "80/udp", "8000/tcp"));
+    expect(await reached(other.station, 12)).toEqual(ONLY_PUBLISHED);
+  });
+
+  test("a task's own node reaches every port", LONG, async () => {
+    expect(await reached(world().host.station, 12)).toEqual(EVERY_PORT);
+  });
+
+  test("a task that its node does not know yet accepts nothing", async () => {
+    const { sandbox, edge, asker } = world();
+    const early = new Container(sandbox, 31);
+    await edge.station.runOk("ip", "netns", "add", early.namespace);
+    await edge.connect(early);
+    await serve(early, PUBLISHED, sandbox.folder);
+    expect(await ask(edge.station, "tcp", v4(31), PUBLISHED, 1)).toHaveLength(1);
+    expect(await ask(asker, "tcp", v4(31), PUBLISHED, 1)).toEqual([]);
+  });
+
+  test.each([
+    ["IPv4", v4],
+    ["IPv6", v6],
+  ])("a container cannot pose as its edge: %s", LONG, async (_, at) => {
+    const { tasks, nft, asker, tell } = world();
+    const neighbour = (mac: string): Promise<void> =>
+      change(
+        `ip neigh replace ${at(12)} lladdr ${mac} dev eth1 nud permanent`,
+        `ip neigh flush to ${at(12)} nud all; ip neigh flush to ${at(12)} nud permanent`,
+      );
+    const rule = `tcp dport ${ROUTED} ${at === v4 ? "ip" : "ip6"} saddr set ${at(1)}`;
+    await whileRule(nft, asker, "output priority -400", rule, async () => {
+      const tried = (): Promise<boolean> => arrives(tasks[1], at(12), ROUTED);
+      await neighbour(macAt(1));
+      expect(await tried(), "with its address, by way of the host").toBe(false);
+      await neighbour(macAt(12));
+      expect(await tried(), "with its address").toBe(false);
+      const setMac = (last: number): string => `ip link set eth1 address ${macAt(last)}`;
+      await change(setMac(1), setMac(ASKER));
+      await neighbour(macAt(12));
+      expect(await tried(), "with its hardware address too").toBe(false);
+      await tell({ closed: false });
+      expect(await tried(), "while the network is open").toBe(true);
+      await tell();
+    });
+  });
+
+  test("a container cannot pass off a connection as a reply", LONG, async () => {
+    const { tasks, nft, asker } = world();
+    const inItsName = `ip saddr set ${v4(11)} tcp sport set ${PRIVATE}`;
+    // The first packet seems to go from the task's private port to an address of another node.
+    await whileRule(nft, asker, "output priority -400", `tcp dport 4000 ${inItsName}`, () =>
+      ask(asker, "tcp", v4(3), 4000, 1),
+    );
+    const back = `tcp dport ${PRIVATE} ip saddr set ${v4(3)} tcp sport set 4000`;
+    await whileRule(nft, asker, "output priority -400", back, async () =>
+      expect(await arrives(tasks[0], v4(11), PRIVATE)).toBe(false),
+    );
+  });
+
+  test("the setting opens every port, and closing again cuts no connection", LONG, async () => {
+    const { asker, tell, host, edge } = world();
+    await tell({ closed: false });
+    expect(await reached(asker, 12)).toEqual(EVERY_PORT);
+    const held = [11, 12].map((last) => hold(asker, v4(last), ECHO, 22_000 + last));
+    for (const works of held) expect(await works()).toBe(true);
+    // An upgrade restarts skepd, which replaces the tables.
+    for (const machine of [edge, host]) machine.forgetTables();
+    await tell();
+    expect(await reached(asker, 12)).toEqual(ONLY_PUBLISHED);
+    for (const works of held) expect(await works()).toBe(true);
+  });
+}
