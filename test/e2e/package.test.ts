@@ -138,7 +138,8 @@ test("skepd and skep of the package for arm64 run under qemu", LONG, async () =>
   await here("dpkg-deb", "--extract", join(folder, `skep_${SKEP_VERSION}_arm64.deb`), root);
   const [qemu, ...node] = [...(await arm64Emulator()), join(root, INSTALLED.node)];
   const host = `unix://${root}/skep.sock`;
-  writeFileSync(join(root, "skepd.json"), JSON.stringify({ hosts: [host], engine: "none" }));
+  const config = { hosts: [host], engine: "none", "metrics-addr": "" };
+  writeFileSync(join(root, "skepd.json"), JSON.stringify(config));
   const flags = ["--config-file", `${root}/skepd.json`];
   flags.push("--data-root", `${root}/data`, "--exec-root", `${root}/run`);
   const skepd = spawn(qemu, [...node, join(root, INSTALLED.skepd), ...flags], { stdio: "inherit" });
