@@ -36,7 +36,7 @@ import {
   planMaps,
   withNewPools,
 } from "./plan-maps.ts";
-import { type Pins, pinsByBackend } from "./plan-pins.ts";
+import { pinsByBackend } from "./plan-pins.ts";
 import { type PoolView, planServers, type ServersPlan, taskOf, usedTasks } from "./plan-servers.ts";
 import { type Pool, type PoolKey, poolOf, type Wanted, type WantedTls } from "./wanted.ts";
 
@@ -71,6 +71,8 @@ export class Instance implements RunningFacts {
   readonly #servers = new Map<string, readonly ObservedServer[]>();
   /** The next sync reads these backends, even if their services have not changed. */
   readonly #unsettled = new Set<string>();
+  /** False for a process that an older Skep has started, until it is reloaded. */
+  #canStick = true;
   /** What the maps and the certificates were last made to match. */
   #mapped: Wanted | undefined;
   #certified: WantedTls | undefined;
@@ -78,6 +80,7 @@ export class Instance implements RunningFacts {
   static async follow(socket: AdminSocket): Promise<Instance> {
     const instance = new Instance(socket, readInfo(await socket.ask("show info")));
     instance.#own((await instance.#readMap("backends")) as Owners);
+    instance.#canStick = !(await socket.ask("get map pins.map -")).startsWith("Unknown map");
     instance.certificates = await instance.#readListed();
     instance.#lookAgain(instance.owners.keys());
     return instance;
@@ -162,11 +165,11 @@ export class Instance implements RunningFacts {
     await each(maps?.claim ?? [], (one) => run([one]));
     const due = [...this.owners].filter(([backend]) => this.#unsettled.delete(backend));
     const plans = new Map<string, ServersPlan>();
-    const pins = due.length === 0 ? undefined : await this.#readPins();
+    const pins = pinsByBackend(due.length === 0 ? new Map() : await this.#readMap("pins"));
     await each(due, async ([backend, key]) => {
       const observed = await this.#readServers(backend);
-      const view = { ...viewOf(poolOf(key)), ...(pins === undefined && { sticky: false }) };
-      const plan = planServers(backend, view, observed, pins?.get(backend));
+      const view = { ...viewOf(poolOf(key)), ...(!this.#canStick && { sticky: false }) };
+      const plan = planServers(backend, view, observed, pins.get(backend));
       plans.set(backend, plan);
       await run(plan.join);
     });
@@ -191,7 +194,7 @@ export class Instance implements RunningFacts {
     const owners = withNewPools(observed.backends as Owners, wanted.pools, backendCount);
     this.#lookAgain([...owners.keys()].filter((backend) => !this.owners.has(backend)));
     this.#own(owners);
-    const maps = mapsOf(wanted, owners, observed.settings);
+    const maps = mapsOf(wanted, owners, observed.settings, this.#canStick);
     this.thumbprint = maps.settings.get(SETTING.thumbprint);
     return planMaps(maps, observed);
   }
@@ -257,16 +260,10 @@ export class Instance implements RunningFacts {
     return servers;
   }
 
-  async #readMap(map: MapName): Promise<ReadonlyMap<string, string>> {
+  async #readMap(map: MapName | "pins"): Promise<ReadonlyMap<string, string>> {
     const answer = await this.socket.ask(`show map ${map}.map`);
     // A process that an older Skep has started lacks the newer maps, until it is reloaded.
     return readMap(answer.startsWith("Unknown map identifier") ? "" : answer);
-  }
-
-  /** Returns undefined for a process that an earlier version of Skep has started. */
-  async #readPins(): Promise<ReadonlyMap<string, Pins> | undefined> {
-    const answer = await this.socket.ask("show map pins.map");
-    return answer.startsWith("Unknown map") ? undefined : pinsByBackend(readMap(answer));
   }
 
   async #readMaps(): Promise<Maps> {

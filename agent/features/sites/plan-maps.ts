@@ -37,18 +37,25 @@ export function withNewPools(owners: Owners, pools: ReadonlySet<PoolKey>, count:
   return after;
 }
 
-/** @param observedSettings has the thumbprint that stays while the certificates are unknown */
+/**
+ * @param observedSettings has the thumbprint that stays while the certificates are unknown
+ * @param canStick is false for a process that would take the setting for a part of a backend's name
+ */
 export function mapsOf(
   wanted: Wanted,
   owners: Owners,
   observedSettings: ReadonlyMap<string, string>,
+  canStick = true,
 ): Maps {
   const { redirects, sharedHosts, accessLog, trust, isLeaving, tls } = wanted;
   const backends = new Map([...owners].map(([backend, pool]) => [pool, backend]));
   const routes = new Map<string, string>();
   for (const [prefix, { key, settings }] of wanted.routes) {
     const backend = key === REDIRECT ? REDIRECT : backends.get(key);
-    const entry = routeEntry(backend ?? UNKNOWN, settings);
+    const entry = routeEntry(
+      backend ?? UNKNOWN,
+      canStick ? settings : { ...settings, sticky: undefined },
+    );
     // A protected path must not fall to a shorter one while its pool has no backend.
     if (backend !== undefined || isProtected(entry)) routes.set(prefix, entry);
   }

@@ -1,6 +1,6 @@
 /**
- * Decides which servers a visitor's cookie can name. Each backend of a sticky site has these entries
- * in the map `pins`, where TASK is a hash that every edge computes alike:
+ * Decides which servers a visitor's cookie can name. Each backend of a sticky site has these
+ * entries in the map `pins`, where TASK is a hash that every edge computes alike:
  *
  *     SERVER/BACKEND     SITE.VERSION.TASK   the cookie that the server's answers set
  *     TASK/BACKEND       SERVER

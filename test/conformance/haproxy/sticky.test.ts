@@ -1,4 +1,6 @@
 /** A cookie keeps a visitor with its task or its version, with the oldest and the newest HAProxy. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { longIf, needing } from "../../lib/later.ts";
 import { visit } from "./clients.ts";
@@ -100,6 +102,17 @@ function sticky(release): void {
     edge.site("shop", "shop.test");
     edge.order();
     await until(2);
+  });
+
+  test("goes on routing in a process of an older Skep, which knows no cookie", async () => {
+    const edge = await TestEdge.start(release);
+    const asBefore = "/pins.map/d; s/use_backend .*txn.route.*/use_backend %[var(txn.route)]/";
+    const script = readFileSync(join(edge.folder, "haproxy"), "utf8");
+    edge.installScript(`[ "$1" = -v ] || sed -i '${asBefore}' haproxy.cfg\n${script}`);
+    const task = await edge.serve("shop", "shop.test");
+    edge.site("shop", "shop.test", { sticky: true });
+    await edge.serve("later", "later.test");
+    expect([(await visit(edge, "shop.test")).task, edge.state.problem]).toEqual([task.id, ""]);
   });
 
   test("gives no cookie a task that is leaving, dead or another site's", async () => {

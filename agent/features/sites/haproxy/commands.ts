@@ -75,7 +75,7 @@ export const setWeight = (server: string, weight: number): Command =>
 export const endRequests = (server: string): Command =>
   command(SILENCE, "shutdown", "sessions", "server", server);
 
-/** Unlike `endRequests`, this works in a process that is stopping. The request may just have ended. */
+/** Unlike `endRequests`, this works in a stopping process. The request may just have ended. */
 export const endRequest = (id: string): Command =>
   command(/^$|^No such session/, "shutdown", "session", id);
 

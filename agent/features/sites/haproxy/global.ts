@@ -8,8 +8,9 @@ export const MAX_HEADERS = 256;
 export const HEADER_LIMITS = "at most 44 kB in 250 lines";
 
 /**
- * An upload over HTTP/2 sends one window in each round trip. Before 3.1 the window is a fixed 64 kB,
- * and a larger one costs no memory, because TCP holds the rest back. Later versions size it themselves.
+ * An upload over HTTP/2 sends one window in each round trip. Before 3.1 the window is a fixed
+ * 64 kB, and a larger one costs no memory, because TCP holds the rest back. Later versions size it
+ * by their buffers.
  */
 function uploadWindow(version: string): string {
   const release = Number.parseFloat(version);

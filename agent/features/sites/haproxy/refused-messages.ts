@@ -1,6 +1,6 @@
 /**
- * Reads `show errors`, where HAProxy keeps each frontend's and backend's last unreadable message. The
- * messages hold cookies and passwords, so nothing of their text is returned.
+ * Reads `show errors`, where HAProxy keeps each frontend's and backend's last unreadable message.
+ * The messages hold cookies and passwords, so nothing of their text is returned.
  */
 import { BUFFER_BYTES, MAX_HEADERS } from "./global.ts";
 

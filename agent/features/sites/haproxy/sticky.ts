@@ -1,7 +1,7 @@
 /**
  * Writes the rules that keep a visitor with one task. The cookie `skep-SITE` has the value
  * `SITE.VERSION.TASK`, and ../plan-pins.ts says what each backend's entries in the map `pins` are.
- * A cookie only chooses among those entries, so a forged one gets no other task than a fair one can.
+ * A cookie only chooses among those entries, so a forged one reaches no other task.
  */
 import { ROUTE_BACKEND, routeHas, routeSetting } from "./route-entry.ts";
 

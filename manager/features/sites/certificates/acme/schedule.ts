@@ -92,8 +92,8 @@ export function nextFailure(
 const domainOf = (host: string): string => host.split(".").slice(-2).join(".");
 
 /**
- * True if the host's long pause concerns only its domain: the CA names the domain, or has limited it
- * before. Each waiting host meets such a limit again and again, and must not pause the others again.
+ * True if the host's long pause concerns only its domain: the CA names the domain, or has limited
+ * it before. Each waiting host meets such a limit again and again, which must not pause the others.
  * @param before are all records, without this failure
  */
 export function isLimitOfDomain(
