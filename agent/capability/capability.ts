@@ -93,8 +93,8 @@ export interface RunningCapability {
   /** Returns the capability's part of /metrics. */
   metrics?(): readonly MetricFamily[];
   /**
-   * Called first when the node stops, while its session and its tasks still work. The node waits for
-   * it, so it must end within 20 s.
+   * Called first when the node stops, while its session and its tasks still work. The node waits
+   * for it, so it must end within 20 s.
    */
   prepareStop?(why: StopReason): void | Promise<void>;
   /**

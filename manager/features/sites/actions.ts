@@ -6,7 +6,7 @@ import type { ClusterAction } from "../../api/action.ts";
 import { checkManagersKnow } from "../../store/managers-level.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
 import { reportHttp } from "./report.ts";
-import { trustWarnings } from "./rules/report.ts";
+import { trustedNodeWarnings, trustWarnings } from "./rules/report.ts";
 
 /** Only the leader has the edges' reports. This action writes nothing. */
 export const listRoutes: ClusterAction =
@@ -49,6 +49,6 @@ export const setTrust: ClusterAction = (document) => {
     );
     const lost =
       wanted && dropped.length > 0 ? [`the edges no longer trust ${dropped.join(", ")}`] : [];
-    return [...lost, ...trustWarnings(tx)];
+    return [...lost, ...trustedNodeWarnings(tx), ...trustWarnings(tx)];
   };
 };

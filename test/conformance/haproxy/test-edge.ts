@@ -1,6 +1,5 @@
 /** Runs the edge's capability with a real HAProxy. The test plays the leader and the network. */
 import { execFileSync } from "node:child_process";
-import { visit } from "./clients.ts";
 import { createHash } from "node:crypto";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,6 +17,7 @@ import { debianRoot } from "../../lib/hosts/debian.ts";
 import { BOOKWORM, FORKY } from "../../lib/hosts/engines.ts";
 import { selfSigned } from "../../lib/self-signed.ts";
 import { eventually } from "../../lib/wait.ts";
+import { visit } from "./clients.ts";
 import { TestTask } from "./test-task.ts";
 
 export const VERSIONS = [

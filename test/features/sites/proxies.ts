@@ -51,7 +51,7 @@ export function proxies(use: () => World): void {
     for (const via of [world.worker, world.worker, ...world.edges]) {
       await eventually(`the task sees the visitor via ${via.name}`, WAIT_MS, async () => {
         const { headers } = await world.echo(BYSTANDER, via, { ca: undefined, headers: claims });
-        expect(headers["x-forwarded-for"]).toBe(world.hosts.outsider.address);
+        expect(headers["x-forwarded-for"]).toEqual([world.hosts.outsider.address]);
         return true;
       });
     }

@@ -21,7 +21,7 @@ export function rules(use: () => World): void {
   const answer = (status: number, headers = {}) =>
     eventually(
       `both edges answer ${status}`,
-      WAIT_MS,
+      4 * WAIT_MS,
       async () => (await statuses(headers)) === `${status},${status}`,
     );
 

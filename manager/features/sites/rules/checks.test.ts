@@ -100,17 +100,19 @@ test("the trusted proxies are replaced as a whole, and a bad value changes nothi
   const { ok, list } = await shop();
   const trust = (body: object) => ok("POST", "/skep/v1/http/trust", body);
   await trust({ Networks: ["10.0.0.0/8"], ProxyProtocol: true });
-  const { Warnings } = await trust({ Networks: ["192.0.2.1"], Header: "cf-connecting-ip" });
+  const { Warnings } = await trust({ Networks: ["198.51.100.1"], Header: "cf-connecting-ip" });
   expect(Warnings).toEqual(["the edges no longer trust 10.0.0.0/8"]);
   for (const Networks of [undefined, ["lb"], ["0.0.0.0/0"], ["10.0.0.0/8;show info"]]) {
     await expect(trust({ Networks })).rejects.toThrow("Networks: ");
   }
   await expect(trust({ Networks: ["10.0.0.1"], Header: "X) if" })).rejects.toThrow("Header: ");
   expect((await list()).Trust).toEqual({
-    Networks: ["192.0.2.1/32"],
+    Networks: ["198.51.100.1/32"],
     Header: "CF-Connecting-IP",
     ProxyProtocol: false,
   });
+  const [{ Status }] = await ok("GET", "/nodes");
+  expect((await trust({ Networks: [Status.Addr] })).Warnings.join()).toContain("include the node");
   await trust({ Networks: [] });
   expect((await list()).Trust).toBeUndefined();
 });

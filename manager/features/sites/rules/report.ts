@@ -13,6 +13,8 @@ import {
   RULES_LEVEL,
 } from "../../../../shared/features/sites/rule-labels.ts";
 import { TRUST_LEVEL, type TrustReport } from "../../../../shared/features/sites/trust.ts";
+import { contains, parseCidr, parseIp } from "../../../../shared/util/ip.ts";
+import { bareAddress } from "../../../api/json.ts";
 import { managersLevel } from "../../../store/managers-level.ts";
 import { edgesIn } from "../../../store/sites.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
@@ -73,6 +75,18 @@ export function trustOf(tx: ReadTx): TrustReport | undefined {
 
 export function trustWarnings(tx: ReadTx): readonly string[] {
   return trustOf(tx) ? olderEdges(tx, TRUST_LEVEL, "trusts no proxy") : [];
+}
+
+/** A task's connections leave its machine with that machine's address. */
+export function trustedNodeWarnings(tx: ReadTx): readonly string[] {
+  const networks = (trustOf(tx)?.Networks ?? []).flatMap((text) => parseCidr(text) ?? []);
+  const node = [...tx.all("node")].find(({ status }) => {
+    const address = parseIp(bareAddress(status.addr));
+    return address !== undefined && networks.some((network) => contains(network, address));
+  });
+  if (node === undefined) return [];
+  const claim = "so its tasks can claim any visitor's address. Name only the proxies, if you can";
+  return [`these networks include the node ${hostnameOf(node)}, ${claim}`];
 }
 
 function olderEdges(tx: ReadTx, level: number, effect: string): readonly string[] {
