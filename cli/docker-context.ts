@@ -57,7 +57,9 @@ export function readContext(name: string, env: NodeJS.ProcessEnv): DockerEndpoin
   };
 }
 
-/** The host of each context, by its name. A damaged context, which docker can't list, is left out. */
+/**
+ * The host of each context, by its name. A damaged context, which docker can't list, is left out.
+ */
 export function contextHosts(env: NodeJS.ProcessEnv): ReadonlyMap<string, string> {
   const folder = join(configFolder(env), "contexts", "meta");
   const entries = (existsSync(folder) ? readdirSync(folder) : []).flatMap((id) => {

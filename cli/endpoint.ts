@@ -26,8 +26,8 @@ export interface Choice {
 export const SKEPS_DEFAULT = "skep's default";
 
 /**
- * Flags go first, then the environment, this machine's skepd, and skep's own default. Without any of
- * them, skep goes where docker goes.
+ * Flags go first, then the environment, this machine's skepd, and skep's own default. Without any
+ * of them, skep goes where docker goes.
  */
 export function chooseEndpoint(
   { context, ...flags }: GlobalOptions,

@@ -15,7 +15,9 @@ export interface SshAddress {
   readonly socketPath: string;
 }
 
-/** A socket's path has at most 104 bytes on macOS, and ssh adds 17 to that of a shared connection. */
+/**
+ * A socket's path has at most 104 bytes on macOS, and ssh adds 17 to that of a shared connection.
+ */
 const MAX_TEMP_PATH = 60;
 const OPTIONS = [
   "ExitOnForwardFailure=yes",

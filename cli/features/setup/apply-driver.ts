@@ -1,7 +1,9 @@
 /** Carries a plan out, with a progress line for each machine. */
+import { SerialQueue } from "../../../shared/node/slots.ts";
+import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { ApiClient } from "../../api-client.ts";
 import { type CliContext, warn } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import { asCliError, CliError, EXIT } from "../../exit.ts";
 import { askDoctor, awaitNode, foundCluster, joinCluster } from "./join-driver.ts";
 import { type Machine, MachineError } from "./machines/machine.ts";
 import { MachineProgress } from "./machines/progress.ts";
@@ -33,101 +35,113 @@ export interface Applied {
 }
 
 export async function applyPlan(context: CliContext, work: Work): Promise<Applied> {
-  const { plan, jobs, manager, onNode } = work;
-  const progress = new MachineProgress(
-    context,
-    jobs.map(({ own }) => own.login),
-  );
-  const warnings: string[] = [];
-  let aptMs = 0;
-  let recorded = Promise.resolve();
-  const prepare: Step = async ({ own, machine, file }, show) => {
-    const tookMs = await prepareMachine(context, machine, own, file, show);
-    aptMs = Math.max(aptMs, tookMs);
-    show("waiting for the others");
-  };
-  const enter: Step = async ({ own, machine }, show) => {
-    if (own.entry !== "none") show(own.entry === "init" ? "creating the cluster" : "joining");
-    if (own.entry === "init") await foundCluster(context, machine, own, plan);
-    if (own.entry === "join") await joinCluster(context, machine, own, manager);
-    const node = await awaitNode(context, machine, manager);
-    recorded = recorded.then(() => onNode(own.login, node));
-    await recorded;
-    show("in the cluster");
-  };
-  const examine =
-    (nodes: readonly ClusterNode[]): Step =>
-    async ({ own, machine }, show) => {
-      show("running the network doctor");
-      const findings = await askDoctor(context, machine, nodes);
-      const textsOf = (level: string): readonly string[] =>
-        findings.flatMap((one) => (one.level === level ? `${one.subject}: ${one.message}` : []));
-      warnings.push(...textsOf("warning").map((text) => `${own.login}: ${text}`));
-      const problems = textsOf("problem")
-        .map((text) => `\n  ${text}`)
-        .join("");
-      if (problems !== "")
-        throw new MachineError(machine.address, `the network doctor has found${problems}`);
-      progress.set(
-        own.login,
-        `${own.facts.name} is a ${own.isManager ? "manager" : "worker"}`,
-        "done",
-      );
-    };
+  const { jobs, manager } = work;
   const members = jobs.filter(({ own }) => own.entry === "none");
   const joining = jobs.filter(({ own }) => own.entry !== "none");
+  const managers = joining.filter(({ own }) => own.isManager);
+  const workers = joining.filter(({ own }) => !own.isManager);
+  const steps = new Steps(context, work);
   try {
-    await inParallel(progress, joining, prepare);
-    // A member's step restarts its skepd, and Raft changes its members one at a time.
+    await steps.prepare(joining);
+    // A member's step restarts its skepd, so the next one waits until it is back.
     for (const job of members.filter(({ own }) => hasSteps(own))) {
-      await inParallel(progress, [job], (...step) => prepare(...step).then(() => enter(...step)));
+      await steps.prepare([job]);
+      await steps.enter([job]);
     }
-    await inParallel(progress, members, enter);
-    for (const job of joining.filter(({ own }) => own.isManager))
-      await inParallel(progress, [job], enter);
-    await inParallel(
-      progress,
-      joining.filter(({ own }) => !own.isManager),
-      enter,
-    );
+    await steps.enter(members);
+    // Raft changes its members one at a time.
+    for (const job of managers) await steps.enter([job]);
+    await steps.enter(workers);
     const { nodes } = await readCluster(manager, context.signal);
-    await inParallel(progress, jobs, examine(nodes));
-    return { nodes, aptMs };
+    await steps.examine(jobs, nodes);
+    return { nodes, aptMs: steps.aptMs };
   } finally {
-    progress.finish();
-    for (const warning of warnings) warn(context, warning);
+    steps.finish();
   }
 }
 
-type Step = (job: Job, show: (text: string) => void) => Promise<void>;
+/** Each step runs on its machines in parallel. It lets all finish, and throws for those that fail. */
+class Steps {
+  aptMs = 0;
+  readonly #context: CliContext;
+  readonly #work: Work;
+  readonly #progress: MachineProgress;
+  readonly #records = new SerialQueue();
+  readonly #warnings: string[] = [];
 
-/** Lets every machine finish the step, and then throws for all that have failed. */
-async function inParallel(
-  progress: MachineProgress,
-  jobs: readonly Job[],
-  step: Step,
-): Promise<void> {
-  const failures = jobs.map(async (job) => {
-    const { login } = job.own;
-    try {
-      await step(job, (text) => progress.set(login, text));
-      return [];
-    } catch (error) {
-      if (!(error instanceof CliError)) throw error;
-      const isInterrupted = error.exitCode === EXIT.interrupted;
-      progress.set(login, isInterrupted ? "interrupted" : "failed", "failed");
-      const reason = error instanceof MachineError ? error.reason : error.message;
-      return [{ isInterrupted, text: `${login}: ${reason}` }];
-    }
-  });
-  const failed = (await Promise.all(failures)).flat();
-  if (failed.some(({ isInterrupted }) => isInterrupted)) {
-    throw new CliError(EXIT.interrupted, "interrupted. Run the same command again to finish");
+  constructor(context: CliContext, work: Work) {
+    const logins = work.jobs.map(({ own }) => own.login);
+    this.#context = context;
+    this.#work = work;
+    this.#progress = new MachineProgress(context, logins);
   }
-  if (failed.length === 0) return;
-  const texts = failed.map(({ text }) => text).join("\n");
-  throw new CliError(
-    EXIT.failed,
-    `${texts}\nWhen that is fixed, run the same command again to finish.`,
-  );
+
+  prepare(jobs: readonly Job[]): Promise<void> {
+    return this.#onEach(jobs, async ({ own, machine, file }, show) => {
+      const aptMs = await prepareMachine(this.#context, machine, own, file, show);
+      this.aptMs = Math.max(this.aptMs, aptMs);
+      show("waiting for the others");
+    });
+  }
+
+  enter(jobs: readonly Job[]): Promise<void> {
+    const { plan, manager, onNode } = this.#work;
+    return this.#onEach(jobs, async ({ own, machine }, show) => {
+      if (own.entry === "init") {
+        show("creating the cluster");
+        await foundCluster(this.#context, machine, own, plan);
+      } else if (own.entry === "join") {
+        show("joining");
+        await joinCluster(this.#context, machine, own, manager);
+      }
+      const node = await awaitNode(this.#context, machine, manager);
+      await this.#records.run(() => onNode(own.login, node));
+      show("in the cluster");
+    });
+  }
+
+  examine(jobs: readonly Job[], nodes: readonly ClusterNode[]): Promise<void> {
+    return this.#onEach(jobs, async ({ own, machine }, show) => {
+      show("running the network doctor");
+      const problems: string[] = [];
+      for (const { level, subject, message } of await askDoctor(this.#context, machine, nodes)) {
+        if (level === "problem") problems.push(`\n  ${plainLine(`${subject}: ${message}`)}`);
+        else this.#warnings.push(`${own.login}: ${subject}: ${message}`);
+      }
+      if (problems.length > 0) {
+        throw new MachineError(machine.address, `the network doctor has found${problems.join("")}`);
+      }
+      const role = own.isManager ? "manager" : "worker";
+      this.#progress.set(own.login, `${own.facts.name} is a ${role}`, "done");
+    });
+  }
+
+  finish(): void {
+    this.#progress.finish();
+    for (const warning of this.#warnings) warn(this.#context, warning);
+  }
+
+  async #onEach(
+    jobs: readonly Job[],
+    step: (job: Job, show: (text: string) => void) => Promise<void>,
+  ): Promise<void> {
+    const { signal } = this.#context;
+    const attempts = jobs.map(async (job) => {
+      const { login } = job.own;
+      try {
+        await step(job, (text) => this.#progress.set(login, text));
+        return [];
+      } catch (error) {
+        const known = asCliError(error);
+        if (known === undefined) throw error;
+        this.#progress.set(login, signal.aborted ? "interrupted" : "failed", "failed");
+        return `${login}: ${known instanceof MachineError ? known.reason : known.message}\n`;
+      }
+    });
+    const failures = (await Promise.all(attempts)).flat().join("");
+    const again = "the same command again to finish";
+    if (signal.aborted) throw new CliError(EXIT.interrupted, `interrupted. Run ${again}`);
+    if (failures === "") return;
+    throw new CliError(EXIT.failed, `${failures}When that is fixed, run ${again}.`);
+  }
 }

@@ -24,11 +24,10 @@ const OLDEST_DOCKER = 24;
 
 export function localContextOf(context: CliContext, plan: Plan, wanted?: string): LocalContext {
   const { env } = process;
-  const hasCli = ({ facts, packages }: MachinePlan): boolean =>
-    facts.hasDockerCli || packages.includes("docker.io");
+  const suitsDocker = (one: MachinePlan): number => Number(dockerFault(one) === undefined);
   const managers = plan.machines
     .filter(({ isManager }) => isManager)
-    .toSorted((a, b) => Number(hasCli(b)) - Number(hasCli(a)));
+    .toSorted((a, b) => suitsDocker(b) - suitsDocker(a));
   const chosen = chooseContext(managers, contextHosts(env), wanted);
   const manager = managers.find(({ login }) => login === chosen?.login);
   if (chosen === undefined || manager === undefined) {
@@ -56,13 +55,22 @@ export function localContextOf(context: CliContext, plan: Plan, wanted?: string)
       await tryContext(context, name, host);
       const isDefault = becomesDefault || known.default === name;
       if (isDefault) warnIfOverridden(context, name);
-      if (!hasCli(manager))
-        warn(context, `\`docker --context ${name}\` needs a docker CLI on ${manager.login}`);
+      const fault = dockerFault(manager);
+      if (fault !== undefined) {
+        warn(context, `skep works, but \`docker --context ${name}\` ${fault}`);
+      }
       await warnOfOldDocker(context);
       const skep = isDefault ? "skep" : `skep --context ${name}`;
       return `Try \`${skep} status\`, or \`docker --context ${name} node ls\`.\n`;
     },
   };
+}
+
+/** The docker CLI reaches skepd through `docker system dial-stdio` in the login's shell. */
+function dockerFault({ login, facts, packages, isQuiet }: MachinePlan): string | undefined {
+  if (!isQuiet) return `fails while the start-up files of ${login}, such as ~/.bashrc, print text`;
+  const hasCli = facts.hasDockerCli || packages.includes("docker.io");
+  return hasCli ? undefined : `needs a docker CLI on ${login}`;
 }
 
 /** Logs in again, as later commands will: without sudo, and with the user's new group. */

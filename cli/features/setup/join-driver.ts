@@ -1,4 +1,6 @@
-/** Founds a cluster and joins machines to it through skepd's API, so no process list shows a token. */
+/**
+ * Founds a cluster and joins machines to it through skepd's API, so no process list shows a token.
+ */
 import { systemClock } from "../../../shared/node/clock.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { ApiClient } from "../../api-client.ts";
@@ -90,8 +92,8 @@ export async function awaitNode(
 }
 
 /**
- * Returns what the machine's doctor finds wrong. To the doctor a silent peer without tasks is only a
- * warning, because it may be off. Of a node that is ready, it is a problem.
+ * Returns what the machine's doctor finds wrong. To the doctor a silent peer without tasks is only
+ * a warning, because it may be off. Of a node that is ready, it is a problem.
  */
 export async function askDoctor(
   context: CliContext,

@@ -12,7 +12,8 @@ const WITH_DOCKER = ["apparmor", "ca-certificates", "docker-cli", "git", "xz-uti
 
 /**
  * Settings go into the unit's environment, which leaves the administrator's file as it is. skepd
- * reads them, the host's name and whether there is an engine only when it starts. Tasks keep running.
+ * reads them, the host's name and whether there is an engine only when it starts. Tasks keep
+ * running.
  */
 const START = `set -e
 trap '' HUP PIPE

@@ -72,6 +72,10 @@ test("warns if ssh's configuration has accepted an unknown key", async () => {
   expect(notes).toEqual([expect.stringContaining("trusting: ssh accepted an unknown host key")]);
 });
 
+test("notices a start-up file that prints", async () => {
+  expect(await logIn("box", "right", (box) => box.isQuiet)).toBe(false);
+});
+
 test("Ctrl-C ends the wait for a script", async () => {
   const interrupt = new AbortController();
   const use = (box) => box.run("while echo; do :; done", { onLine: () => interrupt.abort() });

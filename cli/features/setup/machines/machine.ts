@@ -29,6 +29,8 @@ export interface Machine {
   readonly address: MachineAddress;
   /** The machine's skepd, reached as root. */
   readonly api: ApiClient;
+  /** False if a start-up file of the login writes to standard output. */
+  readonly isQuiet: boolean;
   /**
    * Runs a bash script as root, in `/` and with `LC_ALL=C`.
    * @throws MachineError if the connection fails or the time is up, but not for an exit code

@@ -1,4 +1,6 @@
-/** A line for each machine on standard error: redrawn on a terminal, and otherwise one per change. */
+/**
+ * A line for each machine on standard error: redrawn on a terminal, and otherwise one per change.
+ */
 import type { CliContext } from "../../../context.ts";
 import { ProgressDisplay } from "../../stacks/waiting/display.ts";
 

@@ -1,9 +1,9 @@
 /**
  * Gets from a login to a bash that runs as root and waits for a script.
  *
- * The script and its input are sent only after that bash has said that it is ready, and the password
- * only after sudo has asked for it. So neither reaches the other's reader, and whatever a banner or
- * a start-up file prints before is dropped.
+ * The script and its input are sent only after that bash has said that it is ready, and the
+ * password only after sudo has asked for it. So neither reaches the other's reader, and whatever a
+ * banner or a start-up file prints before is dropped.
  */
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 
@@ -21,7 +21,8 @@ const PREAMBLE = `unset script; cd /; umask 022
 export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`;
 
 export type Handshake =
-  | { readonly kind: "ready" | "needs-password" | "wrong-password" }
+  | { readonly kind: "ready"; readonly isQuiet: boolean }
+  | { readonly kind: "needs-password" | "wrong-password" }
   | { readonly kind: "failed"; readonly output: string };
 
 /** After "ready", the caller must read both outputs. Otherwise it must end the process. */
@@ -41,7 +42,7 @@ export function awaitRootShell(
       heard[stream] = (heard[stream] + chunk.toString()).slice(-MAX_NOISE);
       // A shell that traces its commands prints both words too, but with more on the line.
       if ([heard.stdout, heard.stderr].every((text) => text.includes(`${READY}\n`))) {
-        return end({ kind: "ready" });
+        return end({ kind: "ready", isQuiet: heard.stdout === `${READY}\n` });
       }
       if (!new RegExp(`${PROMPT}(?:$|\\] .*: $)`).test(heard.stderr)) return;
       if (password === undefined) return end({ kind: "needs-password" });

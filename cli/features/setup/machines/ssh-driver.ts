@@ -56,6 +56,7 @@ export interface Login {
 export class SshMachine implements Machine {
   readonly address: MachineAddress;
   readonly api: ApiClient;
+  isQuiet = true;
   readonly #controlPath: string;
   readonly #signal: AbortSignal;
   readonly #children = new Set<Child>();
@@ -63,7 +64,9 @@ export class SshMachine implements Machine {
   readonly #closed = new AbortController();
   #password: string | undefined;
 
-  /** @param controlPath of the shared connection's socket, in a folder that only the user can open */
+  /**
+   * @param controlPath of the shared connection's socket, in a folder that only the user can open
+   */
   constructor(address: MachineAddress, controlPath: string, signal: AbortSignal) {
     this.address = address;
     this.#controlPath = controlPath;
@@ -96,7 +99,9 @@ export class SshMachine implements Machine {
     const child = this.#spawn("no", ROOT_SHELL);
     const handshake = await this.#bounded(child, awaitRootShell(child, password), {});
     stop(child);
-    if (handshake.kind === "ready") this.#password = password;
+    if (handshake.kind !== "ready") return handshake;
+    this.#password = password;
+    this.isQuiet = handshake.isQuiet;
     return handshake;
   }
 

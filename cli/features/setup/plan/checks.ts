@@ -64,8 +64,8 @@ export function checkMachines(
 }
 
 /**
- * False if new machines would join a cluster that this computer does not know and that is in use. One
- * that an interrupted run has just made is unknown too, but has no services and no other nodes.
+ * False if new machines would join a cluster that this computer does not know and that is in use.
+ * One that an interrupted run has just made is unknown too, but has no services and no other nodes.
  * @param known logins by the node's id
  */
 export function mayExtend(
@@ -130,8 +130,9 @@ function nameFault(
   const isSame = (other: string): boolean => other.toLowerCase() === name.toLowerCase();
   const rename = "Rename it with `hostnamectl set-hostname NAME`";
   const namesake = others.find(({ facts }) => isSame(facts.name));
-  if (namesake !== undefined)
+  if (namesake !== undefined) {
     return `it has the same name as ${namesake.login}: ${name}. ${rename}`;
+  }
   const node = cluster?.nodes.find((one) => isSame(one.name));
   if (node === undefined) return undefined;
   const remove = node.isReady ? "" : `, or remove the old node with \`skep node rm ${name}\``;

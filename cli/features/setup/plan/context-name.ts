@@ -23,7 +23,8 @@ export function contextHostOf(login: string): string {
 }
 
 /**
- * Keeps a context that leads to one of the managers. Returns undefined if `name` is another context's.
+ * Keeps a context that leads to one of the managers. Returns undefined if `name` is another
+ * context's.
  * @param contexts the host of each context, by its name
  */
 export function chooseContext(

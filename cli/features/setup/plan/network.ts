@@ -30,9 +30,9 @@ export function isPrivate(ip: string): boolean {
 }
 
 /**
- * Takes the network on which most machines have answered each other, and among equals a private one.
- * An answer on any port counts, so that a closed port is reported instead of moving a cluster to
- * public addresses for good.
+ * Takes the network on which most machines have answered each other, and among equals a private
+ * one. An answer on any port counts, so that a closed port is reported instead of moving a cluster
+ * to public addresses for good.
  *
  * @param machines each has an address
  * @param near an address of the cluster that they join
@@ -71,8 +71,8 @@ export function chooseAddresses(
 }
 
 /**
- * Private before public, and IPv4 before IPv6. A private address beside a public one on its device may
- * be the provider's own, as at DigitalOcean, so it counts only if another machine can try it.
+ * Private before public, and IPv4 before IPv6. A private address beside a public one on its device
+ * may be the provider's own, as at DigitalOcean, so it counts only if another machine can try it.
  */
 function preferred(addresses: readonly HostAddress[], isTried: boolean): readonly string[] {
   const isBesidePublic = (device: string): boolean =>
@@ -110,7 +110,9 @@ function commonBits(a: string, b: string): number {
     : one.width - (one.bits ^ other.bits).toString(2).length;
 }
 
-/** Returns a pool that no machine has a route to, or undefined if the default will do or none does. */
+/**
+ * Returns a pool that no machine has a route to, or undefined if the default will do or none does.
+ */
 export function choosePool(machines: readonly Surveyed[]): string | undefined {
   // A VPN's routes to half of all addresses stand for a default route.
   const taken = machines.flatMap(({ facts }) => facts.networks).filter(({ prefix }) => prefix >= 8);

@@ -1,6 +1,6 @@
 /**
- * Plans the difference between what the machines are and what they should be. So a second run has no
- * steps, and a run after an interruption has those that are left.
+ * Plans the difference between what the machines are and what they should be. So a second run has
+ * no steps, and a run after an interruption has those that are left.
  */
 import { levelOfVersion, releasesWith } from "../../../../shared/domain/feature-level.ts";
 import { formatCidr, type IpNetwork } from "../../../../shared/util/ip.ts";
@@ -84,8 +84,9 @@ function planAll(
     if (nodeOf(machine, cluster) !== undefined) return [];
     const { login, facts } = machine;
     const addresses = facts.addresses.filter(({ ip }) => !network || isWithin(network, ip));
-    if (addresses.length > 0 || network === undefined)
-      return { login, facts: { ...facts, addresses } };
+    if (addresses.length > 0 || network === undefined) {
+      return { ...machine, facts: { ...facts, addresses } };
+    }
     const own = facts.addresses.map(({ ip }) => ip).join(", ");
     refusals.set(
       login,

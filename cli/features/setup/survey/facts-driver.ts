@@ -32,8 +32,8 @@ export async function readFacts(context: CliContext, machine: Machine): Promise<
 }
 
 /**
- * The address that ssh connects to. In some clouds a NAT has it, and no device of the machine. It is
- * empty if only a jump host knows it.
+ * The address that ssh connects to. In some clouds a NAT has it, and no device of the machine. It
+ * is empty if only a jump host knows it.
  */
 async function outsideAddress({ destination }: MachineAddress): Promise<string> {
   try {

@@ -56,7 +56,9 @@ export interface Facts {
 /** The first line, whose arrival the caller times. */
 export const TIME_LINE = "time ";
 
-/** Prints lines of `KEY VALUE`. It changes nothing, and needs only bash, coreutils and perl-base. */
+/**
+ * Prints lines of `KEY VALUE`. It changes nothing, and needs only bash, coreutils and perl-base.
+ */
 export const FACTS_SCRIPT: string = `
 echo "${TIME_LINE}$(date +%s%3N)"
 exec 2> /dev/null

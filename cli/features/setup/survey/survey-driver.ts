@@ -51,7 +51,8 @@ export async function surveyMachines(
     if (machine instanceof MachineError) refuse(login, machine.reason);
     else {
       const facts = await orMachineError(readFacts(context, machine));
-      if (!(facts instanceof MachineError)) return [{ login, machine, facts }];
+      const { isQuiet } = machine;
+      if (!(facts instanceof MachineError)) return [{ login, machine, facts, isQuiet }];
       refuse(login, facts.reason);
     }
     return [];
@@ -76,7 +77,9 @@ export async function surveyMachines(
   }
 }
 
-/** Only the first machine counts, so that a stray manager does not draw the others into its cluster. */
+/**
+ * Only the first machine counts, so that a stray manager does not draw the others into its cluster.
+ */
 async function findCluster(
   { signal }: CliContext,
   machines: readonly Prober[],

@@ -6,6 +6,8 @@ export interface Surveyed {
   /** As the operator has named the machine, like `root@a`. */
   readonly login: string;
   readonly facts: Facts;
+  /** Its login shell prints nothing, as docker's own connection over ssh demands. */
+  readonly isQuiet: boolean;
 }
 
 export interface ClusterNode {
