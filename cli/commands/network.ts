@@ -1,5 +1,7 @@
 /** `skep network`: commands that the docker CLI lacks. */
 import { Argument, type Command } from "commander";
+import { DEFAULT_ENCRYPTION_LEVEL } from "../../shared/domain/encrypted.ts";
+import { releasesWith, runsVersion } from "../../shared/domain/feature-level.ts";
 import {
   INGRESS_ACCESS,
   INGRESS_LABEL,
@@ -9,6 +11,7 @@ import {
 import { type CliContext, withOutput } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { type OutputOptions, renderRows } from "../output.ts";
+import type { ApiNode } from "./api-types.ts";
 import { readSwarm, setClusterLabel } from "./cluster-label.ts";
 
 export interface Finding {
@@ -45,16 +48,30 @@ export function registerNetwork(program: Command, context: CliContext): void {
     .action((wanted: string | undefined) => encryption(context, wanted));
 }
 
+/** A manager that would ignore the default for encryption while it leads. */
+export function managerWithoutEncryption(nodes: readonly ApiNode[]): ApiNode | undefined {
+  return nodes.find(
+    ({ Spec, FeatureLevel = 0 }) =>
+      Spec.Role === "manager" && FeatureLevel < DEFAULT_ENCRYPTION_LEVEL,
+  );
+}
+
 async function encryption(context: CliContext, wanted: string | undefined): Promise<void> {
   const { Version, Spec } = await readSwarm(context);
-  const present = Spec.NetworkDefaults?.Encrypted === true ? "on" : "off";
-  const changes = wanted !== undefined && wanted !== present;
+  const old = managerWithoutEncryption(await context.api().call<readonly ApiNode[]>("/nodes"));
+  if (wanted === "on" && old !== undefined) {
+    const needs = `this needs ${releasesWith(DEFAULT_ENCRYPTION_LEVEL)} on every manager`;
+    const has = `${old.Description?.Hostname ?? old.ID} ${runsVersion(old.SkepVersion)}`;
+    throw new CliError(EXIT.failed, `${needs}, and ${has}. Run \`skep upgrade\` first`);
+  }
+  const stored = Spec.NetworkDefaults?.Encrypted === true ? "on" : "off";
+  const changes = wanted !== undefined && wanted !== stored;
   if (changes) {
     const body = { ...Spec, NetworkDefaults: { Encrypted: wanted === "on" } };
     const query = { version: Version.Index };
     await context.api().call("/swarm/update", { method: "POST", query, body });
   }
-  context.write(`${wanted ?? present}\n`);
+  context.write(`${old === undefined ? (wanted ?? stored) : "off"}\n`);
   if (changes) context.note("Networks that exist, such as ingress, stay as they are.\n");
 }
 

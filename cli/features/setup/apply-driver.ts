@@ -42,12 +42,7 @@ export async function applyPlan(context: CliContext, work: Work): Promise<Applie
   const workers = joining.filter(({ own }) => !own.isManager);
   const steps = new Steps(context, work);
   try {
-    await steps.prepare(joining);
-    // A member's step restarts its skepd, so the next one waits until it is back.
-    for (const job of members.filter(({ own }) => hasSteps(own))) {
-      await steps.prepare([job]);
-      await steps.enter([job]);
-    }
+    await steps.prepare(jobs.filter(({ own }) => hasSteps(own)));
     await steps.enter(members);
     // Raft changes its members one at a time.
     for (const job of managers) await steps.enter([job]);

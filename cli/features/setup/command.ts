@@ -121,7 +121,7 @@ function parseNetwork(text: string, flag: string): IpNetwork {
 }
 
 function refuseOtherEncryption(cluster: ClusterFacts | undefined, wanted?: boolean): void {
-  if (cluster === undefined || wanted === undefined || wanted === cluster.isEncrypted) return;
+  if (cluster === undefined || wanted === undefined || wanted === cluster.encryptsByDefault) return;
   const [flag, state] = wanted ? ["--encrypt", "on"] : ["--no-encrypt", "off"];
   throw new CliError(
     EXIT.failed,

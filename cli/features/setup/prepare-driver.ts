@@ -12,8 +12,8 @@ const WITH_DOCKER = ["apparmor", "ca-certificates", "docker-cli", "git", "xz-uti
 
 /**
  * Settings go into the unit's environment, which leaves the administrator's file as it is. skepd
- * reads them, the host's name and whether there is an engine only when it starts. Tasks keep
- * running.
+ * reads the host's name and looks for an engine only when it starts. A member's skepd is never
+ * restarted: with autolock, a manager would come back locked.
  */
 const START = `set -e
 trap '' HUP PIPE
@@ -21,11 +21,6 @@ setting() {
   mkdir -p /etc/systemd/system/${INSTALLED.unit}.d
   printf '[Service]\\nEnvironment=%s=%s\\n' "$2" "$3" > "/etc/systemd/system/${INSTALLED.unit}.d/$1.conf"
   systemctl daemon-reload
-}
-start() {
-  timeout 200 systemctl restart ${INSTALLED.unit} && return
-  journalctl --unit ${INSTALLED.unit} --lines 3 --output cat >&2
-  exit 1
 }
 if [ -n "$podman" ]; then
   systemctl --quiet enable --now podman.socket
@@ -36,7 +31,8 @@ if [ -n "$joins" ]; then
     systemctl --quiet enable --now docker.service
   fi
   systemctl --quiet enable ${INSTALLED.unit}
-  start
+  timeout 200 systemctl restart ${INSTALLED.unit} ||
+    { journalctl --unit ${INSTALLED.unit} --lines 3 --output cat >&2; exit 1; }
 fi
 if [ -n "$user" ]; then
   group=$(stat --format %G ${SKEPD_SOCKET})
@@ -44,7 +40,7 @@ if [ -n "$user" ]; then
     group=skep
     getent group $group > /dev/null || groupadd --system $group
     setting group SKEPD_GROUP $group
-    start
+    chgrp $group ${SKEPD_SOCKET}
   fi
   gpasswd --add "$user" "$group" > /dev/null
 fi`;
@@ -69,13 +65,13 @@ export async function prepareMachine(
     await installPackages(machine, { packages, optional, recommendedBy: path, onProgress });
   }
   const aptMs = context.now() - sinceMs;
-  onProgress("starting skepd");
+  if (plan.entry !== "none") onProgress("starting skepd");
   const variables = {
     joins: plan.entry === "none" ? "" : "yes",
     docker: ["none", "docker"].includes(plan.facts.engine) ? "yes" : "",
     podman: plan.startsPodman ? "yes" : "",
     user: plan.grantsSocket ? (plan.facts.user ?? "") : "",
   };
-  await outputOf(machine, "cannot start skepd", START, { variables, timeoutMs: START_TIMEOUT_MS });
+  await outputOf(machine, "cannot set skepd up", START, { variables, timeoutMs: START_TIMEOUT_MS });
   return aptMs;
 }

@@ -3,7 +3,7 @@ import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import { confirm } from "../../confirm-driver.ts";
 import { type CliContext, warn } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
-import { readKnownClusters, updateKnownClusters } from "../../known-clusters.ts";
+import { updateKnownClusters } from "../../known-clusters.ts";
 import { applyPlan, type Job } from "./apply-driver.ts";
 import type { LocalContext } from "./context-driver.ts";
 import { architectureOf } from "./packages/layout.ts";
@@ -30,8 +30,6 @@ export interface Setup {
 
 export async function setUp(context: CliContext, setup: Setup): Promise<void> {
   const { survey, options } = setup;
-  // A damaged file must stop the command before anything is installed.
-  readKnownClusters(process.env);
   const packages = await packagesFor(context, survey, options.package ?? []);
   const version = [...packages.values()][0]?.version ?? SKEP_VERSION;
   const wanted = { ...options, version };

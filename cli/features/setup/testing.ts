@@ -38,7 +38,9 @@ export function clusterOf(nodes, changes = {}, prefix = "203.0.113") {
       return { id: name, name, ip, isManager, isReady: true, version: "0.4.0" };
     }),
     managerAddresses: [`${prefix}.1:2377`],
-    isEncrypted: true,
+    encryptsByDefault: true,
+    hasEncryptedNetwork: true,
+    plainNetworks: [],
     dataPathPort: 4789,
     subnets: [],
     ...changes,

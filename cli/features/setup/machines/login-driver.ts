@@ -96,11 +96,12 @@ class Prompts {
 async function connect(context: CliContext, machine: SshMachine, prompts: Prompts): Promise<void> {
   const { address } = machine;
   let login: Login = await machine.connect(false);
-  if (!login.isConnected && prompts.hasTerminal && needsTerminal(login.stderr)) {
-    login = await prompts.inTurn(() => machine.connect(true));
-  } else if (/^Warning: Permanently added /m.test(login.stderr)) {
+  if (/^Warning: Permanently added /m.test(login.stderr)) {
     const cause = "StrictHostKeyChecking in ssh's configuration";
     warn(context, `${address.text}: ssh accepted an unknown host key, because of ${cause}`);
+  }
+  if (!login.isConnected && prompts.hasTerminal && needsTerminal(login.stderr)) {
+    login = await prompts.inTurn(() => machine.connect(true));
   }
   if (!login.isConnected) throw new MachineError(address, loginFailure(address, login.stderr));
 }

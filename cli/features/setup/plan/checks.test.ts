@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { clusterOf, machine, member } from "../testing.ts";
-import { checkMachines, mayExtend } from "./checks.ts";
+import { checkMachines } from "./checks.ts";
 
 const refusalsOf = (...args) => Object.fromEntries(checkMachines(...args).refusals);
 
@@ -20,6 +20,7 @@ test.each([
   [[member("x")], "it is in another Skep cluster"],
   [[member("x", false, "locked")], "Run `skep unlock`"],
   [[member("x", false, "pending")], "in the state pending"],
+  [["has snap-docker"], "its Docker is a snap"],
   [["has cluster-state"], "its skepd does not answer"],
   [["hostname a", "time 0"], "NAME`. Also, its clock"],
 ])("refuses a machine with %j, and only that one", (lines, reason) => {
@@ -61,16 +62,17 @@ test("a member passes, and keeps its name against a new machine", () => {
 });
 
 test.each([
-  ["an interrupted run has just made", "a", false, {}, true],
-  ["has services", "a", true, {}, false],
-  ["has other nodes", "az", false, {}, false],
-  ["this computer has set up", "az", true, { z: "root@z" }, true],
-])("new machines and a cluster that %s", (_name, nodes, hasServices, known, may) => {
-  const cluster = clusterOf(
-    [...nodes].map((name) => [name, true]),
-    { hasServices },
-  );
-  const first = machine("a", member("a"));
-  expect(mayExtend(cluster, [first, machine("b")], known)).toBe(may);
-  expect(mayExtend(cluster, [first], known), "its own machines are always fine").toBe(true);
+  ["beside the original", [machine("b", member("b"))], "hostname b", {}],
+  ["with a name of its own", [], "", {}],
+  ["of a node whose login is known", [], "hostname b", { b: "root@b" }],
+])("refuses a copy %s", (_name, others, line, known) => {
+  const machines = [machine("d", member("b"), line), ...others];
+  expect(refusalsOf(machines, clusterOf([["b", true]]), known)).toEqual({
+    "root@d": expect.stringContaining("the identity of the node b"),
+  });
+});
+
+test("a member behind a NAT is no copy", () => {
+  const cluster = clusterOf([["b", true]], {}, "198.51.100");
+  expect(refusalsOf([machine("b", member("b"))], cluster, { b: "root@b" })).toEqual({});
 });

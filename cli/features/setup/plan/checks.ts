@@ -4,6 +4,7 @@ import { METRICS_PORT } from "../../../local/plan.ts";
 import { architectureOf } from "../packages/layout.ts";
 import type { Facts } from "../survey/facts.ts";
 import { type ClusterFacts, nodeOf, type Surveyed } from "../survey/survey.ts";
+import { copyText, isCopy, type KnownLogins } from "./membership.ts";
 import { portsOf } from "./ports.ts";
 
 const OLDEST: ReadonlyMap<string, number> = new Map([
@@ -12,6 +13,8 @@ const OLDEST: ReadonlyMap<string, number> = new Map([
 ]);
 const SYSTEMS = "Debian 12 or later, or Ubuntu 24.04 or later";
 const BY_HAND = "or install Skep there by hand and use `skep join`";
+const SNAP =
+  "its Docker is a snap, which can't read the files that Skep gives to containers. Run `snap remove docker`, which deletes its volumes, and Skep installs docker.io";
 const MAX_CLOCK_OFFSET_MS = 15_000;
 const GIB = 1024 ** 3;
 const MIN_FREE_BYTES = 2 * GIB;
@@ -26,6 +29,7 @@ export interface Checked {
 export function checkMachines(
   machines: readonly Surveyed[],
   cluster: ClusterFacts | undefined,
+  known: KnownLogins = {},
   witnesses: readonly Surveyed[] = [],
 ): Checked {
   const distinct = [...machines, ...witnesses].filter(
@@ -42,15 +46,20 @@ export function checkMachines(
       refusals.set(login, `it is the same machine as ${twin.login}. Name each machine once`);
       continue;
     }
-    if (nodeOf(machine, cluster) !== undefined) continue;
+    const node = nodeOf(machine, cluster);
+    if (node !== undefined) {
+      if (isCopy(machine, node, distinct, known)) refusals.set(login, copyText(node));
+      continue;
+    }
     const others = [...before, ...machines.slice(at + 1).filter((one) => nodeOf(one, cluster))];
-    const fundamental = systemFault(facts) ?? membershipFault(facts);
+    const fundamental = systemFault(facts) ?? membershipFault(facts, known);
     const faults = fundamental
       ? [fundamental]
       : [
           nameFault(facts, others, cluster),
           clockFault(facts, referenceMs),
           diskFault(facts),
+          facts.hasSnapDocker && SNAP,
           portFault(facts, cluster),
           facts.addresses.length === 0 && "it has no address that others could reach. Give it one",
         ].filter((fault) => typeof fault === "string");
@@ -61,22 +70,6 @@ export function checkMachines(
     warnings.push(`this computer's clock is ${offsetText(-referenceMs)} the machines'`);
   }
   return { refusals, warnings };
-}
-
-/**
- * False if new machines would join a cluster that this computer does not know and that is in use.
- * One that an interrupted run has just made is unknown too, but has no services and no other nodes.
- * @param known logins by the node's id
- */
-export function mayExtend(
-  cluster: ClusterFacts,
-  machines: readonly Surveyed[],
-  known: Readonly<Record<string, string>>,
-): boolean {
-  const members = machines.filter((one) => nodeOf(one, cluster) !== undefined);
-  if (members.length === machines.length) return true;
-  if (cluster.nodes.some(({ id }) => Object.hasOwn(known, id))) return true;
-  return members.length === cluster.nodes.length && !cluster.hasServices;
 }
 
 function twinOf({ facts }: Surveyed, others: readonly Surveyed[]): Surveyed | undefined {
@@ -103,7 +96,10 @@ function systemFault(facts: Facts): string | undefined {
   return `it does not run systemd, which starts skepd. Use a machine that does, ${BY_HAND}`;
 }
 
-function membershipFault({ membership, hasClusterState, isInSwarm }: Facts): string | undefined {
+function membershipFault(
+  { membership, hasClusterState, isInSwarm }: Facts,
+  known: KnownLogins,
+): string | undefined {
   const leave = "run `skep leave` there (with --force on a manager), which ends its tasks";
   if (membership === undefined && hasClusterState) {
     return "it is in a Skep cluster, but its skepd does not answer. Run `systemctl restart skepd` there, and read `journalctl -u skepd`";
@@ -111,8 +107,12 @@ function membershipFault({ membership, hasClusterState, isInSwarm }: Facts): str
   switch (membership?.state ?? "inactive") {
     case "inactive":
       break;
-    case "active":
-      return `it is in another Skep cluster. To extend that one, run \`skep setup\` with only its machines, and then \`skep node add\`. To take the machine out of it, ${leave}`;
+    case "active": {
+      const extend = Object.hasOwn(known, membership?.nodeId ?? "")
+        ? "name this machine first"
+        : "run `skep setup` with only its machines, and then `skep node add`";
+      return `it is in another Skep cluster. To extend that one, ${extend}. To take the machine out of it, ${leave}`;
+    }
     case "locked":
       return "it is a locked manager of a Skep cluster. Run `skep unlock` there";
     default:

@@ -47,7 +47,9 @@ function networkText({ isPrivate, isEncrypted }: Plan): string {
   if (isPrivate) {
     return `The machines use a private network${isEncrypted ? ", and all networks are encrypted" : ""}.`;
   }
-  const result = isEncrypted ? "so all networks are encrypted" : "and networks are not encrypted";
+  const result = isEncrypted
+    ? "so all networks are encrypted"
+    : "and not all networks are encrypted";
   return `The machines use public addresses, ${result}.`;
 }
 

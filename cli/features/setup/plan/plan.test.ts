@@ -34,7 +34,7 @@ describe("a new cluster", () => {
       ["join"],
     ]);
     expect(planOf(bare("ab"), { encrypt: false }).warnings).toEqual([
-      expect.stringContaining("unencrypted"),
+      expect.stringContaining("not encrypted"),
     ]);
     expect(planOf(bare("a"), { version: "0.3.0" }).refusals.get("root@a")).toContain(
       "can't encrypt",
@@ -75,6 +75,12 @@ describe("a new cluster", () => {
     );
     expect(ipsOf(planOf(machines))).toEqual(["10.10.0.1", "10.10.0.2"]);
     expect(ipsOf(planOf(machines.slice(0, 1)))).toEqual(["203.0.113.1"]);
+  });
+
+  test("refuses a machine on which an older skepd from npm would go on running", () => {
+    const withNpm = (version) => planOf([machine("a", "has other-skepd", `version ${version}`)]);
+    expect(withNpm("0.3.0").refusals.get("root@a")).toContain("npm uninstall");
+    expect(withNpm("0.4.0").refusals.size).toBe(0);
   });
 
   test("lets only a manager's login use the socket", () => {
@@ -164,7 +170,10 @@ describe("an existing cluster", () => {
 
   const closed = { ip: "203.0.113.2", port: "7947/udp", isOpen: false };
   test.each([
-    [{ cluster: managers("a", { isEncrypted: false }, "10.0.0") }, "it has only public addresses"],
+    [
+      { cluster: managers("a", { plainNetworks: ["ingress"] }, "10.0.0") },
+      "only public addresses, and the network ingress is not encrypted",
+    ],
     [
       { cluster: managers("a", { subnets: [parseCidr("203.0.113.0/24")] }) },
       "a network of the cluster",

@@ -2,6 +2,7 @@
  * Plans the difference between what the machines are and what they should be. So a second run has
  * no steps, and a run after an interruption has those that are left.
  */
+import { DEFAULT_ENCRYPTION_LEVEL } from "../../../../shared/domain/encrypted.ts";
 import { levelOfVersion, releasesWith } from "../../../../shared/domain/feature-level.ts";
 import { formatCidr, type IpNetwork } from "../../../../shared/util/ip.ts";
 import type { Facts } from "../survey/facts.ts";
@@ -40,6 +41,7 @@ export interface Plan {
   readonly cluster: ClusterFacts | undefined;
   readonly version: string;
   readonly isPrivate: boolean;
+  /** All networks are, and new ones will be. */
   readonly isEncrypted: boolean;
   /** Of a new cluster, unless the default will do. */
   readonly pool: string | undefined;
@@ -51,7 +53,6 @@ export interface Plan {
 }
 
 const DEFAULT_MANAGERS = 3;
-const ENCRYPTION_LEVEL = 4;
 
 export function hasSteps({ entry, grantsSocket }: MachinePlan): boolean {
   return entry !== "none" || grantsSocket;
@@ -99,7 +100,9 @@ function planAll(
   const known = (cluster?.nodes ?? []).map(({ ip }) => ip).filter((ip) => ip !== "");
   const ips = [...new Set([...known, ...addresses.values()])];
   const arePrivate = ips.every(isPrivate);
-  const isEncrypted = cluster?.isEncrypted ?? wanted.encrypt ?? !arePrivate;
+  const encryptsNew = cluster?.encryptsByDefault ?? wanted.encrypt ?? !arePrivate;
+  const isEncrypted = encryptsNew && (cluster?.plainNetworks ?? []).length === 0;
+  const needsWireguard = encryptsNew || cluster?.hasEncryptedNetwork === true;
   const managers = newManagers(newcomers.length, cluster, wanted);
   const machines = all.flatMap((machine): MachinePlan | readonly [] => {
     const { login, facts } = machine;
@@ -115,7 +118,7 @@ function planAll(
       ports: portsOf(facts, cluster),
       entry: node ? "none" : cluster === undefined && place === 0 ? "init" : "join",
       installsSkep: !node && facts.skepVersion !== version,
-      packages: node ? [] : packagesFor(facts, isEncrypted),
+      packages: node ? [] : packagesFor(facts, needsWireguard),
       startsPodman: !node && facts.engine === "podman",
       grantsSocket: isManager && !facts.mayUseSocket,
     };
@@ -150,16 +153,16 @@ function newManagers(count: number, cluster: ClusterFacts | undefined, wanted: W
   return Math.max(0, possible - (1 - (possible % 2)) - present);
 }
 
-function packagesFor(facts: Facts, isEncrypted: boolean): readonly string[] {
+function packagesFor(facts: Facts, needsWireguard: boolean): readonly string[] {
   return [
     facts.engine === "none" && "docker.io",
-    isEncrypted && !facts.hasWireguardTools && "wireguard-tools",
-    isEncrypted && !facts.hasWireguard && "wireguard-go",
+    needsWireguard && !facts.hasWireguardTools && "wireguard-tools",
+    needsWireguard && !facts.hasWireguard && "wireguard-go",
   ].filter((name) => typeof name === "string");
 }
 
 function joinFault(
-  { ip, facts }: MachinePlan,
+  { ip, facts, installsSkep }: MachinePlan,
   cluster: ClusterFacts | undefined,
   isEncrypted: boolean,
   { version, network }: Wanted,
@@ -168,9 +171,12 @@ function joinFault(
   if (skepVersion.localeCompare(version, "en", { numeric: true }) > 0) {
     return `it has Skep ${skepVersion}, which is newer than ${version}. Use that version's skep, or run \`apt remove skep\` there`;
   }
+  if (installsSkep && facts.hasOtherSkepd) {
+    return "it has a skepd that is not the package's, and would run instead. Remove that (`npm uninstall -g skep`), and the file /etc/systemd/system/skepd.service";
+  }
   if (cluster === undefined) {
-    if (!isEncrypted || levelOfVersion(version) >= ENCRYPTION_LEVEL) return undefined;
-    return `Skep ${version} can't encrypt all networks. Use ${releasesWith(ENCRYPTION_LEVEL)}, or add --no-encrypt`;
+    if (!isEncrypted || levelOfVersion(version) >= DEFAULT_ENCRYPTION_LEVEL) return undefined;
+    return `Skep ${version} can't encrypt all networks. Use ${releasesWith(DEFAULT_ENCRYPTION_LEVEL)}, or add --no-encrypt`;
   }
   const versions = new Set(cluster.nodes.flatMap((one) => (one.isManager ? one.version : [])));
   if (!versions.has(version)) {
@@ -183,7 +189,13 @@ function joinFault(
   }
   const wasPrivate = cluster.nodes.every((node) => node.ip === "" || isPrivate(node.ip));
   if (!wasPrivate || isEncrypted || isPrivate(ip) || network !== undefined) return undefined;
-  return `it has only public addresses, and the cluster sends unencrypted over a private network. Connect the machine to that network, or accept this with --network ${ip}/${ip.includes(":") ? 128 : 32}`;
+  return `it has only public addresses, and ${plainNetworksText(cluster)} not encrypted. Connect the machine to the cluster's private network, or accept this with --network ${ip}/${ip.includes(":") ? 128 : 32}`;
+}
+
+function plainNetworksText(cluster: ClusterFacts | undefined): string {
+  const names = cluster?.plainNetworks ?? [];
+  if (names.length === 0) return "new networks are";
+  return names.length === 1 ? `the network ${names[0]} is` : `the networks ${names.join(", ")} are`;
 }
 
 function cautions(
@@ -211,7 +223,7 @@ function cautions(
       `with one manager, no change is possible while it is down. ${roles}`,
     joining.length > 0 &&
       isExposed &&
-      "traffic between containers crosses public addresses unencrypted. See `skep network encryption`",
+      `the machines use public addresses, and ${plainNetworksText(cluster)} not encrypted`,
     older.length > 0 && `some nodes run a version before ${version}. \`skep upgrade\` changes that`,
   ].filter((text) => typeof text === "string");
 }

@@ -2,6 +2,7 @@
 import { execFile } from "node:child_process";
 import { lookup } from "node:dns/promises";
 import { promisify } from "node:util";
+import { isEncrypted } from "../../../../shared/domain/encrypted.ts";
 import { DEFAULT_DATA_PATH } from "../../../../shared/domain/network/beside-swarm.ts";
 import type { NetworkSpec, SwarmSpec } from "../../../../shared/domain/spec.ts";
 import { bareHost } from "../../../../shared/util/host-port.ts";
@@ -9,6 +10,7 @@ import { isLoopback, parseCidr, parseIpAddress } from "../../../../shared/util/i
 import { parseHostname, plainLine } from "../../../../shared/util/plain-text.ts";
 import type { ApiClient } from "../../../api-client.ts";
 import type { ApiNode } from "../../../commands/api-types.ts";
+import { managerWithoutEncryption } from "../../../commands/network.ts";
 import { type CliContext, filtersQuery } from "../../../context.ts";
 import type { MachineAddress } from "../machines/address.ts";
 import { type Machine, outputOf } from "../machines/machine.ts";
@@ -60,11 +62,16 @@ export async function readCluster(api: ApiClient, signal: AbortSignal): Promise<
     api.call<readonly NetworkSpec[]>("/networks", { query, signal }),
     api.call<readonly unknown[]>("/services", { signal }),
   ]);
+  const isDefault = swarm.Spec.NetworkDefaults?.Encrypted === true;
   return {
     nodes: nodes.map(clusterNode),
     managerAddresses: managerAddressesOf(nodes),
     hasServices: services.length > 0,
-    isEncrypted: swarm.Spec.NetworkDefaults?.Encrypted === true,
+    encryptsByDefault: isDefault && managerWithoutEncryption(nodes) === undefined,
+    hasEncryptedNetwork: networks.some(isEncrypted),
+    plainNetworks: networks
+      .filter(({ Driver, Options }) => Driver === "overlay" && Options?.["encrypted"] === undefined)
+      .map(({ Name = "" }) => plainLine(Name, 64)),
     dataPathPort: Number(swarm.DataPathPort) || DEFAULT_DATA_PATH.port,
     subnets: networks
       .flatMap(({ IPAM }) => IPAM?.Config ?? [])

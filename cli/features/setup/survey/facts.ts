@@ -39,12 +39,15 @@ export interface Facts {
   /** "chosen": skepd's configuration names one. "podman" counts from version 5 on. */
   readonly engine: "none" | "docker" | "podman" | "chosen";
   readonly hasDockerCli: boolean;
+  readonly hasSnapDocker: boolean;
   readonly isInSwarm: boolean;
   readonly hasWireguardTools: boolean;
   /** In the kernel, or as wireguard-go. */
   readonly hasWireguard: boolean;
   /** Undefined while Skep is not installed, or only in part. */
   readonly skepVersion: string | undefined;
+  /** One from npm, whose program or unit would come before the package's. */
+  readonly hasOtherSkepd: boolean;
   /** Undefined while skepd does not answer. */
   readonly membership: Membership | undefined;
   readonly hasClusterState: boolean;
@@ -87,12 +90,16 @@ grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6 | say tcp
 grep -h ' 07 ' /proc/net/udp /proc/net/udp6 | say udp
 for program in docker dockerd wg wireguard-go; do has $program && echo "has $program"; done
 { [ -d /sys/module/wireguard ] || modprobe --dry-run wireguard; } && echo "has wireguard"
+[ -e /snap/bin/docker ] && echo "has snap-docker"
 podman --version | say podman
 info /var/run/docker.sock | say engine
 [ -e /var/lib/docker/swarm/docker-state.json ] && echo "has swarm-state"
 say config < ${INSTALLED.config}
 dpkg-query --show --showformat '\${db:Status-Status}' skep | say package
 skepd --version | say version
+for file in /usr/local/{,s}bin/skepd /usr/bin/skepd /etc/systemd/system/skepd.service; do
+  [ -f $file ] && ! [ $file -ef ${INSTALLED.skepd} ] && echo "has other-skepd"
+done
 [ -e /var/lib/skep/swarm/state.json ] && echo "has cluster-state"
 # An interrupted run may have left skepd starting or joining.
 for try in $(seq 30); do
@@ -151,10 +158,12 @@ export function parseFacts(output: string, timeMs: number): Facts {
     wireguardPort: portIn(setting("wireguard-port")),
     engine: setting("engine") ? "chosen" : isDocker ? "docker" : isPodman ? "podman" : "none",
     hasDockerCli: has("docker"),
+    hasSnapDocker: has("snap-docker"),
     isInSwarm: engine ? !["", "inactive"].includes(engine.state) : has("swarm-state"),
     hasWireguardTools: has("wg"),
     hasWireguard: has("wireguard") || has("wireguard-go"),
     skepVersion: isWhole ? /\d+\.\d+\.\d+[\w.+-]{0,40}/.exec(one("version"))?.[0] : undefined,
+    hasOtherSkepd: has("other-skepd"),
     membership: swarmIn(one("skepd")),
     hasClusterState: has("cluster-state"),
     user: word(one("user")) || undefined,

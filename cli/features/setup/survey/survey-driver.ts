@@ -6,7 +6,8 @@ import { readKnownClusters } from "../../../known-clusters.ts";
 import { orMachineError } from "../machines/login-driver.ts";
 import { type Machine, MachineError } from "../machines/machine.ts";
 import { MachineProgress } from "../machines/progress.ts";
-import { checkMachines, mayExtend } from "../plan/checks.ts";
+import { checkMachines } from "../plan/checks.ts";
+import { isMeant, type KnownLogins } from "../plan/membership.ts";
 import { readCluster, readFacts } from "./facts-driver.ts";
 import { type Prober, probePorts } from "./probe-driver.ts";
 import { type ClusterFacts, nodeOf, type Probe } from "./survey.ts";
@@ -32,12 +33,13 @@ export interface Existing extends Cluster {
   readonly witness: Machine | undefined;
 }
 
-/** @param existing without it, the cluster is the one that the first machine is in, if any */
+/** @param existing without it, the cluster is one that the machines are in, if any */
 export async function surveyMachines(
   context: CliContext,
   logins: readonly (Machine | MachineError)[],
   existing?: Existing,
 ): Promise<Survey> {
+  const known = readKnownClusters(process.env).machines;
   const refusals = new Map<string, string>();
   const names = logins.map(({ address }) => address.text);
   const progress = new MachineProgress(context, names, "checking");
@@ -61,14 +63,15 @@ export async function surveyMachines(
     const all = [...logins, ...(existing?.witness ? [existing.witness] : [])];
     const examined = (await Promise.all(all.map(examine))).flat();
     const named = examined.filter(({ login }) => names.includes(login));
-    const cluster = existing ?? (await findCluster(context, named));
+    const cluster = existing ?? (await findCluster(context, named, known));
     const members = examined.filter((one) => nodeOf(one, cluster?.facts) !== undefined);
     const witnesses = members.filter((one) => !named.includes(one));
-    const checked = checkMachines(named, cluster?.facts, witnesses);
+    const checked = checkMachines(named, cluster?.facts, known, witnesses);
     for (const [login, reason] of checked.refusals) refuse(login, reason);
     const usable = (): readonly Prober[] => named.filter(({ login }) => !refusals.has(login));
     const newcomers = usable().filter((one) => !members.includes(one));
-    const { probes, failures } = await probePorts(newcomers, members, cluster?.facts);
+    const senders = members.filter(({ login }) => !refusals.has(login));
+    const { probes, failures } = await probePorts(newcomers, senders, cluster?.facts);
     for (const { address, reason } of failures) refuse(address.text, reason);
     for (const { login } of usable()) progress.set(login, "examined", "done");
     return { machines: usable(), cluster, probes, refusals, warnings: checked.warnings };
@@ -77,24 +80,21 @@ export async function surveyMachines(
   }
 }
 
-/**
- * Only the first machine counts, so that a stray manager does not draw the others into its cluster.
- */
+/** Asks only managers that may be meant: another cluster need not even have a quorum. */
 async function findCluster(
   { signal }: CliContext,
   machines: readonly Prober[],
+  known: KnownLogins,
 ): Promise<Cluster | undefined> {
-  const [first] = machines;
-  if (first?.facts.membership?.state !== "active") return undefined;
+  const isFirstMember = machines[0]?.facts.membership?.state === "active";
   for (const { login, machine, facts } of machines) {
-    if (facts.membership?.isManager !== true) continue;
+    const { isManager = false, nodeId = "" } = facts.membership ?? {};
+    if (!isManager || !(isFirstMember || Object.hasOwn(known, nodeId))) continue;
     const found = await readCluster(machine.api, signal).catch((error: unknown) => {
       if (!(error instanceof CliError) || error.exitCode === EXIT.interrupted) throw error;
       throw new CliError(error.exitCode, `${login}: cannot read its cluster: ${error.message}`);
     });
-    if (nodeOf(first, found) === undefined) continue;
-    const known = readKnownClusters(process.env).machines;
-    return mayExtend(found, machines, known) ? { api: machine.api, facts: found } : undefined;
+    if (isMeant(found, machines, known)) return { api: machine.api, facts: found };
   }
   return undefined;
 }

@@ -25,7 +25,10 @@ export interface ClusterFacts {
   /** HOST:PORT of each manager that is reachable. */
   readonly managerAddresses: readonly string[];
   readonly hasServices: boolean;
-  readonly isEncrypted: boolean;
+  readonly encryptsByDefault: boolean;
+  readonly hasEncryptedNetwork: boolean;
+  /** The names of the overlays that are not encrypted, and have not asked for that. */
+  readonly plainNetworks: readonly string[];
   readonly dataPathPort: number;
   /** Of its overlay networks. */
   readonly subnets: readonly IpNetwork[];
