@@ -5,7 +5,7 @@ import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { isHeld, servedSpec } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
+import { compareTaskStates, isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { isHeldBack } from "./canary.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
@@ -15,7 +15,8 @@ import { hasUpdateEnded } from "./history.ts";
 import { desire, removals } from "./orchestrator-actions.ts";
 import { allTasks, isIncoming, noNodeFor, planOutgoing } from "./outgoing.ts";
 import type { Slot, Touched } from "./service-view.ts";
-import { planSlot } from "./slot-plan.ts";
+import { planSlot, planStart } from "./slot-plan.ts";
+import { holderFor } from "./slot-successor.ts";
 import { planUpdate } from "./update.ts";
 import { putService, withStatus } from "./update-status.ts";
 
@@ -121,6 +122,20 @@ function awaitsNode(task: Task): boolean {
   return isWanted(task) && compareTaskStates(task.status.state, "assigned") < 0;
 }
 
+/**
+ * A paused node keeps what it has, and holds up no update. A task that waits there is withdrawn
+ * while the one before it runs on, and starts if that one is ending.
+ */
+function planPaused(plan: Plan, service: Service, slot: Slot): void {
+  const isSpare = (task: Task): boolean =>
+    awaitsNode(task) || holderFor(task, slot.tasks) !== undefined;
+  plan.act(...removals(slot.tasks.filter(isSpare)));
+  for (const task of slot.tasks) {
+    const isHeldThere = task.desiredState === "ready" && isOnNode(task) && !isSpare(task);
+    if (isHeldThere) planStart(plan, service, slot, task, "running");
+  }
+}
+
 function planNode(plan: Plan, service: Service, nodeId: string): void {
   const node = plan.context.nodes.get(nodeId);
   const slot = plan.view.slots.get(nodeId);
@@ -130,10 +145,8 @@ function planNode(plan: Plan, service: Service, nodeId: string): void {
       if (isWanted(task)) plan.act(desire(task, node === undefined ? "remove" : "shutdown"));
     }
   }
-  if (part === "paused" && node?.spec.Availability === "pause") {
-    // These tasks would hold up an update. The node gets new ones once it is active again.
-    plan.act(...removals(slot?.tasks.filter(awaitsNode) ?? []));
-  }
+  if (part === "paused" && node?.spec.Availability === "pause" && slot !== undefined)
+    planPaused(plan, service, slot);
   if (part !== "full") return;
   if (slot !== undefined) planSlot(plan, service, slot, "running");
   if (!slot?.occupied) plan.fill(serviceForTask(plan, service), nodeId, "running");

@@ -68,7 +68,7 @@ export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): 
 }
 
 /** For a task that has not ended, and whose node may keep it. */
-function planStart(plan: Plan, service: Service, slot: Slot, task: Task, goal: Goal): void {
+export function planStart(plan: Plan, service: Service, slot: Slot, task: Task, goal: Goal): void {
   if (wouldRunTwice(plan, service, slot, task)) {
     plan.act(desire(task, "remove"));
     return;
