@@ -141,3 +141,35 @@ test("a global update passes over a node that is paused while its old task stops
   expect(cluster.news).toEqual([]);
   expect(verdictOf(cluster)).toMatchObject({ state: "well", ready: 1 });
 });
+
+describe("a global service", () => {
+  async function everywhere() {
+    const cluster = await ProblemCluster.withManagers();
+    const TaskTemplate = { ContainerSpec: { Image: "app" } };
+    await cluster.add("web", { Mode: { Global: {} }, TaskTemplate });
+    return cluster;
+  }
+
+  test.each([
+    ["its old task stops", (machine) => Object.assign(machine, { stopMs: 8_000 })],
+    ["its new task pulls", (machine) => Object.assign(machine, { prepare: never })],
+  ])("ends its update if a node is paused while %s", async (_, slowDown) => {
+    const cluster = await everywhere();
+    slowDown(cluster.machine("a"));
+    await cluster.restart("web");
+    await cluster.run(3);
+    await cluster.setAvailability("a", "pause");
+    await cluster.run(60);
+    expect(cluster.news).toEqual([]);
+    expect(verdictOf(cluster)).toMatchObject({ state: "well", ready: 4 });
+  });
+
+  test("is healthy for those that wait for it, although one node is down", async () => {
+    const cluster = await everywhere();
+    await cluster.setState("d", "down");
+    await cluster.run(30);
+    await cluster.createAfter("app", "web");
+    await cluster.run(10);
+    expect(cluster.tasks("app").map(({ status }) => status.state)).toEqual(["running"]);
+  });
+});

@@ -9,6 +9,7 @@ import { type DutyOptions, runDuty } from "../../store/duty.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { updateInParts } from "../../store/update-in-parts.ts";
+import { countsDifferently } from "../problems/verdicts.ts";
 import { reasonToWait } from "./start-order.ts";
 import { chainOf, type Judgement, judgeHold } from "./update-order.ts";
 
@@ -28,7 +29,7 @@ export function releaseWaitingServices(options: DutyOptions, signal: AbortSignal
     },
     apply: ({ table, before, after }) => {
       if (table === "task") return awaited.has(nameKey((after ?? before).serviceName));
-      if (table === "node") return awaited.size > 0 && before?.status.state === "down";
+      if (table === "node") return awaited.size > 0 && countsDifferently(before, after);
       if (table !== "service") return false;
       if (after === undefined) waiting.delete(before.id);
       else put(after);

@@ -9,6 +9,7 @@ import { rangeOf, wantedReplicas } from "../../../shared/domain/replica-range.ts
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { Dependency, StartCondition } from "../../../shared/domain/start-condition.ts";
 import { isWanted, type TaskState } from "../../../shared/domain/task-state.ts";
+import { participation } from "../../orchestrator/global.ts";
 import { placeOf } from "../../orchestrator/hold.ts";
 import { isSkipped } from "../../orchestrator/one-shot.ts";
 import { isJob, modeOf, replicasOf } from "../../orchestrator/policy.ts";
@@ -49,6 +50,12 @@ export function isMetBy(
     (task) => meets(task, service, condition) && isStillSo(tx, task, condition) && counts(task),
   );
   const places = new Set(meeting.map(placeOf));
+  if (modeOf(service.spec) === "global" && condition !== "completed") {
+    // No other task stands in for one on a node that is down or paused.
+    const isOwed = (task: Task): boolean =>
+      isWanted(task) && participation(tx.get("node", task.nodeId), service) === "full";
+    return places.size > 0 && tasks.filter(isOwed).every((task) => places.has(placeOf(task)));
+  }
   const current = new Set(tasks.filter(isWanted).map(placeOf));
   return places.size >= Math.max(1, neededOf(service, condition, current.size));
 }
