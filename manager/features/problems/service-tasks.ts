@@ -18,6 +18,7 @@ import {
 } from "../../../shared/util/ids.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
+import { PullRestarts } from "./pull-restarts.ts";
 import {
   afterRun,
   type Failure,
@@ -51,6 +52,7 @@ export class ServiceTasks {
   readonly streaks: Map<string, Streak> = new Map();
   /** The newest wanted task of each slot that has a streak. */
   readonly successors: Map<string, Task> = new Map();
+  readonly pulls: PullRestarts = new PullRestarts();
   lastFailure: Failure | undefined;
   /** It is computed on demand, and a change of a task drops it. */
   backlog: Backlog | undefined;

@@ -100,6 +100,28 @@ describe("a start that does not advance", () => {
     ]);
   });
 
+  test("is a problem once a pull has started over for the third time", async () => {
+    const { cluster, machine } = await withMachine();
+    let tell: (text: string) => void;
+    machine.prepare = ({ onProgress }) => {
+      tell = onProgress;
+      return never();
+    };
+    await cluster.add("web", on("d"));
+    const attempt = async () => {
+      for (const done of [1, 2, 3]) {
+        tell(`pulling image: ${done}/9 MB`);
+        await cluster.run(50);
+      }
+    };
+    for (const _ of [1, 2, 3]) await attempt();
+    expect(cluster.news).toEqual([]);
+    await attempt();
+    expect(cluster.problems()).toMatchObject([
+      { cause: "The pull of its image starts over again and again on host-d." },
+    ]);
+  });
+
   test.each([
     ["its spec", { StartPeriod: 300 * SECOND_NS }, {}],
     ["its image", undefined, { startPeriodMs: 300_000 }],

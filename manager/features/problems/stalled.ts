@@ -39,6 +39,7 @@ export function stalledTrouble(scene: ServiceScene): Trouble | undefined {
   );
   const watched = [...gaps.slice(0, MAX_WATCHED), ...incoming.slice(0, MAX_WATCHED)];
   tasks.mostReady = isShort(replicas) ? Math.max(tasks.mostReady, replicas.ready) : 0;
+  tasks.pulls.keepOnly(tasks.absent);
   if (awaitsProgress(scene)) return undefined;
   const [stalled] = watched.flatMap((gap) => {
     const task = tx.get("task", gap.task.id as TaskId);
@@ -79,6 +80,7 @@ function isExplained(scene: ServiceScene, task: Task): boolean {
 /** The text changes whenever something advances that the task waits for. */
 function progressOf(scene: ServiceScene, task: Task): string {
   const { err } = task.status;
+  if (scene.tasks.pulls.startsOver(task)) return "starts over";
   if (err?.startsWith(PULLING)) return err;
   const progress = task.nodeId === "" ? moveOf(scene, task)?.progress : undefined;
   if (progress !== undefined) return `${progress.versionIndex} ${progress.bytesDone}`;
@@ -111,8 +113,11 @@ function declaredMs({ tx }: ServiceScene, task: Task, followsStop: boolean): num
 function troubleOf(scene: ServiceScene, gap: Gap, task: Task): Trouble {
   const { tx, service } = scene;
   const { state, err } = task.status;
-  const reason =
-    service.waitsFor === undefined ? describeGap(gap, nodesIn(tx)) : `it ${service.waitsFor}`;
+  const nodeOf = nodesIn(tx);
+  const own = scene.tasks.pulls.startsOver(task)
+    ? `the pull of its image starts over again and again on ${nodeOf(task.nodeId)?.name}`
+    : describeGap(gap, nodeOf);
+  const reason = service.waitsFor === undefined ? own : `it ${service.waitsFor}`;
   const hasProcess = state === "starting" && (err === undefined || isNotListening(err));
   return {
     kind: "missing-replicas",

@@ -81,6 +81,8 @@ describe("a shortfall", () => {
     };
     expect([at(0, 0), at(10, 10), at(20, 20), at(100, 0), at(151, 0)]).toEqual([0, 0, 0, 0, 1]);
     expect([at(160, 10), at(280, 20), at(410, 20), at(411, 20)]).toEqual([0, 0, 0, 1]);
+    expect([at(420, 0), at(430, 10), at(440, 0), at(450, 10)]).toEqual([1, 0, 0, 0]);
+    expect([at(460, 0), at(570, 10), at(590, 0)]).toEqual([0, 0, 1]);
   });
 });
 

@@ -78,6 +78,8 @@ interface Wait {
   last: readonly string[];
   dueMs: number;
   wasAway?: boolean;
+  /** How often each task's pull has begun again. */
+  restarts?: Record<string, number>;
 }
 
 export class VerdictWitness {
@@ -187,13 +189,16 @@ function stepsOf(tx: Tx, service: Service, { tasks, ready }: Shortfall): Map<str
 
 /**
  * A pull begins again when its agent restarts. Its fall to an amount that it has had is no
- * progress, but it advances from there.
+ * progress, but it advances from there, unless that happens again and again.
  */
-function forgetBrokenPulls({ steps: known, last }: Wait, steps: readonly string[]): void {
+function forgetBrokenPulls(wait: Wait, steps: readonly string[]): void {
+  const { steps: known, last } = wait;
   for (const step of steps.filter((one) => one.includes(PULLING) && !last.includes(one))) {
     const ofTask = step.slice(0, step.indexOf(PULLING) + PULLING.length);
     const earlier = [...known].filter((key) => key.includes(` ${ofTask}`));
     if (!earlier.some((key) => key.endsWith(step))) continue;
+    wait.restarts = { ...wait.restarts, [ofTask]: (wait.restarts?.[ofTask] ?? 0) + 1 };
+    if (wait.restarts[ofTask] > 3) continue;
     for (const key of earlier) if (!key.endsWith(step)) known.delete(key);
   }
 }
