@@ -11,6 +11,7 @@ import { disks } from "../features/problems/disks/capability.ts";
 import { engineCheck } from "../features/problems/engine-check/capability.ts";
 import { mountCheck } from "../features/problems/mount-check/capability.ts";
 import { edge } from "../features/sites/capability.ts";
+import { floatingAddresses } from "../features/sites/floating/capability.ts";
 import { volumeBackups } from "../features/volume-backups/capability.ts";
 import { snapshotFiller } from "../features/volume-backups/restore-driver.ts";
 import { volumeTransfers } from "../features/volumes/capability.ts";
@@ -40,6 +41,7 @@ export function listCapabilities(
     volumeTransfers({ snapshot: snapshotFiller }),
     volumeBackups,
     edge,
+    floatingAddresses,
     takenOverPorts(migration),
   ];
 }

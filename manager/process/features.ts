@@ -20,6 +20,7 @@ import { SECRET_ROLLOUTS } from "../features/secret-rollouts/feature.ts";
 import { SETTINGS } from "../features/settings/feature.ts";
 import { CERTIFICATES } from "../features/sites/certificates/feature.ts";
 import { SITES } from "../features/sites/feature.ts";
+import { FLOATING_ADDRESSES } from "../features/sites/floating/feature.ts";
 import { STACKS } from "../features/stacks/feature.ts";
 import { START_ORDER } from "../features/start-order/feature.ts";
 import { VOLUME_BACKUPS } from "../features/volume-backups/feature.ts";
@@ -43,6 +44,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   ADDRESSES,
   SITES,
   CERTIFICATES,
+  FLOATING_ADDRESSES,
   API_SOCKETS,
   DEVICES,
   CRON,

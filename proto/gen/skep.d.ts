@@ -4215,6 +4215,8 @@ export namespace skep {
 
             httpTrust?: (skep.v1.HttpTrust.$Properties|null);
 
+            floatingAddresses: skep.v1.FloatingAddress.$Properties[];
+
             static create(properties: skep.v1.Cluster.$Shape): skep.v1.Cluster & skep.v1.Cluster.$Shape;
             static create(properties?: skep.v1.Cluster.$Properties): skep.v1.Cluster;
 
@@ -4272,6 +4274,8 @@ export namespace skep {
                 restored?: (skep.v1.ClusterRestore.$Properties|null);
 
                 httpTrust?: (skep.v1.HttpTrust.$Properties|null);
+
+                floatingAddresses?: (skep.v1.FloatingAddress.$Properties[]|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -4359,6 +4363,57 @@ export namespace skep {
             }
 
             type $Shape = skep.v1.ClusterRestore.$Properties;
+        }
+
+        interface IFloatingAddress extends skep.v1.FloatingAddress.$Properties {
+        }
+
+        class FloatingAddress {
+
+            constructor(properties?: skep.v1.FloatingAddress.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            address: string;
+
+            prefix: number;
+
+            routerId: number;
+
+            device: string;
+
+            byScript: boolean;
+
+            static create(properties: skep.v1.FloatingAddress.$Shape): skep.v1.FloatingAddress & skep.v1.FloatingAddress.$Shape;
+            static create(properties?: skep.v1.FloatingAddress.$Properties): skep.v1.FloatingAddress;
+
+            static encode(message: skep.v1.FloatingAddress.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FloatingAddress & skep.v1.FloatingAddress.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace FloatingAddress {
+
+            interface $Properties {
+
+                address?: (string|null);
+
+                prefix?: (number|null);
+
+                routerId?: (number|null);
+
+                device?: (string|null);
+
+                byScript?: (boolean|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.FloatingAddress.$Properties;
         }
 
         interface IReceiver extends skep.v1.Receiver.$Properties {

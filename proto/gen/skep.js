@@ -14213,6 +14213,7 @@ export const skep = $root.skep = (() => {
                 this.removedNodes = [];
                 this.networkKeys = [];
                 this.uiTokens = [];
+                this.floatingAddresses = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -14260,6 +14261,8 @@ export const skep = $root.skep = (() => {
             Cluster.prototype.restored = null;
 
             Cluster.prototype.httpTrust = null;
+
+            Cluster.prototype.floatingAddresses = $util.emptyArray;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
@@ -14327,6 +14330,9 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ClusterRestore.encode(message.restored, writer.uint32(/* id 48, wireType 2 =*/386).fork(), _depth + 1).ldelim();
                 if (message.httpTrust != null && $Object.hasOwnProperty.call(message, "httpTrust"))
                     $root.skep.v1.HttpTrust.encode(message.httpTrust, writer.uint32(/* id 60, wireType 2 =*/482).fork(), _depth + 1).ldelim();
+                if (message.floatingAddresses != null && message.floatingAddresses.length)
+                    for (let i = 0; i < message.floatingAddresses.length; ++i)
+                        $root.skep.v1.FloatingAddress.encode(message.floatingAddresses[i], writer.uint32(/* id 70, wireType 2 =*/562).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14525,6 +14531,14 @@ export const skep = $root.skep = (() => {
                             message.httpTrust = $root.skep.v1.HttpTrust.decode(reader, reader.size(), $undefined, _depth + 1, message.httpTrust);
                             continue;
                         }
+                    case 70: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.floatingAddresses && message.floatingAddresses.length))
+                                message.floatingAddresses = [];
+                            message.floatingAddresses.push($root.skep.v1.FloatingAddress.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -14648,6 +14662,15 @@ export const skep = $root.skep = (() => {
                     let error = $root.skep.v1.HttpTrust.verify(message.httpTrust, _depth + 1);
                     if (error)
                         return "httpTrust." + error;
+                }
+                if (message.floatingAddresses != null && $Object.hasOwnProperty.call(message, "floatingAddresses")) {
+                    if (!$Array.isArray(message.floatingAddresses))
+                        return "floatingAddresses: array expected";
+                    for (let i = 0; i < message.floatingAddresses.length; ++i) {
+                        let error = $root.skep.v1.FloatingAddress.verify(message.floatingAddresses[i], _depth + 1);
+                        if (error)
+                            return "floatingAddresses." + error;
+                    }
                 }
                 return null;
             };
@@ -14922,6 +14945,175 @@ export const skep = $root.skep = (() => {
             };
 
             return ClusterRestore;
+        })();
+
+        v1.FloatingAddress = (function() {
+
+            const FloatingAddress = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            FloatingAddress.prototype.address = "";
+
+            FloatingAddress.prototype.prefix = 0;
+
+            FloatingAddress.prototype.routerId = 0;
+
+            FloatingAddress.prototype.device = "";
+
+            FloatingAddress.prototype.byScript = false;
+
+            FloatingAddress.create = function(properties) {
+                return new FloatingAddress(properties);
+            };
+
+            FloatingAddress.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.address);
+                if (message.prefix != null && $Object.hasOwnProperty.call(message, "prefix") && message.prefix !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.prefix);
+                if (message.routerId != null && $Object.hasOwnProperty.call(message, "routerId") && message.routerId !== 0)
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.routerId);
+                if (message.device != null && $Object.hasOwnProperty.call(message, "device") && message.device !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.device);
+                if (message.byScript != null && $Object.hasOwnProperty.call(message, "byScript") && message.byScript !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.byScript);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            FloatingAddress.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.FloatingAddress();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.address = value;
+                            else
+                                delete message.address;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.prefix = value;
+                            else
+                                delete message.prefix;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.routerId = value;
+                            else
+                                delete message.routerId;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.device = value;
+                            else
+                                delete message.device;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.byScript = value;
+                            else
+                                delete message.byScript;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            FloatingAddress.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.address != null && $Object.hasOwnProperty.call(message, "address"))
+                    if (!$util.isString(message.address))
+                        return "address: string expected";
+                if (message.prefix != null && $Object.hasOwnProperty.call(message, "prefix"))
+                    if (!$util.isInteger(message.prefix))
+                        return "prefix: integer expected";
+                if (message.routerId != null && $Object.hasOwnProperty.call(message, "routerId"))
+                    if (!$util.isInteger(message.routerId))
+                        return "routerId: integer expected";
+                if (message.device != null && $Object.hasOwnProperty.call(message, "device"))
+                    if (!$util.isString(message.device))
+                        return "device: string expected";
+                if (message.byScript != null && $Object.hasOwnProperty.call(message, "byScript"))
+                    if (typeof message.byScript !== "boolean")
+                        return "byScript: boolean expected";
+                return null;
+            };
+
+            FloatingAddress.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.FloatingAddress";
+            };
+
+            return FloatingAddress;
         })();
 
         v1.Receiver = (function() {

@@ -25,6 +25,7 @@ export type {
   CopySize,
   Deploy,
   Endpoint,
+  FloatingAddress,
   FoundVolume,
   GenericResource,
   GoodBackup,

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, beforeEach, describe } from "vitest";
 import { certificates } from "../features/sites/certificates.ts";
 import { deploys } from "../features/sites/deploys.ts";
+import { floating } from "../features/sites/floating.ts";
 import { notReady } from "../features/sites/not-ready.ts";
 import { oneHost } from "../features/sites/one-host.ts";
 import { proxies } from "../features/sites/proxies.ts";
@@ -46,3 +47,4 @@ describe.skipIf(unavailable(...HOSTS_NEED, "openssl"))("https:", () => {
 });
 
 describe.skipIf(unavailable(...HOSTS_NEED))("https:", oneHost);
+describe.skipIf(unavailable(...HOSTS_NEED))("https:", floating);

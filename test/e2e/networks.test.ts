@@ -292,7 +292,14 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
   });
 
   test("an unrelated task reaches only the published port at an ingress address", async () => {
-    const store = ["--name", "store", "-p", "8102:8080", "-p", "mode=host,published=8103,target=9000"];
+    const store = [
+      "--name",
+      "store",
+      "-p",
+      "8102:8080",
+      "-p",
+      "mode=host,published=8103,target=9000",
+    ];
     store.push("--constraint", `node.hostname==${hosts.first.name}`, "--stop-signal", "SIGKILL");
     const serve = "httpd -p 9000 -h /www && exec httpd -f -p 8080 -h /www";
     const create = ["service", "create", "--detach", "--no-resolve-image", "--quiet"];
@@ -300,7 +307,9 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
     onTestFinished(async () => void (await swarm("service", "rm", "store")));
     await running("store", 1);
     const ofTask = ["inspect", "--format", "{{index (index .NetworksAttachments 0).Addresses 0}}"];
-    const [address] = (await swarm(...ofTask, await swarm("service", "ps", "-q", "store"))).split("/");
+    const [address] = (await swarm(...ofTask, await swarm("service", "ps", "-q", "store"))).split(
+      "/",
+    );
     /** Asks from a task on the store's host, and from one on another host. */
     const reaches = async (port: number): Promise<string> => {
       const connect = `nc -w 2 ${address} ${port} -e true && echo yes || echo no`;
@@ -308,11 +317,17 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
       return (await Promise.all(askers.map((host) => inTask(host, "web", connect)))).join();
     };
     const comesTo = (port: number, answers: string): Promise<boolean> =>
-      eventually(`port ${port}: ${answers}`, BOUND_MS, async () => (await reaches(port)) === answers);
+      eventually(
+        `port ${port}: ${answers}`,
+        BOUND_MS,
+        async () => (await reaches(port)) === answers,
+      );
     await comesTo(8080, "yes,yes");
     expect(await reaches(9000)).toBe("no,no");
     const hostPort = `http://${hosts.first.address}:8103/`;
-    expect(await hosts.client.run("curl", "-s", ...LONG_TIMEOUT, hostPort)).toMatchObject({ code: 0 });
+    expect(await hosts.client.run("curl", "-s", ...LONG_TIMEOUT, hostPort)).toMatchObject({
+      code: 0,
+    });
     await hosts.first.skepOk("network", "ingress", "open");
     await comesTo(9000, "yes,yes");
     await hosts.first.skepOk("network", "ingress", "closed");

@@ -7,6 +7,7 @@ import { plainLine } from "../../../shared/util/plain-text.ts";
 import { type CliContext, warn, withOutput } from "../../context.ts";
 import { type OutputOptions, renderRows } from "../../output.ts";
 import { registerCertificates } from "./certificates.ts";
+import { registerAddresses } from "./floating/command.ts";
 import { registerPassword } from "./password.ts";
 import { registerTrust } from "./trust.ts";
 
@@ -64,6 +65,7 @@ export function registerHttp(program: Command, context: CliContext): void {
   registerTrust(http, context);
   registerPassword(http, context);
   registerCertificates(http, context);
+  registerAddresses(http, context);
 }
 
 function routeRow(route: RouteReport): Record<keyof typeof ROUTE_COLUMNS | "ID", string> {

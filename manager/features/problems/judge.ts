@@ -25,6 +25,7 @@ import {
 } from "./certificates.ts";
 import { disputeFindings } from "./disputed-volumes.ts";
 import { type Finding, serviceSubject } from "./finding.ts";
+import { floatingAddressFindings } from "./floating-addresses.ts";
 import { diskFindings } from "./full-disks.ts";
 import { type Ledger, record } from "./ledger.ts";
 import { lostNodeFindings } from "./lost-nodes.ts";
@@ -201,6 +202,7 @@ export class Judge {
     const sites = certificatesOf(tx, now, views, new Set(broken.map(({ id }) => id)));
     const findings = [
       ...edgeFindings(scene, edges, reports),
+      ...floatingAddressFindings(scene),
       ...siteCertificateFindings(scene, sites),
       ...clusterCertificateFindings(scene, nodes, validityOf),
       ...disputeFindings(scene),

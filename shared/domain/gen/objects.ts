@@ -343,6 +343,7 @@ export interface Cluster {
   readonly localCa?: LocalCa;
   readonly restored?: ClusterRestore;
   readonly httpTrust?: HttpTrust;
+  readonly floatingAddresses?: readonly FloatingAddress[];
 }
 
 export function encodeCluster(value: Cluster): skep.v1.Cluster.$Properties {
@@ -369,6 +370,7 @@ export function encodeCluster(value: Cluster): skep.v1.Cluster.$Properties {
   if (value.localCa !== undefined) wire.localCa = encodeLocalCa(value.localCa);
   if (value.restored !== undefined) wire.restored = encodeClusterRestore(value.restored);
   if (value.httpTrust !== undefined) wire.httpTrust = encodeHttpTrust(value.httpTrust);
+  if (value.floatingAddresses !== undefined) wire.floatingAddresses = value.floatingAddresses.map(encodeFloatingAddress);
   return wire;
 }
 
@@ -396,6 +398,7 @@ export function decodeCluster(wire: skep.v1.Cluster.$Properties): Cluster {
   if (wire.localCa) value.localCa = decodeLocalCa(wire.localCa);
   if (wire.restored) value.restored = decodeClusterRestore(wire.restored);
   if (wire.httpTrust) value.httpTrust = decodeHttpTrust(wire.httpTrust);
+  if (wire.floatingAddresses?.length) value.floatingAddresses = decodeList(wire.floatingAddresses, decodeFloatingAddress);
   return value;
 }
 
@@ -1914,6 +1917,41 @@ export function decodeHttpTrust(wire: skep.v1.HttpTrust.$Properties): HttpTrust 
     header: wire.header ?? "",
     proxyProtocol: wire.proxyProtocol ?? false,
   };
+  return value;
+}
+
+/** An address that the edges keep on one of them. */
+export interface FloatingAddress {
+  /** bare */
+  readonly address: string;
+  readonly prefix: number;
+  /** tells its VRRP advertisements from those of the other addresses */
+  readonly routerId: number;
+  /** absent: the one whose network contains the address */
+  readonly device?: string;
+  /** the operator's script has a cloud route it to its holder */
+  readonly byScript?: boolean;
+}
+
+export function encodeFloatingAddress(value: FloatingAddress): skep.v1.FloatingAddress.$Properties {
+  const wire: skep.v1.FloatingAddress.$Properties = {
+    address: value.address,
+    prefix: value.prefix,
+    routerId: value.routerId,
+  };
+  if (value.device !== undefined) wire.device = value.device;
+  if (value.byScript !== undefined) wire.byScript = value.byScript;
+  return wire;
+}
+
+export function decodeFloatingAddress(wire: skep.v1.FloatingAddress.$Properties): FloatingAddress {
+  const value: Draft<FloatingAddress> = {
+    address: wire.address ?? "",
+    prefix: wire.prefix ?? 0,
+    routerId: wire.routerId ?? 0,
+  };
+  if (wire.device) value.device = wire.device;
+  if (wire.byScript) value.byScript = wire.byScript;
   return value;
 }
 

@@ -47,6 +47,8 @@ export const HTTPS_PORT = 443;
 
 /** Every edge answers this path itself, on both ports and for any host. */
 export const HEALTH_PATH = "/.skep/health";
+/** The answer of an edge that serves has this sentence. */
+export const HEALTHY_TEXT = "This edge serves.";
 /** A connection to this address of the edge's own machine never needs a PROXY header. */
 export const LOCAL_CHECK_ADDRESS = "127.0.0.80";
 

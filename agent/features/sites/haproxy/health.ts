@@ -1,5 +1,5 @@
 /** Writes the rules of the health path, which a load balancer asks without a host name. */
-import { HEALTH_PATH } from "../../../../shared/features/sites/route.ts";
+import { HEALTH_PATH, HEALTHY_TEXT } from "../../../../shared/features/sites/route.ts";
 import type { Frame } from "./configuration.ts";
 import { answer, rules, SETTING, setting } from "./terms.ts";
 
@@ -17,7 +17,7 @@ export function healthRules({ ports, openPorts }: Frame): string {
     "http-request track-sc1 int(1) table health if health",
     `${answer(503, "Service Unavailable", "This edge is about to stop.")} if health ${isLeaving}`,
     openPorts.includes(ports.https)
-      ? `${answer(200, "OK", "This edge serves.")} if health`
+      ? `${answer(200, "OK", HEALTHY_TEXT)} if health`
       : `${answer(503, "Service Unavailable", "This edge lacks its HTTPS port.")} if health`,
   );
 }

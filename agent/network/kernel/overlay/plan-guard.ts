@@ -104,7 +104,11 @@ function chainsOf(overlays: readonly OverlayPlan[]): ReadonlyMap<CommandText, Nf
     to_nodes: {
       rules: eachFamily(({ nft, suffix }) => cmd`${nft} daddr @nodes_${suffix} goto passing`),
     },
-    through: baseChain(cmd`filter hook forward priority -5`, [cmd`${vxlan} goto to_nodes`]),
+    through: baseChain(cmd`filter hook forward priority -5`, [
+      cmd`${vxlan} goto to_nodes`,
+      // With VRRP in an edge's name, a container could take the floating addresses from the others.
+      cmd`meta l4proto 112 goto to_nodes`,
+    ]),
     posing: {
       rules: eachFamily(({ nft, suffix }) => cmd`${ours} ${nft} daddr @nodes_${suffix} drop`),
     },

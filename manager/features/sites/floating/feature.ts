@@ -1,0 +1,35 @@
+/** Tells the edges which addresses to keep on one of them: see agent/features/sites/floating. */
+import { acting, asking } from "../../../api/ask-leader.ts";
+import type { ManagerFeature } from "../../../api/feature.ts";
+import { addAddress, listAddresses, removeAddress } from "./actions.ts";
+import { startAddresses } from "./addresses-loop.ts";
+
+export const FLOATING_ADDRESSES: ManagerFeature = {
+  actingDuty: startAddresses,
+  routes: [
+    {
+      method: "GET",
+      path: "/skep/v1/http/addresses",
+      handler: asking("list-floating-addresses"),
+      page: "read-only",
+      about: "Lists the floating addresses and the edges that hold them (`skep http address ls`).",
+    },
+    {
+      method: "POST",
+      path: "/skep/v1/http/addresses",
+      handler: acting("add-floating-address"),
+      about: "Adds a floating address, or replaces its settings (`skep http address add`).",
+    },
+    {
+      method: "DELETE",
+      path: "/skep/v1/http/addresses/:id",
+      handler: asking("remove-floating-address"),
+      about: "Removes a floating address (`skep http address rm`).",
+    },
+  ],
+  clusterActions: {
+    "list-floating-addresses": listAddresses,
+    "add-floating-address": addAddress,
+    "remove-floating-address": removeAddress,
+  },
+};

@@ -1,0 +1,148 @@
+/** A floating address outlasts its edge, on three managers of their own. Only in the long form. */
+import { setTimeout as pause } from "node:timers/promises";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { type Host, type Hosts, startHosts } from "../../lib/hosts.ts";
+import { LONG } from "../../lib/later.ts";
+import { loadSiteImage, SITE_IMAGE } from "../../lib/site/image.ts";
+import { eventually } from "../../lib/wait.ts";
+
+const SITE = "shop.example.com";
+const [ADDRESS, ADDRESS6] = ["203.0.113.50", "2001:db8:1::50"];
+const BOUND_MS = 90_000;
+/** The site counts as back when this many requests in a row have succeeded. */
+const STEADY = 12;
+
+export function floating(): void {
+  describe("a floating address", LONG, () => {
+    let hosts: Hosts;
+
+    beforeAll(async () => {
+      hosts = await startHosts({ count: 3, managers: 3 });
+      await Promise.all([loadSiteImage(hosts.nodes), hosts.init()]);
+      const create = ["service", "create", "--detach", "--no-resolve-image", "--name", "shop"];
+      const site = ["--mode", "global", "--label", `skep.http=${SITE}:8080`];
+      await hosts.first.dockerOk(...create, ...site, SITE_IMAGE);
+      await hosts.first.skepOk("http", "address", "add", `${ADDRESS}/24`);
+      await hosts.first.skepOk("http", "address", "add", `${ADDRESS6}/64`);
+    }, 600_000);
+    beforeEach(({ onTestFailed }) => onTestFailed(() => console.error(hosts.words())));
+    afterAll(() => hosts?.stop());
+
+    /** One new request, which fails unless it is answered within two seconds. */
+    const answers = async (address = ADDRESS): Promise<boolean> => {
+      const via = ["--resolve", `${SITE}:443:${address}`, `https://${SITE}/`];
+      const flags = ["--silent", "--fail", "--insecure", "--max-time", "2"];
+      return (await hosts.outsider.run("curl", ...flags, ...via)).code === 0;
+    };
+    const served = (): Promise<boolean> =>
+      eventually("both addresses answer", BOUND_MS, async () =>
+        (await Promise.all([answers(), answers(`[${ADDRESS6}]`)])).every(Boolean),
+      );
+    const holds = async ({ station }: Host): Promise<boolean> =>
+      (await station.runOk("ip", "addr", "show", "to", ADDRESS)) !== "";
+    const holderAmong = (among: readonly Host[]): Promise<Host> =>
+      eventually("one edge holds the address", BOUND_MS, async () => {
+        const all = await Promise.all(among.map(holds));
+        return all.filter(Boolean).length === 1 && among[all.indexOf(true)];
+      });
+    const besides = (host: Host): Host[] => hosts.nodes.filter((one) => one !== host);
+    const allReady = (asked: Host): Promise<boolean> =>
+      eventually("one edge holds each address, and two stand by", BOUND_MS, async () => {
+        const format = ["--format", "{{.Holder}}/{{.Standby}}/{{.Problem}}"];
+        const listed = await asked.skepOk("http", "address", "ls", ...format);
+        return /^(host-\d\/host-\d, host-\d\/\n?){2}$/.test(listed);
+      });
+
+    /** Starts five requests a second, and returns from the first failed one to the last, in ms. */
+    async function outageOf(change: () => Promise<unknown>): Promise<number> {
+      const tries: { atMs: number; isOk?: boolean }[] = [];
+      const firstAfter = { at: Number.POSITIVE_INFINITY };
+      const changed = change().finally(() => {
+        firstAfter.at = tries.length;
+      });
+      const beganMs = performance.now();
+      const isSteady = (): boolean => {
+        const open = tries.findIndex(({ isOk }) => isOk === undefined);
+        const last = tries.slice(firstAfter.at, open === -1 ? undefined : open).slice(-STEADY);
+        return last.length === STEADY && last.every(({ isOk }) => isOk);
+      };
+      const sendAll = async (): Promise<void> => {
+        while (!isSteady()) {
+          expect(performance.now() - beganMs, "the site is back").toBeLessThan(BOUND_MS);
+          const one = { atMs: performance.now() };
+          tries.push(one);
+          void answers().then((isOk) => Object.assign(one, { isOk }));
+          await pause(200);
+        }
+      };
+      await Promise.all([changed, sendAll()]);
+      const lastFailed = tries.findLastIndex(({ isOk }) => isOk === false);
+      const firstFailed = tries.find(({ isOk }) => isOk === false);
+      return firstFailed === undefined ? 0 : tries[lastFailed + 1].atMs - firstFailed.atMs;
+    }
+
+    test("moves when the power of its edge is cut, which is the leader too", async () => {
+      await allReady(hosts.first);
+      await served();
+      const leaders = await hosts.first.dockerOk(
+        "node",
+        "ls",
+        "--format",
+        "{{.Hostname}} {{.ManagerStatus}}",
+      );
+      const leader = hosts.nodes.find(({ name }) => leaders.includes(`${name} Leader`));
+      // An edge that is no longer drained does not take the address back.
+      for (const availability of ["drain", "active"]) {
+        for (const { name } of besides(leader)) {
+          await leader.dockerOk("node", "update", "--availability", availability, name);
+        }
+        await eventually("the leader holds the address", BOUND_MS, () => holds(leader));
+      }
+      await eventually("all tasks run", BOUND_MS, async () =>
+        (await leader.skepOk("http", "ls")).includes("3/3"),
+      );
+      expect(await holderAmong(hosts.nodes)).toBe(leader);
+      const outageMs = await outageOf(async () => leader.powerOff());
+      console.log(
+        `after the power cut, new requests failed for ${(outageMs / 1_000).toFixed(1)} s`,
+      );
+      await served();
+      const next = await holderAmong(besides(leader));
+      await leader.powerOn();
+      await allReady(next);
+      expect(await holderAmong(hosts.nodes)).toBe(next);
+    }, 600_000);
+
+    test("moves before a planned stop, and no request fails", async () => {
+      const first = await holderAmong(hosts.nodes);
+      const label = (...flags: string[]) => first.dockerOk("node", "update", ...flags, first.name);
+      const leaves = (host: Host) => holderAmong(besides(host));
+      expect(
+        await outageOf(() => label("--label-add", "skep.edge=off").then(() => leaves(first))),
+      ).toBe(0);
+      await label("--label-rm", "skep.edge");
+      await allReady(first);
+      const second = await holderAmong(hosts.nodes);
+      expect(await outageOf(() => second.stop().then(() => leaves(second)))).toBe(0);
+      expect(await holds(second)).toBe(false);
+      await second.start();
+      await allReady(second);
+    }, 600_000);
+
+    test("moves without a quorum, to an edge that has rebooted meanwhile", async () => {
+      const holder = await holderAmong(hosts.nodes);
+      const [rebooted, off] = besides(holder);
+      off.powerOff();
+      rebooted.powerOff();
+      await holder.crash();
+      await eventually(
+        "keepalived has ended with skepd",
+        BOUND_MS,
+        async () => !(await holds(holder)),
+      );
+      await rebooted.powerOn();
+      expect(await holderAmong([holder, rebooted])).toBe(rebooted);
+      await served();
+    }, 600_000);
+  });
+}
