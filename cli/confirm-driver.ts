@@ -7,7 +7,9 @@ export async function confirm(context: CliContext, question: string): Promise<vo
   const lines = createInterface({ input: process.stdin, terminal: false, signal: context.signal });
   context.nameCluster?.();
   context.note(`${question} [y/N] `);
-  const { value: answer } = await lines[Symbol.asyncIterator]().next();
+  // Input that has ended, as after `--sudo-password-file -`, would never tell readline so.
+  const next = process.stdin.readableEnded ? undefined : lines[Symbol.asyncIterator]().next();
+  const answer = (await next)?.value;
   lines.close();
   if (typeof answer !== "string" || !process.stdin.isTTY) context.note("\n");
   if (/^\s*y(?:es)?\s*$/i.test(answer ?? "")) return;

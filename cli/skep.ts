@@ -142,8 +142,9 @@ async function run(argv: readonly string[]): Promise<number> {
     return EXIT.ok;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
-    // Ctrl-C breaks a stream off, which needs no message.
-    if (interrupt.signal.aborted && isBrokenOff(error)) return EXIT.interrupted;
+    // Ctrl-C breaks a stream or a pause off, which needs no message.
+    const isCut = isBrokenOff(error) || (error instanceof Error && error.name === "AbortError");
+    if (interrupt.signal.aborted && isCut) return EXIT.interrupted;
     const known = asCliError(error);
     if (known === undefined) throw error;
     const name = hasColours(process.stderr) ? paint("red", "skep:") : "skep:";
