@@ -1,7 +1,6 @@
 /** `skep node retire` takes a node out of the cluster, with its services and their data kept. */
 import type { Command } from "commander";
 import { type CliContext, parsed } from "../../../context.ts";
-import { updateKnownClusters } from "../../../known-clusters.ts";
 import { retire } from "./retire-driver.ts";
 
 interface Flags {
@@ -28,17 +27,12 @@ export function registerRetire(node: Command, context: CliContext): void {
     .option("--dry-run", "Print the plan, and change nothing")
     .option("--abandon-data", "Go on although the data that the plan lists stay behind")
     .addOption(parsed("--timeout <duration>", "The longest wait for services (default: 10m)"))
-    .action(async (name: string, { yes, dryRun, abandonData, timeout }: Flags) => {
-      const id = await retire(context, name, {
+    .action((name: string, { yes, dryRun, abandonData, timeout }: Flags) =>
+      retire(context, name, {
         yes: yes === true,
         dryRun: dryRun === true,
         abandonData: abandonData === true,
         timeoutMs: timeout === undefined ? DEFAULT_TIMEOUT_MS : timeout / 1e6,
-      });
-      if (id === undefined) return;
-      await updateKnownClusters(process.env, (known) => {
-        const { [id]: _address, ...machines } = known.machines;
-        return { ...known, machines };
-      });
-    });
+      }),
+    );
 }

@@ -5,6 +5,7 @@ import { formatBytes } from "../../../../shared/util/size.ts";
 import { joinLines } from "../../../output.ts";
 import { volumesText } from "../../volume-moves/move-progress.ts";
 import { isManager, nameOf } from "../nodes.ts";
+import { isPrivate } from "../plan/network.ts";
 import { runningJobs } from "./awaited.ts";
 import { type ClusterFacts, type Holdings, hasTwin, type Rehearsal } from "./facts.ts";
 import { type LeftData, leftData } from "./left-data.ts";
@@ -70,14 +71,13 @@ export function planText(plan: Retirement, moves: readonly MoveReport[]): string
     `To retire ${escapedLine(name)}, Skep will:`,
     ...steps.map((step, at) => `  ${at + 1}. ${escapedLine(step)}`),
     ...(left.length > 0 ? ["Left behind:", ...bullets(left.map(({ text }) => text))] : []),
-    ...(edge === undefined
-      ? []
-      : [
-          escapedLine(
-            `${name} is an edge. Take ${edge.Addr} out of your sites' DNS records first.`,
-          ),
-        ]),
+    ...(edge === undefined ? [] : [escapedLine(edgeText(name, edge.Addr))]),
   ]);
+}
+
+function edgeText(name: string, address: string): string {
+  const known = isPrivate(address) ? "its public address" : address;
+  return `${name} is an edge. Take ${known} out of your sites' DNS records first.`;
 }
 
 function moveText(move: MoveReport): string {

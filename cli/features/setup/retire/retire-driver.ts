@@ -17,6 +17,7 @@ import { capital } from "../../../output.ts";
 import { followMove, MOVES_PATH, successText } from "../../volume-moves/follow-move.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
 import { awaitedAfterDrain, type Baseline, baselineOf, runningJobs } from "./awaited.ts";
+import { detourAround } from "./contexts-driver.ts";
 import { type ClusterFacts, homesOn, isFolder } from "./facts.ts";
 import type { LeftData } from "./left-data.ts";
 import { obstaclesToAsking, roleObstacles } from "./obstacles.ts";
@@ -36,14 +37,12 @@ const POLL_MS = 1_000;
 const STEADY_MS = 5_000;
 const AGAIN = "run the command again to finish";
 
-/** @returns the id of the node, if it was removed */
-export async function retire(
-  context: CliContext,
-  name: string,
-  options: RetireOptions,
-): Promise<string | undefined> {
-  const { ID } = await getNode(context, name);
-  const plan = await examine(context, ID);
+export async function retire(own: CliContext, name: string, options: RetireOptions): Promise<void> {
+  const node = await getNode(own, name);
+  own.nameCluster?.();
+  const detour = await detourAround(own, node);
+  const { context } = detour;
+  const plan = await examine(context, node.ID);
   const hostname = escapedLine(nameOf(plan.facts.node));
   const refuse = (lines: readonly string[]): void => {
     if (lines.length === 0) return;
@@ -53,16 +52,17 @@ export async function retire(
   refuse(refusalOf(plan, () => options.abandonData));
   const { moves, obstacles } = await probeMoves(context, plan.rehearsal.moves);
   refuse(refusalOf({ obstacles, left: [] }, () => true));
-  context.write(planText(plan, moves));
-  if (options.dryRun) return undefined;
+  context.write(planText(plan, moves) + detour.text);
+  if (options.dryRun) return;
   if (!options.yes) await confirm(context, `Retire ${hostname}?`);
+  await detour.begin();
   const baseline = baselineOf(plan.facts, await readProblems(context));
   await new Run(context, plan, baseline, options.timeoutMs).finish();
   context.write(
     `Retired ${hostname}. Its data are still on its disk. ` +
       "Before you use the machine for something else, run `skep leave` there.\n",
   );
-  return ID;
+  await detour.end();
 }
 
 async function examine(context: CliContext, nodeId: string): Promise<Retirement> {

@@ -1,0 +1,76 @@
+/** Keeps this computer's way to the cluster when the manager that it leads to is retired. */
+import { ApiClient, targetFrom } from "../../../api-client.ts";
+import type { ApiNode } from "../../../commands/api-types.ts";
+import { selfId } from "../../../commands/node-calls.ts";
+import { type CliContext, warn } from "../../../context.ts";
+import { contextHosts, writeContext } from "../../../docker-context.ts";
+import { asCliError } from "../../../exit.ts";
+import { readKnownClusters, updateKnownClusters } from "../../../known-clusters.ts";
+import { isManager, isReady } from "../nodes.ts";
+import { contextHostOf } from "../plan/context-name.ts";
+
+export interface Detour {
+  /** Goes to another manager than the retired one, if this computer knows one. */
+  readonly context: CliContext;
+  /** A line for the plan, or empty. */
+  readonly text: string;
+  /** Points docker's contexts at that manager. */
+  begin(): Promise<void>;
+  /** Forgets the node's ssh address. */
+  end(): Promise<void>;
+}
+
+export async function detourAround(context: CliContext, { ID }: ApiNode): Promise<Detour> {
+  const { env } = process;
+  const { machines } = readKnownClusters(env);
+  const isSelf = (await selfId(context)) === ID;
+  const login = machines[ID];
+  const hosts = [login && contextHostOf(login), isSelf && context.api().target.name];
+  const names = [...contextHosts(env)].flatMap(([name, host]) =>
+    hosts.includes(host) && host.startsWith("ssh://") ? name : [],
+  );
+  const next = isSelf || names.length > 0 ? await findManager(context, ID, machines) : undefined;
+  const lines = next
+    ? names.map((name) => `The context "${name}" will lead to ${next.login}.\n`)
+    : [];
+  return {
+    context: next && isSelf ? { ...context, api: () => next.api } : context,
+    text: lines.join(""),
+    begin: async () => {
+      for (const name of names) if (next) await writeContext(name, contextHostOf(next.login), env);
+    },
+    end: async () => {
+      await updateKnownClusters(env, ({ machines: { [ID]: _login, ...others }, ...known }) => ({
+        ...known,
+        machines: others,
+      }));
+      for (const name of next ? [] : names) {
+        const update = `docker context update ${name} --docker host=${contextHostOf("USER@HOST")}`;
+        warn(context, `the context "${name}" leads to the retired node. Name a manager: ${update}`);
+      }
+    },
+  };
+}
+
+/** Returns another manager that answers at its remembered address. */
+async function findManager(
+  context: CliContext,
+  retiredId: string,
+  logins: Readonly<Record<string, string>>,
+): Promise<{ readonly login: string; readonly api: ApiClient } | undefined> {
+  const nodes = await context.api().call<ApiNode[]>("/nodes", { signal: context.signal });
+  for (const { ID } of nodes.filter((node) => isManager(node) && isReady(node))) {
+    const login = logins[ID];
+    if (ID === retiredId || login === undefined) continue;
+    const api = new ApiClient(targetFrom(contextHostOf(login)));
+    try {
+      if ((await selfId({ ...context, api: () => api })) === ID) return { login, api };
+      warn(context, `${login} is no longer the node ${ID}`);
+    } catch (error) {
+      const known = asCliError(error);
+      if (known === undefined || context.signal.aborted) throw error;
+      warn(context, known.message);
+    }
+  }
+  return undefined;
+}
