@@ -33,6 +33,32 @@ export function troubleAfter(
   return text === undefined ? undefined : { text, isFinal: false };
 }
 
+/**
+ * Says which of the nodes that have the version already are not well. An earlier run may have
+ * stopped at one, and a second run must not take the same package to the next node. What was wrong
+ * before that run is unknown here, so a mere warning does not count.
+ */
+export function unwellAmong(
+  { problems, http }: Cluster,
+  nodes: readonly ApiNode[],
+  version: string,
+): readonly string[] {
+  return nodes.flatMap((node) => {
+    if (needsUpgrade(node, version)) return [];
+    const sickness = sicknessIn(node.Status.Message ?? "");
+    const edge = http.Edges.find(({ NodeID, State }) => NodeID === node.ID && State !== "running");
+    const problem = problems.find(
+      (one) => one.severity === "critical" && one.nodes.some(({ id }) => id === node.ID),
+    );
+    const trouble =
+      (!isReady(node) && `it is ${node.Status.State}`) ||
+      (sickness && SICKNESSES[sickness]) ||
+      (edge && `its edge does not serve: ${edge.Problem || edge.State}`) ||
+      problem?.title;
+    return trouble ? `${nameOf(node)} has Skep ${version} already, but ${trouble}.` : [];
+  });
+}
+
 function nodeTrouble(before: Cluster, node: ApiNode, version: string): string | undefined {
   if (!isReady(node)) return `${nameOf(node)} is ${node.Status.State}`;
   if (needsUpgrade(node, version)) return `it reports Skep ${versionOf(node)}, not ${version}`;

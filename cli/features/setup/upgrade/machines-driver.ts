@@ -65,6 +65,7 @@ export async function findCluster(context: CliContext, given: readonly Reached[]
   const { signal } = context;
   const enter = async (api: ApiClient): Promise<Entry> => {
     const nodes = await get<ApiNode[]>(api, "/nodes", signal);
+    if (!given.some(({ machine }) => machine.api === api)) context.nameCluster?.();
     return { api, nodes, selfId: (await readInfo(api, signal)).NodeID };
   };
   const manager = given.find(({ info }) => info.ControlAvailable);

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { verdictsOf } from "../../../api-verdict.ts";
 import { DOWN, LEADS, manager, problem, service, task, UNREACHABLE, worker } from "./testing.ts";
 import { guessAddress } from "./addresses.ts";
-import { troubleAfter } from "./health.ts";
+import { troubleAfter, unwellAmong } from "./health.ts";
 import { failureOf, installationObstacle } from "./outcome.ts";
 import { type Cluster, inOrder, managerObstacles, planText, versionObstacles } from "./plan.ts";
 import { START } from "./scripts.ts";
@@ -120,6 +120,18 @@ describe("after its upgrade, a node", () => {
     const trouble = troubleAfter(cluster(before), cluster(now), "a", "0.4.0");
     expect(trouble?.text).toEqual(words && expect.stringContaining(words));
   });
+});
+
+test("a second run does not go past a node that has the version and is not well", () => {
+  const nodes = [manager("a"), worker("b", DOWN), worker("c"), worker("d", { ...OLD, ...DOWN })];
+  const problems = [
+    { ...problem("disk", { node: "a" }), severity: "warning" as const },
+    { ...problem("engine", { node: "c" }), severity: "critical" as const },
+  ];
+  expect(unwellAmong(cluster({ nodes, problems }), nodes, "0.4.0")).toEqual([
+    "b has Skep 0.4.0 already, but it is down.",
+    "c has Skep 0.4.0 already, but a problem of the kind engine.",
+  ]);
 });
 
 describe("an address", () => {

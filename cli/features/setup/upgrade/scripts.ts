@@ -146,7 +146,7 @@ fi
 
 journal=$(journalctl -q -o cat -u ${INSTALLED.unit} --since @$began -n 200)
 echo "$journal"
-cause=$(apt_error; grep -Ei -m 2 'error|fatal|Failed with' <<< "$journal")
+cause=$(sed -n '/^Starting /,$p' <<< "$journal" | grep -Ei -m 2 'error|fatal|timed out|Failed with' || apt_error)
 say rolling-back
 [ "$(unit ActiveState)" = active ] || systemctl kill --kill-who=main --signal=KILL ${INSTALLED.unit}
 pid=$(unit MainPID)

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import type { ApiNode } from "../../../commands/api-types.ts";
@@ -18,7 +19,7 @@ import { isManager, nameOf } from "../nodes.ts";
 import { type Architecture, architectureOf } from "../packages/layout.ts";
 import { type ServerPackage, serverPackages } from "../packages/server-packages-driver.ts";
 import { get, Managers } from "./cluster-driver.ts";
-import { newProblems } from "./health.ts";
+import { newProblems, unwellAmong } from "./health.ts";
 import {
   checkGiven,
   type Entry,
@@ -28,7 +29,13 @@ import {
   withNodeMachines,
   withReached,
 } from "./machines-driver.ts";
-import { managerObstacles, needsUpgrade, planText, versionObstacles } from "./plan.ts";
+import {
+  type Cluster,
+  managerObstacles,
+  needsUpgrade,
+  planText,
+  versionObstacles,
+} from "./plan.ts";
 import { rollOut, type Target } from "./rollout-driver.ts";
 
 export interface UpgradeOptions extends LoginOptions {
@@ -52,6 +59,9 @@ interface Swarm {
   readonly Spec?: { readonly EncryptionConfig?: { readonly AutoLockManagers?: boolean } };
 }
 
+const SETTLE_MS = 20_000;
+const POLL_MS = 1_000;
+
 export function upgrade(
   context: CliContext,
   addresses: readonly MachineAddress[],
@@ -72,8 +82,13 @@ export function upgrade(
     refuse(versionObstacles(entry.nodes, version));
     const old = chosen.filter((node) => needsUpgrade(node, version));
     if (old.length === 0) {
-      const which = chosen.length === entry.nodes.length ? "All nodes" : "All other nodes";
-      return context.write(`Nothing to change. ${which} run Skep ${version}.\n`);
+      const cluster = await readSettled(
+        context,
+        new Managers(context, [entry.api]),
+        version,
+        options,
+      );
+      return endWithoutChange(context, cluster, version, options);
     }
     // A manager that is only restarting is judged later, when an earlier run's job has ended.
     refuse(managerObstacles(entry.nodes.filter(isDown)));
@@ -98,12 +113,14 @@ async function carryOut(
     .filter(isManager)
     .flatMap(({ ID }) => targets.get(ID)?.machine.api ?? []);
   const managers = new Managers(context, [...new Set([entry.api, ...others])]);
-  const cluster = await managers.read();
+  const cluster = await readSettled(context, managers, version, options);
   refuse(managerObstacles(cluster.nodes));
   const old = withoutSkipped(cluster.nodes, options.skipped).filter((one) =>
     needsUpgrade(one, version),
   );
-  if (old.length === 0) return context.write(`The nodes run Skep ${version} now.\n`);
+  if (old.length === 0) return endWithoutChange(context, cluster, version, options);
+  const unwell = unwellIn(cluster, version, options);
+  if (unwell.length > 0) refuse([...unwell, "Fix that, or go on all the same with --skip NODE."]);
   const taken = old.filter((node) => targets.has(node.ID) && !isDown(node));
   if (unusable.length > 0 && (options.yes || taken.length === 0)) {
     refuse([...unusable, "Fix that, or leave a node out with --skip NODE."]);
@@ -134,6 +151,37 @@ async function carryOut(
     warn(context, `\`skep status\` lists a new problem: ${title}`);
   }
   if (left.length > 0) throw leftOut(left, version);
+}
+
+function unwellIn(cluster: Cluster, version: string, options: UpgradeOptions): readonly string[] {
+  return unwellAmong(cluster, withoutSkipped(cluster.nodes, options.skipped), version);
+}
+
+/** Gives a node that an earlier run has just restarted the time to be well. */
+async function readSettled(
+  context: CliContext,
+  managers: Managers,
+  version: string,
+  options: UpgradeOptions,
+): Promise<Cluster> {
+  const until = context.now() + Math.min(SETTLE_MS, options.timeoutMs);
+  for (;;) {
+    const cluster = await managers.read();
+    if (unwellIn(cluster, version, options).length === 0 || context.now() >= until) return cluster;
+    await sleep(POLL_MS, undefined, { signal: context.signal });
+  }
+}
+
+function endWithoutChange(
+  context: CliContext,
+  cluster: Cluster,
+  version: string,
+  options: UpgradeOptions,
+): void {
+  const which = options.skipped.length === 0 ? "All nodes" : "All other nodes";
+  context.write(`Nothing to change. ${which} have Skep ${version}.\n`);
+  const unwell = unwellIn(cluster, version, options).map(escapedLine);
+  if (unwell.length > 0) throw new CliError(EXIT.notConverged, unwell.join("\n"));
 }
 
 function leftOut(nodes: readonly ApiNode[], version: string): CliError {
