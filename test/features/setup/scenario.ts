@@ -1,5 +1,7 @@
 import { longTests } from "../../programs/tests.ts";
 
 export const program = longTests({
-  files: ["setup", "setup-troubles", "tutorial"].map((name) => `test/e2e/${name}.test.ts`),
+  files: ["setup", "setup-troubles", "setup-upgrade", "setup-retire", "tutorial"].map(
+    (name) => `test/e2e/${name}.test.ts`,
+  ),
 });

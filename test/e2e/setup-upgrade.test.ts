@@ -1,0 +1,261 @@
+/** `skep upgrade` takes the last release's cluster to this build. See test/features/setup/README.md. */
+import { readFileSync, statSync } from "node:fs";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { INSTALLED } from "../../cli/features/setup/packages/layout.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import { expectBundledRuntime, NO, SUDO, startServers, YES } from "../features/setup/operator.ts";
+import { watchProcessLists } from "../features/setup/process-lists.ts";
+import {
+  alteredPackage,
+  containersOn,
+  installationOn,
+  installByHand,
+  joinByHand,
+  RELEASE,
+  releasedPackage,
+} from "../features/setup/released-cluster.ts";
+import { type Machine, type Machines, PASSWORD } from "../lib/hosts/machines.ts";
+import { HOSTS_NEED } from "../lib/hosts.ts";
+import { LONG } from "../lib/later.ts";
+import { unavailable } from "../lib/machine.ts";
+import { releaseUnavailable } from "../lib/release.ts";
+import { loadSiteImage, SITE_IMAGE } from "../lib/site/image.ts";
+import type { Load } from "../lib/site/visitor/loads.ts";
+import { Visitor } from "../lib/site/visitor.ts";
+import { eventually } from "../lib/wait.ts";
+
+const SITE = "shop.localhost";
+const WAIT_MS = 120_000;
+const CONFIG = '{ "hosts": ["unix:///run/skep/skep.sock"], "metrics-addr": "127.0.0.1:9444" }\n';
+/** The manager a leads, so b is the first to be upgraded. Only d's address can't be guessed. */
+const UPGRADE = "skep -H ssh://root@b upgrade root@a admin@d";
+
+const isMissing = unavailable(...HOSTS_NEED) || releaseUnavailable(RELEASE);
+
+describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () => {
+  let servers: Machines;
+  let [a, b, c, d]: Machine[] = [];
+  let released: string;
+  /** Has this build's version, but its skepd never starts. It is small, so the refusals name it. */
+  let hanging: string;
+  let visitor: Visitor;
+  let loads: Load[];
+
+  beforeAll(async () => {
+    servers = await startServers({
+      machines: [
+        ...["a", "b", "c"].map((name) => ({ name, system: "prepared" as const })),
+        { name: "d", system: "prepared", user: "admin" },
+      ],
+    });
+    const { laptop, machines, folder } = servers;
+    [a, b, c, d] = machines;
+    laptop.write("/root/password", PASSWORD, 0o600);
+    released = await releasedPackage(folder);
+    hanging = await alteredPackage(released, SKEP_VERSION, "setInterval(() => {}, 1000);");
+    await Promise.all(machines.map((machine) => installByHand(machine, released)));
+    await loadSiteImage(machines);
+    b.write(INSTALLED.config, CONFIG);
+    await a.runOk("skep", "init", "--autolock", "--advertise-addr", a.station.address);
+    for (const manager of [b, c]) await joinByHand(manager, a, "manager");
+    visitor = new Visitor(laptop.station);
+  }, 1_500_000);
+  afterAll(() => {
+    visitor?.stop();
+    servers?.stop();
+  });
+
+  const run = (flags: string) =>
+    servers.laptop.run("sh", "-c", `${UPGRADE} --sudo-password-file - ${flags} < password`);
+  const installations = () => Promise.all(servers.machines.map(installationOn));
+  const versions = (): Promise<string> =>
+    a.runOk("skep", "node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.SkepVersion}}");
+  const allRun = (version: string) =>
+    eventually(`all nodes run ${version}`, WAIT_MS, async () => {
+      const expected = ["a", "b", "c", "d"].map((name) => `${name} Ready ${version}`);
+      expect((await versions()).split("\n").toSorted()).toEqual(expected);
+      return true;
+    });
+
+  async function expectRefusal(
+    flags: string,
+    words: string | RegExp,
+    file = hanging,
+  ): Promise<void> {
+    const before = await installations();
+    const { code, stderr } = await run(`${flags} --package ${file}`);
+    expect(stderr).toMatch(words);
+    expect(code).toBe(1);
+    expect(await installations()).toEqual(before);
+  }
+
+  /** No container restarts, and no request fails, through an edge or a published port. */
+  async function underLoad(change: () => Promise<unknown>): Promise<void> {
+    const containers = () => Promise.all(servers.machines.map(containersOn));
+    const before = await containers();
+    expect(before.join("\n").match(/\/shop\./g)).toHaveLength(4);
+    const { answers, failures } = await visitor.during(loads, change);
+    console.log(`${answers} requests were answered, and ${failures.length} failed`);
+    expect(failures).toEqual([]);
+    expect(answers).toBeGreaterThan(loads.length);
+    expect(await containers()).toEqual(before);
+  }
+
+  test("refuses a machine that is not a node of the cluster", async () => {
+    await expectRefusal("--yes", "admin@d: it is in no cluster");
+    await joinByHand(d, a, "worker");
+    await allRun(RELEASE);
+  });
+
+  test("refuses to skip a version, to go down, and to begin without an answer", async () => {
+    const [later, earlier] = await Promise.all(
+      ["0.5.0", "0.2.9"].map((version) => alteredPackage(released, version)),
+    );
+    await expectRefusal("--yes", "0.5.0 would skip a version", later);
+    await expectRefusal("--yes", "which is newer than 0.2.9", earlier);
+    await expectRefusal("", "Add --yes in a script");
+  });
+
+  test("names a node that was installed in another way", async () => {
+    const override = "/etc/systemd/system/skepd.service.d/npm.conf";
+    c.write(override, "[Service]\nExecStart=\nExecStart=/usr/bin/env skepd\n");
+    await c.runOk("systemctl", "daemon-reload");
+    await expectRefusal("--yes", "c: its skepd.service starts another program");
+    const offered = servers.laptop.terminal(`${UPGRADE} --package ${hanging}`, SUDO, NO);
+    expect(await offered.ends()).toBe(1);
+    expect(offered.text).toContain("Upgrade 3 nodes");
+    await c.runOk("sh", "-ec", `rm ${override}; systemctl daemon-reload`);
+  });
+
+  test("refuses to begin while a manager is down", async () => {
+    const key = await a.runOk("skep", "unlock-key", "--quiet");
+    await c.runOk("systemctl", "stop", "skepd");
+    await expectRefusal("--yes", /The manager c is (disconnected|down)/);
+    await c.runOk("systemctl", "start", "skepd");
+    await c.runOk("skep", "unlock", key);
+    await allRun(RELEASE);
+  });
+
+  test("the release serves a site through its edges and a published port", async () => {
+    const flags = [
+      "--label",
+      `skep.http=${SITE}:8080`,
+      "--publish",
+      "8080:8080",
+      "--replicas",
+      "4",
+    ];
+    const create = ["service", "create", "--detach", "--no-resolve-image", "--name"];
+    await a.runOk("docker", ...create, "shop", ...flags, SITE_IMAGE);
+    await a.runOk("docker", ...create, "stuck", "--constraint", "node.labels.no==1", SITE_IMAGE);
+    const ca = await a.runOk("skep", "http", "ca");
+    const visits = [
+      ...[a, b, c].map(({ station }) => ({
+        url: `https://${SITE}/?wait=100`,
+        via: station.address,
+        ca,
+      })),
+      ...[b, d].map(({ station }) => ({
+        url: `http://${SITE}:8080/?wait=100`,
+        via: station.address,
+      })),
+    ];
+    loads = visits.flatMap((visit): Load[] => [
+      { ...visit, kind: "kept", pauseMs: 50 },
+      { ...visit, kind: "new", pauseMs: 300 },
+    ]);
+    for (const visit of visits) {
+      await eventually(`${visit.via} answers ${visit.url} from each task`, WAIT_MS, async () => {
+        const answers = await Promise.all(Array.from({ length: 12 }, () => visitor.request(visit)));
+        expect(answers.map(({ status }) => status)).toEqual(Array(12).fill(200));
+        return new Set(answers.map(({ body }) => JSON.parse(body).task)).size === 4;
+      });
+    }
+  });
+
+  test("rolls a package that does not start back, and touches no other node", async () => {
+    const own = servers.laptop.variables["SKEP_PACKAGE"];
+    const broken = await alteredPackage(own, SKEP_VERSION, 'throw new Error("a broken build");');
+    const others = () => Promise.all([a, c, d].map(installationOn));
+    const before = await others();
+    await underLoad(async () => {
+      const { code, stderr } = await run(`--yes --package ${broken}`);
+      expect(stderr).toMatch(/stopped at b: .* does not start \(.*a broken build.*rolled back/);
+      expect(stderr).toContain("Not touched: c, a, d.");
+      expect(code).toBe(1);
+      await allRun(RELEASE);
+    });
+    expect(await others()).toEqual(before);
+    expect(await installationOn(b)).toContain(`Status: install ok installed\nVersion: ${RELEASE}`);
+    expect(await b.runOk("dpkg", "--audit")).toBe("");
+  });
+
+  test("rolls a package that hangs back, although the connection has ended", async () => {
+    await underLoad(async () => {
+      const terminal = servers.laptop.terminal(`${UPGRADE} --yes --package ${hanging}`, SUDO);
+      await terminal.until("b installs", () => terminal.text.includes("installing the package"));
+      terminal.pressCtrlC();
+      expect(await terminal.ends()).not.toBe(0);
+      expect(terminal.text).toContain("b finishes its installation automatically");
+      await eventually("b has rolled back", 3 * WAIT_MS, async () =>
+        (await b.runOk("cat", "/var/cache/skep/upgrade/state")).startsWith("rolled-back"),
+      );
+      await allRun(RELEASE);
+    });
+  });
+
+  test("upgrades the followers, the leader and the worker, also after Ctrl-C", async () => {
+    const { laptop, machines } = servers;
+    const key = await a.runOk("skep", "unlock-key", "--quiet");
+    let shown = "";
+    await underLoad(async () => {
+      const processes = watchProcessLists([b]);
+      const first = laptop.terminal(UPGRADE, SUDO, YES).interruptAt(/installing the package/);
+      expect(await first.ends(), first.text).toBe(130);
+      expect(first.text).toMatch(/b +follower.*\nc +follower.*\na +leader.*\nd +worker/);
+      expect(first.text).toMatch(/exist already.*\n.*stuck/);
+      shown = first.text;
+      const second = laptop.terminal(UPGRADE, SUDO, YES);
+      await second.until("it asks", () => second.text.includes("[y/N]"));
+      expect(processes().join("\n")).not.toContain(key);
+      expect(await second.succeeds()).toContain(`Upgraded 3 nodes to Skep ${SKEP_VERSION}.`);
+      await allRun(SKEP_VERSION);
+    });
+    for (const machine of machines) await expectBundledRuntime(machine);
+    expect(readFileSync(b.file(INSTALLED.config), "utf8")).toBe(CONFIG);
+    const [, backup = ""] = /The backup is (\S+)/.exec(shown) ?? [];
+    expect(statSync(laptop.file(backup)).mode & 0o777).toBe(0o600);
+    expect(await laptop.runOk("skep", "backup", "check", backup)).toContain(`by Skep ${RELEASE}`);
+  });
+
+  test("a second run changes nothing", async () => {
+    const state = async () => [
+      await installations(),
+      await servers.laptop.runOk("find", ".local", ".config", "-printf", "%p %T@\\n"),
+    ];
+    const before = await state();
+    expect(await run("")).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("Nothing to change"),
+    });
+    expect(await state()).toEqual(before);
+  });
+
+  test("the manager that a context leads to is retired through another one", async () => {
+    const { laptop } = servers;
+    const host = "host=ssh://root@a/run/skep/skep.sock";
+    await laptop.runOk("docker", "context", "create", "prod", "--docker", host);
+    const shown = await laptop.terminal("skep --context prod node retire a", YES).succeeds();
+    expect(shown).toContain('The context "prod" will lead to root@');
+    const names = await laptop.runOk(
+      "skep",
+      "-c",
+      "prod",
+      "node",
+      "ls",
+      "--format",
+      "{{.Hostname}}",
+    );
+    expect(names.split("\n").toSorted()).toEqual(["b", "c", "d"]);
+  });
+});
