@@ -10,6 +10,7 @@ import type { HttpReport, RouteReport } from "../../../shared/features/sites/htt
 import { redirectsOf, routesOf, taskPortsOf } from "../../../shared/features/sites/labels.ts";
 import { ROOT_PATH } from "../../../shared/features/sites/route.ts";
 import { placeOf } from "../../../shared/features/sites/route-text.ts";
+import { hasRules } from "../../../shared/features/sites/rule-labels.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { edgesIn, sitesIn } from "../../store/sites.ts";
@@ -21,7 +22,14 @@ import { ownerOf } from "./claims.ts";
 import { portConflicts } from "./edge-ports.ts";
 import { EDGE_REPORTS, type EdgeReports } from "./edge-reports.ts";
 import { edgeWarnings, statusOfEdge } from "./edges.ts";
-import { ruleWarnings, shownRules, trustOf, trustWarnings, usersProblem } from "./rules/report.ts";
+import {
+  ruleWarnings,
+  shownRules,
+  silentEdgeWarnings,
+  trustOf,
+  trustWarnings,
+  usersProblem,
+} from "./rules/report.ts";
 import { planSite } from "./site-order.ts";
 
 export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): HttpReport {
@@ -42,6 +50,7 @@ export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): HttpRep
     ...edgeWarnings(Edges),
     ...portConflicts(tx),
     ...trustWarnings(tx),
+    ...(sites.some(({ spec }) => hasRules(spec)) ? silentEdgeWarnings(Edges) : []),
     ...sites.flatMap((service) => ruleWarnings(tx, service)),
   ];
   return { Routes, Edges, ...settings, Warnings };

@@ -12,9 +12,15 @@ import { checkNewPorts, portConflicts } from "./edge-ports.ts";
 import { EDGE_REPORTS, type EdgeReports } from "./edge-reports.ts";
 import { edgeWarnings, statusOfEdge } from "./edges.ts";
 import { checkRules } from "./rules/checks.ts";
+import { silentEdgeWarnings } from "./rules/report.ts";
 
 function setsRoutes(spec: ServiceSpec, before: ServiceSpec | undefined): boolean {
   return hasRoutes(spec) && spec.Labels?.[HTTP_LABEL.name] !== before?.Labels?.[HTTP_LABEL.name];
+}
+
+function changesRules(spec: ServiceSpec, before: ServiceSpec): boolean {
+  const differs = RULE_LABELS.some(({ name }) => spec.Labels?.[name] !== before.Labels?.[name]);
+  return differs && hasRoutes(spec) && hasRoutes(before);
 }
 
 function ofEdges(tx: ReadTx, reports: EdgeReports | undefined): readonly string[] {
@@ -43,13 +49,13 @@ export const checkSite: ServiceCheck = (tx, spec, stored, now, views) => {
   const isSet = setsRoutes(spec, stored?.spec);
   const portsChange = spec.EndpointSpec?.Ports?.length !== stored?.spec.EndpointSpec?.Ports?.length;
   if (isSet || (hasRoutes(spec) && portsChange)) warnings.push(...portConflicts(tx, spec));
-  if (isSet) warnings.push(...tlsPortWarnings(spec), ...protocolWarnings(spec));
-  // An edge that is cut off serves by the rules that it had.
-  const changesRules = RULE_LABELS.some(
-    ({ name }) => spec.Labels?.[name] !== stored?.spec.Labels?.[name],
-  );
-  if (isSet || (hasRoutes(spec) && changesRules))
-    warnings.push(...ofEdges(tx, views.read(EDGE_REPORTS)));
+  const reports = views.read(EDGE_REPORTS);
+  if (isSet) {
+    warnings.push(...tlsPortWarnings(spec), ...protocolWarnings(spec), ...ofEdges(tx, reports));
+  }
+  if (reports !== undefined && changesRules(spec, stored?.spec ?? {})) {
+    warnings.push(...silentEdgeWarnings(edgesIn(tx).map((node) => statusOfEdge(node, reports))));
+  }
   return named(spec, warnings);
 };
 

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { NetworkView } from "../../../manager/dispatcher/network-view.ts";
 import { EDGE_REPORTS } from "../../../manager/features/sites/edge-reports.ts";
-import { checkFirstSite } from "../../../manager/features/sites/site-check.ts";
+import { checkFirstSite, checkSite } from "../../../manager/features/sites/site-check.ts";
 import { REPLACEMENT_MS } from "../../../manager/features/sites/site-order.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { EDGE_KEY, loadKey, tasksKey } from "../../../shared/features/sites/sites-topic.ts";
@@ -425,6 +425,21 @@ describe("a site's rules", () => {
       expect(orderOf().rules).toEqual(rules);
       await cluster.run(20);
     }
+  });
+
+  test("come with a warning of each edge that may not have them", async () => {
+    const { cluster, views, list, report } = await upgraded();
+    await cluster.send(site(1));
+    await cluster.run(20);
+    const stored = cluster.service("web");
+    const spec = { ...stored.spec, Labels: { ...stored.spec.Labels, ...ALLOW.Labels } };
+    const warnings = () => cluster.store.view((tx) => checkSite(tx, spec, stored, 0, views));
+    const silent = [expect.stringContaining("no report from the edge host-a")];
+    expect(warnings()).toEqual(silent);
+    await cluster.send(site(1, undefined, ALLOW));
+    expect(list().Warnings).toEqual(silent);
+    report("a", EDGE_KEY, RUNNING);
+    expect([warnings(), list().Warnings]).toEqual([[], []]);
   });
 
   test("let nobody in without their secret, and an invalid label is named", async () => {

@@ -5,6 +5,7 @@ import { labelOf, labelProblems } from "../../../../shared/domain/label-values.t
 import { STICKY_LABEL } from "../../../../shared/domain/network/labels.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
 import { servedSpec } from "../../../../shared/domain/served-spec.ts";
+import type { EdgeStatus } from "../../../../shared/features/sites/http-report.ts";
 import { HTTP_LABELS } from "../../../../shared/features/sites/labels.ts";
 import {
   AUTH_LABEL,
@@ -64,6 +65,14 @@ export function ruleWarnings(tx: ReadTx, service: Service): readonly string[] {
     }
   }
   return warnings.map((warning) => `${spec.Name}: ${warning}`);
+}
+
+/** HAProxy serves on while its skepd is stopped or cut off. */
+export function silentEdgeWarnings(edges: readonly EdgeStatus[]): readonly string[] {
+  const names = edges.filter(({ State }) => State === "unknown").map(({ Node }) => Node);
+  if (names.length === 0) return [];
+  const effect = "An edge without the managers goes on serving by its earlier rules and passwords";
+  return [`no report from the edge${names.length > 1 ? "s" : ""} ${names.join(", ")}. ${effect}`];
 }
 
 export function trustOf(tx: ReadTx): TrustReport | undefined {
