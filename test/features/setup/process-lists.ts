@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-const EVERY_MS = 40;
+const EVERY_MS = 100;
 
 /** Returns a function that ends the watch, and gives every command line and environment seen. */
 export function watchProcessLists(

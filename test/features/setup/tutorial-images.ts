@@ -7,10 +7,11 @@ import { debianRoot } from "../../lib/hosts/debian.ts";
 import type { DebianRelease } from "../../lib/hosts/engines.ts";
 import { outputOf } from "../../lib/hosts/lan.ts";
 import type { Machine } from "../../lib/hosts/machines.ts";
-import { loadPostgresImage } from "../volumes/entrusted/postgres-image.ts";
+import { CHANGES, loadPostgresImage } from "../volumes/entrusted/postgres-image.ts";
 
 const SLIM: DebianRelease = { suite: "bookworm", packages: ["tzdata"], works: "apt-get --version" };
 const REPOSITORY = "slim";
+const SOURCES = "./etc/apt/sources.list";
 
 /** With what the tutorial's Dockerfile installs. */
 export async function imageRepositories(): Promise<ReadonlyMap<string, string>> {
@@ -19,17 +20,19 @@ export async function imageRepositories(): Promise<ReadonlyMap<string, string>> 
 
 /** @param machine runs the builds. The others get the images from it. */
 export async function loadTutorialImages(machine: Machine): Promise<void> {
-  await Promise.all([loadSlim(machine), loadPostgresImage([machine])]);
+  // Docker 20.10 takes no stop signal in an import.
+  const changes = CHANGES.filter((line) => !line.startsWith("STOPSIGNAL"));
+  await Promise.all([loadSlim(machine), loadPostgresImage([machine], { programs: [], changes })]);
   await machine.engine("tag", "pg", "postgres:17");
 }
 
 async function loadSlim(machine: Machine): Promise<void> {
   const own = join(machine.folder, "slim");
-  mkdirSync(join(own, "etc/apt"), { recursive: true });
-  writeFileSync(join(own, "etc/apt/sources.list"), aptSources(REPOSITORY));
+  mkdirSync(join(own, `${SOURCES}.d`), { recursive: true });
+  writeFileSync(join(own, `${SOURCES}.d/test.list`), aptSources(REPOSITORY));
   const archive = join(own, "image.tar");
-  // Of two files with one name, the later one counts.
-  const args = ["-cf", archive, "-C", await debianRoot(SLIM), ".", "-C", own, "./etc/apt"];
+  const args = ["-cf", archive, `--exclude=${SOURCES}`, "-C", await debianRoot(SLIM), "."];
+  args.push("-C", own, `${SOURCES}.d/test.list`);
   outputOf("this machine", ["tar", ...args], await runCommand("tar", args));
   await machine.engine("import", archive, "debian:12-slim");
   rmSync(own, { recursive: true });

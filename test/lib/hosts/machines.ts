@@ -14,10 +14,12 @@ export const PASSWORD = "it's a $ecret";
 
 type SystemName = "debian-12" | "debian-13" | "prepared";
 
-/** With what their repository offers. A prepared machine has all, and an empty repository. */
+const OFFERED = [...FOR_SKEP, "keepalived"];
+
+/** With what their repository offers. A prepared machine has an empty one. */
 const SYSTEMS: Readonly<Record<SystemName, readonly [DebianRelease, (readonly string[])?]>> = {
-  "debian-12": [BARE_BOOKWORM, FOR_SKEP],
-  "debian-13": [BARE_TRIXIE, [...FOR_SKEP, "docker-cli", "docker-compose", "nodejs"]],
+  "debian-12": [BARE_BOOKWORM, OFFERED],
+  "debian-13": [BARE_TRIXIE, [...OFFERED, "docker-cli", "docker-compose", "nodejs"]],
   prepared: [TRIXIE],
 };
 
