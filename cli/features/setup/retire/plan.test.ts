@@ -215,8 +215,8 @@ describe("after the drain", () => {
   });
 
   test("a second run does not excuse what the first one's drain has caused", () => {
-    const after = (now: ProblemList) => awaitedAfterDrain(baselineOf(ended, now), ended, now);
-    expect(after(short("waiting-tasks"))).toBeDefined();
-    expect(after(short("crash-loop"))).toBeUndefined();
+    const awaited = (now: ProblemList) => awaitedAfterDrain(baselineOf(ended, now), ended, now);
+    expect(awaited(short("waiting-tasks"))).toBeDefined();
+    expect(awaited(short("crash-loop"))).toBeUndefined();
   });
 });

@@ -1,12 +1,12 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import { verdictsOf } from "../../../api-verdict.ts";
-import { DOWN, LEADS, manager, problem, service, task, UNREACHABLE, worker } from "./testing.ts";
 import { guessAddress } from "./addresses.ts";
 import { troubleAfter, unwellAmong } from "./health.ts";
 import { failureOf, installationObstacle } from "./outcome.ts";
 import { type Cluster, inOrder, managerObstacles, planText, versionObstacles } from "./plan.ts";
 import { START } from "./scripts.ts";
+import { DOWN, LEADS, manager, problem, service, task, UNREACHABLE, worker } from "./testing.ts";
 import { stepBetween } from "./versions.ts";
 
 const OLD = { SkepVersion: "0.3.0" };

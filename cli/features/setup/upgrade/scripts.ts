@@ -101,7 +101,8 @@ patiently() {
   done
   return $code
 }
-apt=(apt-get -q -y -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold)
+keep=--force-confdef,confold
+apt=(apt-get -q -y -o Dpkg::Use-Pty=0 -o Dpkg::Options::=$keep)
 # A recommended package could bring another engine, or restart the one that runs.
 install=("\${apt[@]}" install --no-remove --no-install-recommends --reinstall "$package")
 apt_error() { grep -E '^(E:|dpkg: error)|Depends:' output | head -n 4; }
@@ -127,7 +128,7 @@ fi
 
 say installing
 began=$(date +%s)
-[ -z "$(ls /var/lib/dpkg/updates)" ] || patiently dpkg --force-confdef --force-confold --configure -a
+[ -z "$(ls /var/lib/dpkg/updates)" ] || patiently dpkg $keep --configure -a
 "\${install[@]}" --simulate > /dev/null 2>&1 || patiently "\${apt[@]}" update
 if patiently "\${install[@]}"; then
   say starting
@@ -150,7 +151,7 @@ cause=$(sed -n '/^Starting /,$p' <<< "$journal" | grep -Ei -m 2 'error|fatal|tim
 say rolling-back
 [ "$(unit ActiveState)" = active ] || systemctl kill --kill-who=main --signal=KILL ${INSTALLED.unit}
 pid=$(unit MainPID)
-if [ -f ${PREVIOUS_PACKAGE} ] && patiently dpkg --force-confdef --force-confold -i ${PREVIOUS_PACKAGE}; then
+if [ -f ${PREVIOUS_PACKAGE} ] && patiently dpkg $keep -i ${PREVIOUS_PACKAGE}; then
   [ "$(unit MainPID)" != $pid -a "$(unit ActiveState)" = active ] || systemctl restart ${INSTALLED.unit}
   if await_start; then
     rm -f ${PREVIOUS_PACKAGE} "$package"
