@@ -65,7 +65,7 @@ class Edge {
   }
 }
 
-describe.skipIf(unavailable("ip", "keepalived"))("floating addresses", () => {
+describe.skipIf(unavailable("ip", "curl", "keepalived"))("floating addresses", () => {
   const sandbox = new Sandbox();
   let [a, b]: Edge[] = [];
 
@@ -166,8 +166,15 @@ describe.skipIf(unavailable("ip", "keepalived"))("floating addresses", () => {
     await comesTo(a, CLOUD, { state: "unable", problem: expect.stringContaining("with code 3") });
     await comesTo(b, CLOUD, { state: "unable", problem: `the script ${b.scriptFile} is missing` });
     install(b, "");
-    await heldBy(b, [CLOUD]);
+    await comesTo(b, CLOUD, { state: "holding" });
     await Promise.all([a.stop(), b.stop()]);
+    // The cloud may still route the address to either edge.
+    expect([await a.has(CLOUD), await b.has(CLOUD)]).toEqual([true, true]);
+    await a.loop.routed.removeAll(false);
+    expect(await a.has(CLOUD)).toBe(false);
+    await a.station.runOk("ip", "route", "add", CLOUD.address, "via", b.station.address);
+    const refused = await a.station.run("curl", "--max-time", "5", `http://${CLOUD.address}:9/`);
+    expect(refused.code, "the edge itself has answered, with a refusal").toBe(7);
     const lines = readFileSync(calls, "utf8").trim().split("\n");
     expect(lines[0]).toBe("a take 192.0.2.7");
     expect(lines.findLast((line) => line.startsWith("a"))).toBe("a release 192.0.2.7");

@@ -75,6 +75,7 @@ async function start(node: CapabilityNode): Promise<RunningCapability> {
     async stop(why) {
       await loop.close(why === "restart");
       await (why === "leave" ? save(undefined) : writes.run(async () => {}));
+      await loop.routed.removeAll(why === "restart");
     },
   };
 }

@@ -65,17 +65,20 @@ ${addressText(placed, own)}
 `;
 }
 
-function addressText({ address, prefix, device, routerId }: Placed, own: IpAddress): CommandText {
+/** For an address that a script moves, keepalived only elects: see routed-addresses-driver.ts. */
+function addressText(placed: Placed, own: IpAddress): CommandText {
+  const { address, prefix, device, routerId, byScript = false } = placed;
   // The node must not take the address for its own: as a source, or as its interface's address.
   const apart = isIpv6(address) ? cmd`preferred_lft 0` : cmd`label skep`;
   const line = cmd`${address}/${prefix} dev ${identifier(device)} ${apart}`;
   const block = (keyword: CommandText, content: CommandText): CommandText =>
     cmd`  ${keyword} {\n    ${content}\n  }`;
-  if (isIpv6(address) === isIpv6(own)) return block(cmd`virtual_ipaddress`, line);
+  if (!byScript && isIpv6(address) === isIpv6(own)) return block(cmd`virtual_ipaddress`, line);
   // An advertisement must list an address of its own family. These lead nowhere.
   const standIn = isIpv6(own)
     ? cmd`fe80::5b:${routerId}/128 dev lo`
     : cmd`127.0.112.${routerId}/32 dev lo scope host`;
+  if (byScript) return block(cmd`virtual_ipaddress`, standIn);
   return joined(
     [block(cmd`virtual_ipaddress`, standIn), block(cmd`virtual_ipaddress_excluded`, line)],
     "\n",

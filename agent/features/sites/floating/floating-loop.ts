@@ -9,6 +9,7 @@ import { type HealthOptions, watchHealth } from "./health-loop.ts";
 import { Keepalived, type KeepalivedOptions } from "./keepalived-driver.ts";
 import type { Floating, Order } from "./order.ts";
 import { type Device, type Placed, place, priorityOf } from "./plan-holding.ts";
+import { RoutedAddresses } from "./routed-addresses-driver.ts";
 import { AddressScript, type ScriptOptions, scriptLack } from "./script-driver.ts";
 
 export interface FloatingOptions
@@ -25,6 +26,7 @@ const FORMER_PEER_MS = 5_000;
 const RELEASE_TIMEOUT_MS = 10_000;
 
 export class FloatingLoop {
+  readonly routed: RoutedAddresses;
   readonly #options: FloatingOptions;
   readonly #end = new AbortController();
   readonly #passes: Reconciler;
@@ -42,6 +44,7 @@ export class FloatingLoop {
 
   constructor(options: FloatingOptions) {
     this.#options = options;
+    this.routed = new RoutedAddresses(options);
     this.#keepalived = new Keepalived({ ...options, onChange: this.#wake });
     const pass = (): Promise<Instant | null> => {
       const next = this.#run();
@@ -89,7 +92,8 @@ export class FloatingLoop {
       await this.#keepalived.stop();
       this.#followScripts([]);
       this.#report(() => ({ state: "not-serving", problem: "" }));
-      return null;
+      await this.routed.ensure([], []);
+      return this.routed.isEmpty ? null : this.#now() + LOOK_MS;
     }
     const devices = await this.#devices();
     const places = new Map(order.addresses.map((one) => [one, this.#place(one, order, devices)]));
@@ -101,7 +105,9 @@ export class FloatingLoop {
         hasFailed: this.#scripts.get(one.address)?.isShunned === true,
       }),
     );
-    this.#followScripts(addresses.filter((one) => one.byScript === true && this.#holds(one)));
+    const scripted = addresses.filter(({ byScript }) => byScript === true);
+    await this.routed.ensure(scripted, devices);
+    this.#followScripts(scripted.filter((one) => this.#holds(one)));
     if (order === this.#order) this.#report((one) => this.#reportOf(one, places.get(one)));
     return this.#now() + LOOK_MS;
   }

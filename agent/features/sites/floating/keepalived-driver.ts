@@ -200,9 +200,9 @@ export class Keepalived {
       this.#failure = `keepalived has stopped: ${words}`;
       logger.warn({ err: words }, "keepalived has stopped, and starts again");
     }
-    const lines = this.#addresses.map(
-      ({ address, device }) => cmd`addr flush dev ${identifier(device)} to ${address}`,
-    );
+    const lines = this.#addresses
+      .filter(({ byScript }) => byScript !== true)
+      .map(({ address, device }) => cmd`addr flush dev ${identifier(device)} to ${address}`);
     this.#clearing = commands
       .ip(lines, AbortSignal.timeout(STOP_TIMEOUT_MS))
       .catch((error) => logger.warn({ err: messageOf(error) }, "cannot remove a floating address"));

@@ -4,6 +4,7 @@ import { place, priorityOf } from "./plan-holding.ts";
 
 const EDGES = ["10.1.0.1", "10.1.0.2", "10.1.0.3"];
 const DEVICES = [
+  { ifname: "lo" },
   { ifname: "eth0", addr_info: [{ local: "192.0.2.1", prefixlen: 24 }] },
   { ifname: "eth1", addr_info: [{ local: "10.1.0.1", prefixlen: 24 }] },
 ];
@@ -17,7 +18,7 @@ function placeOf(settings, own = "10.1.0.1") {
 test.each([
   ["the device in its network", {}, "eth0"],
   ["the named device", { address: "198.51.100.5", device: "eth0" }, "eth0"],
-  ["the node's own device if a script moves it", { byScript: true }, "eth1"],
+  ["the loopback device if a script moves it", { byScript: true }, "lo"],
 ])("an address goes on %s", (_name, settings, device) => {
   expect(placeOf(settings)).toMatchObject({ device, peerDevice: "eth1" });
 });

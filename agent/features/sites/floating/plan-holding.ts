@@ -33,8 +33,7 @@ export function place(
       const floats = addresses.some(({ address }) => address === local);
       return !floats && network !== undefined && wanted !== undefined && contains(network, wanted);
     });
-  const device =
-    floating.device ?? (floating.byScript ? peerDevice : devices.find(isInNetwork)?.ifname);
+  const device = floating.device ?? (floating.byScript ? "lo" : devices.find(isInNetwork)?.ifname);
   if (device === undefined) {
     return "no interface is in the address's network: add it again with --interface or --script";
   }
