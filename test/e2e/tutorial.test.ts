@@ -139,7 +139,9 @@ describe.skipIf(unavailable(...NEEDS))("the tutorial", { ...LONG, timeout: 1_800
     const [deploy, look] = read("Break a deploy");
     const broken = type(deploy);
     expect(await broken.ends(), broken.text).toBe(NOT_CONVERGED);
-    const shown = await type(look).succeeds();
+    expect(broken.text).toContain("guestbook_web: 2 tasks of the version before");
+    // On a busy machine, the new task may not have started yet.
+    const shown = await eventually("the log has the error", 60_000, () => type(look).succeeds());
     expect(shown).toContain(WITH_ENTRY);
     expect(shown).toContain("Parse error");
 
