@@ -194,6 +194,18 @@ describe("a command that exited with 0", () => {
 });
 
 describe("a server with the policy on-failure", () => {
+  test("survives a short gap in which its replacement exits with 0", async () => {
+    const model = await cluster(seed({}, { Labels: { "skep.failover": "3s" } }));
+    await model.run(30, 1_000);
+    await model.nodeGoesDown("n1");
+    end(model, "complete", ({ nodeId }) => nodeId === "n2");
+    await model.run(8, 1_000);
+    expect(states(model)).toEqual(["running@1", "complete@1"]);
+    await model.nodeReturns("n1");
+    await model.run(30, 1_000);
+    expect(model.wanted("s")).toEqual(["1:running@1"]);
+  });
+
   test.each([{ Replicated: { Replicas: 1 } }, { Global: {} }])(
     "comes back after a drain in the mode %j",
     async (Mode) => {

@@ -4,14 +4,26 @@
  */
 import type { Task } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import type { Change } from "../store/types.ts";
 import type { Plan } from "./context.ts";
+import { keptUntil } from "./failover.ts";
 import { desire } from "./orchestrator-actions.ts";
 import type { RestartRules } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 
 export function hasDoneTheWork({ status }: Task, { condition }: RestartRules): boolean {
   return condition === "on-failure" && status.state === "complete";
+}
+
+/**
+ * Returns when the slot's tasks on lost nodes may be told to stop. A server's replacement may exit
+ * with 0 because the first task still works, so that exit does not shorten the time.
+ */
+export function lastKeptUntil(plan: Plan, slot: Slot): Instant {
+  const mayRun = (task: Task): boolean =>
+    isWanted(task) && task.status.state === "running" && plan.isOutOfTouch(task);
+  return Math.max(0, ...slot.tasks.filter(mayRun).map((task) => keptUntil(task, plan.context)));
 }
 
 /**

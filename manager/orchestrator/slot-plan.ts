@@ -31,7 +31,7 @@ import {
   shouldRestart,
 } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
-import { endStandIns, hasDoneTheWork } from "./slot-done.ts";
+import { endStandIns, hasDoneTheWork, lastKeptUntil } from "./slot-done.ts";
 import { hasSuccessor, planHandover, planSurplus, runsUntilReplaced } from "./slot-drain.ts";
 import { planGap } from "./slot-gap.ts";
 import { planMove } from "./slot-move.ts";
@@ -104,7 +104,9 @@ function planRestart(
   const stop = desire(task, "shutdown");
   const rules = plan.view.restartRules(service, task);
   if (hasDoneTheWork(task, rules)) {
-    plan.act(stop, ...endStandIns(plan, slot, task));
+    const endsAt = lastKeptUntil(plan, slot);
+    if (now < endsAt) plan.wake(endsAt, slot.key);
+    else plan.act(stop, ...endStandIns(plan, slot, task));
     return;
   }
   // A global job's replacement would have the same node, and so be replaced at once, for ever.
