@@ -84,9 +84,11 @@ function isSpared(plan: Plan, { key }: Slot): boolean {
   const old = lastWorking(plan, key);
   const spec = old && view.specOf(old.specVersion);
   if (spec === undefined || participation(node, { ...service, spec }) === "none") return false;
+  // A task that an earlier update has not reached must not make the present one look like a stop.
   const isAsked =
-    compareSpecs(spec, service.spec) === "placement" &&
-    excludesAll(context.nodes.values(), service.spec);
+    [spec, service.previousSpec ?? spec].every(
+      (before) => compareSpecs(before, service.spec) === "placement",
+    ) && excludesAll(context.nodes.values(), service.spec);
   return !isAsked && plan.isUntried;
 }
 
