@@ -212,6 +212,10 @@ test("an engine that stays silent is one problem, also when its node then goes d
   await cluster.run(20);
   expect(cluster.news).toEqual(["+ The container engine of host-d does not answer"]);
   expect(cluster.problems()).toMatchObject([{ kind: "lost-node" }]);
+  await cluster.setState("d", "ready");
+  await cluster.run(30);
+  expect(cluster.news).toEqual(["+ The container engine of host-d does not answer"]);
+  expect(cluster.problems()).toMatchObject([{ kind: "engine" }]);
 });
 
 test("a receiver is a problem from its fifth failure, until it is removed", async () => {

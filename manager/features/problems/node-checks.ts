@@ -25,8 +25,9 @@ const MAX_VERSIONS = 5;
 export function engineFindings(scene: Scene, silent: ReadonlySet<NodeId>): readonly Finding[] {
   const nodes = [...silent]
     .flatMap((id) => scene.tx.get("node", id) ?? [])
+    // The count goes on while a node is down, so that its return shows no green in between.
     .filter(
-      ({ id, status }) => status.state !== "down" && scene.hasLasted("engine", id, ENGINE_MS),
+      ({ id, status }) => scene.hasLasted("engine", id, ENGINE_MS) && status.state !== "down",
     );
   if (nodes.length === 0) return [];
   const names = namesOf(nodes.map(hostnameOf));

@@ -25,6 +25,8 @@ const SLACK_MS = 10_000;
  * that hangs: 10 s until a ping has failed, and 15 s until that is a problem.
  */
 const IGNORANCE_MS = 30_000;
+/** An agent needs a moment to look at its containers once its engine answers again. */
+const CATCH_UP_MS = 10_000;
 /** They wait this much longer for an agent that has announced its restart. */
 const RESTART_MS = 120_000;
 
@@ -85,6 +87,8 @@ interface Wait {
 export class VerdictWitness {
   readonly #waits = new Map<ServiceId, Wait>();
   readonly #readyMs = new Map<TaskId, number>();
+  /** When a node's engine was last a problem. */
+  readonly #unseenMs = new Map<string, number>();
   #reign = "";
   #electedMs = 0;
 
@@ -105,8 +109,9 @@ export class VerdictWitness {
     const { settling, problems } = told.list;
     if (settling || problems.some(({ id }) => id.startsWith("quorum-lost"))) return undefined;
     const unseen = problems.flatMap(({ kind, nodes }) => (kind === "engine" ? nodes : []));
+    for (const { id } of unseen) this.#unseenMs.set(id, now);
     return checkWell(tx, told, ({ id, nodeId }) => {
-      if (unseen.some((node) => node.id === nodeId)) return true;
+      if (now - (this.#unseenMs.get(nodeId) ?? -Infinity) <= CATCH_UP_MS) return true;
       const isRestarting = tx.get("node", nodeId)?.status.state === "disconnected";
       const sinceMs = Math.max(this.#readyMs.get(id) ?? 0, this.#electedMs);
       return now - sinceMs <= IGNORANCE_MS + (isRestarting ? RESTART_MS : 0);
