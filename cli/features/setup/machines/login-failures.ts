@@ -4,7 +4,7 @@ import { lastLines } from "./machine.ts";
 
 const CHANGED_KEY = /IDENTIFICATION HAS CHANGED|Host key for .* has changed/;
 const UNKNOWN_KEY = /Host key verification failed/;
-const DENIED = /Permission denied \(|Too many authentication failures/;
+const DENIED = /Permission denied \([\w,-]*\)|Too many authentication failures/;
 
 /** True if ssh may succeed when it can ask about the host's key, or for a password. */
 export function needsTerminal(stderr: string): boolean {

@@ -72,6 +72,12 @@ test.each([
   });
 });
 
+test("a member that has not reported yet is no copy", () => {
+  const cluster = clusterOf([["b", true]]);
+  Object.assign(cluster.nodes[0], { name: "", ip: "" });
+  expect(refusalsOf([machine("b", member("b"))], cluster)).toEqual({});
+});
+
 test("a member behind a NAT is no copy", () => {
   const cluster = clusterOf([["b", true]], {}, "198.51.100");
   expect(refusalsOf([machine("b", member("b"))], cluster, { b: "root@b" })).toEqual({});

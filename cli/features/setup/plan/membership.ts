@@ -35,7 +35,8 @@ export function isCopy(
   known: KnownLogins,
 ): boolean {
   const { login, facts } = machine;
-  if (facts.addresses.some(({ ip }) => ip === node.ip)) return false;
+  // A node that has just joined may have no address yet.
+  if (node.ip === "" || facts.addresses.some(({ ip }) => ip === node.ip)) return false;
   const isClaimed = all.some((one) => one !== machine && one.facts.membership?.nodeId === node.id);
   return isClaimed || facts.name !== node.name || (known[node.id] ?? login) !== login;
 }

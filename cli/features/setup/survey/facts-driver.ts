@@ -17,7 +17,7 @@ import { type Machine, outputOf } from "../machines/machine.ts";
 import { FACTS_SCRIPT, type Facts, hostAddress, parseFacts, TIME_LINE } from "./facts.ts";
 import type { ClusterFacts, ClusterNode } from "./survey.ts";
 
-const FACTS_TIMEOUT_MS = 120_000;
+const FACTS_TIMEOUT_MS = 180_000;
 
 export async function readFacts(context: CliContext, machine: Machine): Promise<Facts> {
   let timeMs: number | undefined;

@@ -102,7 +102,8 @@ for file in /usr/local/{,s}bin/skepd /usr/bin/skepd /etc/systemd/system/skepd.se
 done
 [ -e /var/lib/skep/swarm/state.json ] && echo "has cluster-state"
 # An interrupted run may have left skepd starting or joining.
-for try in $(seq 30); do
+until=$((SECONDS + 60))
+while [ $SECONDS -lt $until ]; do
   skepd=$(info ${SKEPD_SOCKET})
   [[ $skepd == *'"LocalNodeState":"pending"'* || $(systemctl is-active skepd) == *activating ]] || break
   sleep 1
