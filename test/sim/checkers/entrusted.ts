@@ -3,6 +3,7 @@
  * managers' decisions are checked here; entrusted.test.ts checks the engines too.
  */
 import type { ChangeBatch, ReadTx } from "../../../manager/store/types.ts";
+import { nodeMeets } from "../../../shared/domain/constraint.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { compareTaskStates, isWanted } from "../../../shared/domain/task-state.ts";
 import { specOf } from "./orchestration.ts";
@@ -67,6 +68,13 @@ function isAsked(tx: Tx, task: Task): boolean {
     moves.some(({ stoppedMs, meta }) => stoppedMs && meta.versionIndex === task.meta.versionIndex)
   )
     return true;
+  const { Mode, TaskTemplate } = service.spec;
+  if (Mode?.Global !== undefined && !nodeMeets(TaskTemplate?.Placement?.Constraints, node)) {
+    // A new constraint ends a global task once the new spec has started on another node.
+    const hasStarted = ({ specVersion, status }: Task): boolean =>
+      specVersion > task.specVersion && ["starting", "running", "complete"].includes(status.state);
+    if (tx.by("task", "service", service.id).some(hasStarted)) return true;
+  }
   const templates = [specOf(tx, task), service.spec].map((spec) =>
     JSON.stringify(spec?.TaskTemplate),
   );
