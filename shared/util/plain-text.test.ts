@@ -13,6 +13,7 @@ test.each([
 });
 
 test("keeps line breaks in program output", () => {
+  expect(plainText("a\r\nb\r")).toBe("a\nb");
   expect(plainText("a\n\tb\r\u001b[2J", 100)).toBe("a\n\tb\ufffd\ufffd[2J");
 });
 

@@ -17,9 +17,10 @@ export function abridgedLine(text: string, most: number): string {
   return plainLine(text.slice(0, head) + CUT + text.slice(text.length - most + head + CUT.length));
 }
 
-/** Keeps line breaks and tabs. */
+/** Keeps line breaks and tabs. A line may end as in HTTP and on Windows. */
 export function plainText(text: string, most: number = Number.POSITIVE_INFINITY): string {
-  return plain(text, most, (char) => (char === "\n" || char === "\t" ? char : REPLACEMENT));
+  const lines = text.replace(/\r(?=\n|$)/g, "");
+  return plain(lines, most, (char) => (char === "\n" || char === "\t" ? char : REPLACEMENT));
 }
 
 /** Writes line breaks and other control characters as JSON does, so that a reader sees them. */
