@@ -9,7 +9,7 @@ import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import type { Change } from "../store/types.ts";
-import { hasRun } from "../volumes/home.ts";
+import { hasRun, wasReady } from "../volumes/home.ts";
 import {
   AT_ONCE,
   type FailoverContext,
@@ -61,6 +61,7 @@ export class Plan {
   readonly changed: Set<string> = new Set();
   #filled = 0;
   #isUntried: boolean | undefined;
+  #isUnproven: boolean | undefined;
 
   constructor(view: ServiceView, context: PlanContext) {
     this.view = view;
@@ -85,11 +86,21 @@ export class Plan {
 
   /** True if no task of the service's present spec has ever started. */
   get isUntried(): boolean {
-    const { view, context } = this;
-    this.#isUntried ??= ![...view.slots.values()].some(({ tasks }) =>
-      tasks.some((task) => hasRun(task) && !view.isDirty(task, context.nodes)),
-    );
+    this.#isUntried ??= !this.#hasNewTask(hasRun);
     return this.#isUntried;
+  }
+
+  /** True if no task of the service's present spec has ever been ready. */
+  get isUnproven(): boolean {
+    this.#isUnproven ??= !this.#hasNewTask(wasReady);
+    return this.#isUnproven;
+  }
+
+  #hasNewTask(is: (task: Task) => boolean): boolean {
+    const { view, context } = this;
+    return [...view.slots.values()].some(({ tasks }) =>
+      tasks.some((task) => is(task) && !view.isDirty(task, context.nodes)),
+    );
   }
 
   /** Whether the task's node is down, and the service has waited long enough for it. */

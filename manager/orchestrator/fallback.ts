@@ -40,5 +40,5 @@ export function fallbackFor(plan: Plan, service: Service, ended: Task): Task | u
     ?.tasks.some(
       (one) => one.status.state === "rejected" && one.specVersion === service.specVersion,
     );
-  return wasRejected === true || plan.isUntried ? task : undefined;
+  return wasRejected === true || plan.isUnproven ? task : undefined;
 }

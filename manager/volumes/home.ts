@@ -31,6 +31,14 @@ export function hasRun({ status: { state, container }, milestonesMs = [] }: Task
   return milestonesMs.length < ASSIGNED_MILESTONES || milestonesMs.length >= STARTED_MILESTONES;
 }
 
+/** The task's container was started, and has passed its health check if it has one. */
+export function wasReady(task: Task): boolean {
+  const { status, milestonesMs = [] } = task;
+  if (!isTerminal(status.state)) return status.state === "running";
+  if (status.state === "complete" || milestonesMs.length < ASSIGNED_MILESTONES) return hasRun(task);
+  return milestonesMs.length > STARTED_MILESTONES;
+}
+
 export function isReachable(node: Node | undefined): node is Node {
   return node !== undefined && node.status.state !== "down";
 }

@@ -292,6 +292,26 @@ test("a crash on the one node that lacks a path brings back the spec that worked
   expect([status().state, versions(cluster).sort()]).toEqual(["paused", [1, 1, 2]]);
 });
 
+test("a crash beside a new task that never gets healthy brings back the spec that worked", async () => {
+  const { cluster, before } = await running(mounting([], { ...replicas(2), ...START_FIRST }));
+  for (const machine of NODES.map((id) => cluster.machine(id))) {
+    for (const name of ["start", "inspect"]) {
+      const call = machine[name].bind(machine);
+      machine[name] = async (id) => {
+        const seen = await call(id);
+        const isNew = cluster.tasks("s").some((one) => id.includes(one.id) && one.specVersion > 1);
+        return isNew && seen ? { ...seen, health: "starting" } : seen;
+      };
+    }
+  }
+  await cluster.restart("s");
+  await cluster.run();
+  expect(versions(cluster)).toEqual(before.map(() => 1));
+  for (const id of NODES) cluster.machine(id).endAll(1);
+  await cluster.run(20);
+  expect(versions(cluster)).toContain(1);
+});
+
 test("a crash during a good update does not keep the old spec", async () => {
   const { cluster, status } = await running(mounting([], replicas(3)));
   await cluster.restart("s");
