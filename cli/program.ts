@@ -25,6 +25,7 @@ import { registerUi } from "./commands/ui.ts";
 import { registerUpdate } from "./commands/update.ts";
 import { registerCompletion } from "./completion/command.ts";
 import type { CliContext } from "./context.ts";
+import { type Choice, chooseEndpoint, type GlobalOptions } from "./endpoint.ts";
 import { CliError, EXIT } from "./exit.ts";
 import { registerScale } from "./features/autoscale/command.ts";
 import { registerCron } from "./features/cron/command.ts";
@@ -40,6 +41,7 @@ import { registerStack } from "./features/stacks/command.ts";
 import { registerVolume } from "./features/volumes/command.ts";
 import { registerLocal } from "./local/command.ts";
 import { registerLogs } from "./logs/command.ts";
+import { refuseWrongTarget } from "./wrong-target.ts";
 
 type Register = (program: Command, context: CliContext) => void;
 
@@ -91,6 +93,10 @@ export function programFor(context: CliContext): Command {
     .enablePositionalOptions()
     .exitOverride()
     .hook("preAction", (_program, command) => refuseEmptyNames(command))
+    .hook("preAction", (root, command) => {
+      const choose = (): Choice => chooseEndpoint(root.opts<GlobalOptions>(), process.env);
+      refuseWrongTarget(wordsOf(command).join(" "), process.env, choose);
+    })
     .showHelpAfterError("(see --help)")
     .addHelpText(
       "after",
@@ -102,6 +108,10 @@ export function programFor(context: CliContext): Command {
     for (const register of registers) register(program, context);
   }
   return program.helpCommand(true);
+}
+
+function wordsOf(command: Command): readonly string[] {
+  return command.parent ? [...wordsOf(command.parent), command.name()] : [];
 }
 
 /** A shell's unset variable gives an empty name, with which a path would name the whole list. */

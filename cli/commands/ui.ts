@@ -37,6 +37,7 @@ async function ui(context: CliContext, options: UiOptions): Promise<void> {
   if (options.folder !== undefined && !existsSync(join(options.folder, "index.html"))) {
     throw usageError("--folder", options.folder, "a folder with a built page, like dist/web");
   }
+  context.nameCluster?.();
   const page = await openPage({
     target: api.target,
     port: parseCount(options.port, "--port"),

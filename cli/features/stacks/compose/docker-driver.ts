@@ -32,6 +32,7 @@ export async function runDocker(
   const output = shown ? "inherit" : "pipe";
   // Without a host, docker would use its current context, which may be broken or another cluster.
   const flags = usesEngine ? await context.dockerFlags() : [`--host=unix://${SKEPD_SOCKET}`];
+  if (usesEngine) context.nameCluster?.();
   const child = spawn("docker", [...flags, ...args], {
     stdio: ["pipe", output, output],
     env,
