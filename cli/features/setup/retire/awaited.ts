@@ -17,11 +17,17 @@ export interface Baseline {
 
 /**
  * A service that had a problem need not get better. On a node that is drained already, an earlier
- * run may have caused the problem, so there only a crash loop is excused.
+ * run may have caused the problem, so there only a crash loop is excused that the node has had too.
  */
 export function baselineOf(facts: ClusterFacts, list: ProblemList): Baseline {
   const isDrained = facts.node.Spec.Availability === "drain";
-  const excused = list.problems.filter(({ kind }) => !isDrained || kind === "crash-loop");
+  const failed = tasksOn(facts).filter(({ Status }) => Status.State === "failed");
+  const excused = list.problems.filter(
+    ({ kind, services }) =>
+      !isDrained ||
+      (kind === "crash-loop" &&
+        services.some(({ id }) => failed.some(({ ServiceID }) => ServiceID === id))),
+  );
   const kept = ({ ID }: ApiService): Verdict | undefined =>
     list.services?.find(
       ({ id, problem }) => id === ID && excused.some((one) => one.id === problem),
@@ -31,6 +37,11 @@ export function baselineOf(facts: ClusterFacts, list: ProblemList): Baseline {
     services: new Map(servicesOn(facts).map((service) => [service.ID, kept(service)])),
     brokenSites: new Set(broken.map(({ ServiceID }) => ServiceID)),
   };
+}
+
+/** An earlier run's move or drain may be the cause, and then only the node can still run them. */
+export function unwellServices({ services = [] }: ProblemList): readonly string[] {
+  return services.filter(({ isOk }) => !isOk).map(describeVerdict);
 }
 
 /** A drain would break these off. */

@@ -84,6 +84,18 @@ export function servicesOn(facts: ClusterFacts): readonly ApiService[] {
   return facts.services.filter(({ ID }) => ids.has(ID));
 }
 
+/** What a node without an engine has, as far as its running tasks tell. */
+export function mountedVolumes(facts: ClusterFacts): readonly EngineVolume[] {
+  return tasksOn(facts)
+    .filter(isRunning)
+    .flatMap(({ Spec }) => Spec?.ContainerSpec?.Mounts ?? [])
+    .flatMap(({ Type, Source = "" }) => {
+      // A template's home has the expanded name.
+      const isNamed = Type === "volume" && Source !== "" && !Source.includes("{{");
+      return isNamed ? { Name: Source, Driver: "local" } : [];
+    });
+}
+
 export function isRunning({ Status }: ApiTask): boolean {
   return Status.State === "running";
 }

@@ -4,8 +4,14 @@ import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
 import type { ProblemList } from "../../../../shared/features/problems/problem.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import { DOWN, manager, problem, service, task, UNREACHABLE, worker } from "../upgrade/testing.ts";
-import { awaitedAfterDrain, baselineOf } from "./awaited.ts";
-import type { ClusterFacts, Holdings, NodeCopy, Rehearsal } from "./facts.ts";
+import { awaitedAfterDrain, baselineOf, unwellServices } from "./awaited.ts";
+import {
+  type ClusterFacts,
+  type Holdings,
+  mountedVolumes,
+  type NodeCopy,
+  type Rehearsal,
+} from "./facts.ts";
 import { obstaclesToAsking } from "./obstacles.ts";
 import { planRetirement, refusalOf } from "./plan.ts";
 
@@ -169,6 +175,14 @@ test.each<[string, Given]>([
   expect(refusal(given)).toBe("");
 });
 
+test("a process task's volume needs a home, or --abandon-data", () => {
+  const Spec = { ContainerSpec: { Mounts: [{ Type: "volume", Source: "data" }] } };
+  const given = { tasks: [{ ...task("db", "old"), Spec }] } as Given;
+  const engineVolumes = mountedVolumes(facts(given));
+  expect(refusal({ ...given, engineVolumes })).toContain("The volume data of db has no home");
+  expect(refusal({ ...given, engineVolumes, volumes: [home("data", ["db"])] })).toBe("");
+});
+
 test("a node that is down is refused, with its volumes and the tasks that must not run twice", () => {
   const services = [service("db", { Labels: { "skep.failover": "never" } })];
   const down = facts({ node: worker("old", DOWN), services, volumes: [home("data", ["db"])] });
@@ -217,6 +231,17 @@ describe("after the drain", () => {
   test("a second run does not excuse what the first one's drain has caused", () => {
     const awaited = (now: ProblemList) => awaitedAfterDrain(baselineOf(ended, now), ended, now);
     expect(awaited(short("waiting-tasks"))).toBeDefined();
-    expect(awaited(short("crash-loop"))).toBeUndefined();
+    expect(awaited(short("crash-loop"))).toBeDefined();
+  });
+
+  test("a second run excuses a crash loop that the node has had too", () => {
+    const crashed = facts({ node: drained, tasks: [task("db", "old", "failed")] });
+    const now = short("crash-loop");
+    expect(awaitedAfterDrain(baselineOf(crashed, now), crashed, now)).toBeUndefined();
+  });
+
+  test("a service that is not well is named, also if it has left the node", () => {
+    expect(unwellServices(short("crash-loop"))).toEqual(["db is degraded (1 of 2 replicas)"]);
+    expect(unwellServices(list({}))).toEqual([]);
   });
 });

@@ -20,6 +20,7 @@ import {
   homesOn,
   isFolder,
   isRunning,
+  mountedVolumes,
   type NodeCopy,
   type Rehearsal,
   tasksOn,
@@ -59,7 +60,7 @@ export async function readHoldings(context: CliContext, facts: ClusterFacts): Pr
   const listed = await askEngine<{ Volumes: EngineVolume[] | null }>(context, ID, "/volumes");
   return {
     repositories: repositories.filter(({ NodeID }) => NodeID === ID),
-    engineVolumes: listed?.Volumes ?? [],
+    engineVolumes: listed === undefined ? mountedVolumes(facts) : (listed.Volumes ?? []),
     copies: await readCopies(context, facts),
     mounts: await readMounts(context, facts),
     builtImages: await readBuiltImages(context, facts),

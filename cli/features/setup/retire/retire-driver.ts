@@ -11,12 +11,18 @@ import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { askPatiently, progressPrinter } from "../../../commands/follow-progress.ts";
 import { getNode, updateNode } from "../../../commands/node-calls.ts";
 import { confirm } from "../../../confirm-driver.ts";
-import type { CliContext } from "../../../context.ts";
+import { type CliContext, warn } from "../../../context.ts";
 import { CliError, EXIT } from "../../../exit.ts";
 import { capital } from "../../../output.ts";
 import { followMove, MOVES_PATH, successText } from "../../volume-moves/follow-move.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
-import { awaitedAfterDrain, type Baseline, baselineOf, runningJobs } from "./awaited.ts";
+import {
+  awaitedAfterDrain,
+  type Baseline,
+  baselineOf,
+  runningJobs,
+  unwellServices,
+} from "./awaited.ts";
 import { detourAround } from "./contexts-driver.ts";
 import { type ClusterFacts, homesOn, isFolder } from "./facts.ts";
 import type { LeftData } from "./left-data.ts";
@@ -53,10 +59,12 @@ export async function retire(own: CliContext, name: string, options: RetireOptio
   const { moves, obstacles } = await probeMoves(context, plan.rehearsal.moves);
   refuse(refusalOf({ obstacles, left: [] }, () => true));
   context.write(planText(plan, moves) + detour.text);
+  const problems = await readProblems(context);
+  for (const unwell of unwellServices(problems)) warn(context, unwell);
   if (options.dryRun) return;
   if (!options.yes) await confirm(context, `Retire ${hostname}?`);
   await detour.begin();
-  const baseline = baselineOf(plan.facts, await readProblems(context));
+  const baseline = baselineOf(plan.facts, problems);
   await new Run(context, plan, baseline, options.timeoutMs).finish();
   context.write(
     `Retired ${hostname}. Its data are still on its disk. ` +
