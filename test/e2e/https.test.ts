@@ -1,10 +1,12 @@
 /** A label gives a site HTTPS, and no change fails a request. See test/features/sites/README.md. */
 import { afterAll, beforeAll, beforeEach, describe } from "vitest";
+import { applications } from "../features/sites/applications.ts";
 import { certificates } from "../features/sites/certificates.ts";
 import { deploys } from "../features/sites/deploys.ts";
 import { floating } from "../features/sites/floating.ts";
 import { notReady } from "../features/sites/not-ready.ts";
 import { oneHost } from "../features/sites/one-host.ts";
+import { outsideCa } from "../features/sites/outside-ca.ts";
 import { proxies } from "../features/sites/proxies.ts";
 import { refusals } from "../features/sites/refusals.ts";
 import { restarts } from "../features/sites/restarts.ts";
@@ -22,6 +24,8 @@ const TRIALS = {
   "not ready": notReady,
   restarts,
   upkeep,
+  applications,
+  "outside CA": outsideCa,
   rules,
   proxies,
   certificates,

@@ -5,6 +5,8 @@ import { type Place, Server } from "./server.ts";
 export interface NameServer {
   /** ADDRESS:PORT, for UDP and TCP. */
   readonly address: string;
+  /** The URL of its own API, whose `/set-txt` and `/clear-txt` stand in for a DNS provider's. */
+  readonly api: string;
   /** Replaces the name's IPv4 addresses. Without any, the name falls back to `pointOthers`. */
   point(name: string, ...addresses: readonly string[]): Promise<void>;
   /** Gives every other name this IPv4 address. At first, and after "", they have none. */
@@ -14,7 +16,7 @@ export interface NameServer {
 
 export async function startNameServer(place: Place, port?: number): Promise<NameServer> {
   const address = `${place.address}:${port ?? (await freePort())}`;
-  const management = `127.0.0.1:${await freePort()}`;
+  const management = `${place.address}:${await freePort()}`;
   const unused = ["doh", "http01", "https01", "tlsalpn01", "defaultIPv4", "defaultIPv6"];
   const server = new Server(place, "pebble-challtestsrv", [
     `-dnsserver=${address}`,
@@ -26,6 +28,7 @@ export async function startNameServer(place: Place, port?: number): Promise<Name
   await server.untilAnswer(`http://${management}/set-default-ipv4`, "-d", '{"ip":""}');
   return {
     address,
+    api: `http://${management}`,
     async point(host, ...addresses) {
       await post("clear-a", { host });
       if (addresses.length > 0) await post("add-a", { host, addresses });

@@ -88,7 +88,7 @@ export const TRIXIE: DebianRelease = {
   works: "dockerd --version && nft --version && node --version",
 };
 
-/** The source of the images in test/features/volumes/entrusted and test/features/stacks. */
+/** The source of the images in test/features: volumes/entrusted, stacks and sites. */
 export const SERVERS: DebianRelease = {
   suite: "bookworm",
   packages: [
@@ -96,6 +96,8 @@ export const SERVERS: DebianRelease = {
     "nginx",
     "redis-server",
     ...["php8.2-cli", "php8.2-fpm", "php8.2-pgsql", "php8.2-redis"],
+    // The packages of deploy/stacks/wildcard/Dockerfile.
+    ...["curl", "jq", "lego"],
   ],
   works: "/usr/lib/postgresql/15/bin/postgres --version",
 };

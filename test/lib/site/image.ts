@@ -17,11 +17,10 @@ export const SITE_HEALTH: readonly string[] = [
   ...["--health-interval", "2s", "--health-timeout", "20s", "--health-start-period", "1m"],
 ];
 
-const APP = fileURLToPath(new URL("./app/main.ts", import.meta.url));
-
 /** Writes the site as one file that Node.js runs without any package. */
-export function bundleSite(outfile: string): void {
-  buildSync({ entryPoints: [APP], outfile, bundle: true, platform: "node", format: "cjs" });
+export function bundleSite(outfile: string, app: "main" | "chat" = "main"): void {
+  const entry = fileURLToPath(new URL(`./app/${app}.ts`, import.meta.url));
+  buildSync({ entryPoints: [entry], outfile, bundle: true, platform: "node", format: "cjs" });
 }
 
 export async function loadSiteImage(hosts: readonly Host[]): Promise<void> {
