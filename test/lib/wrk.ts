@@ -6,6 +6,7 @@ export interface WrkRun {
   readonly seconds: number;
   /** A new connection for each request. */
   readonly close?: boolean;
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 export interface WrkResult {
@@ -31,6 +32,7 @@ export async function wrk(
 ): Promise<WrkResult> {
   const flags = ["-t1", `-c${run.connections}`, `-d${run.seconds}s`, "--latency", ...LONG_TIMEOUT];
   if (run.close === true) flags.push("-H", "Connection: close");
+  for (const header of Object.entries(run.headers ?? {})) flags.push("-H", header.join(": "));
   const [command = "", ...words] = [...enter, "wrk", ...flags, url];
   return parseWrk(await from.runOk(command, ...words));
 }

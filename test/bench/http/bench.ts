@@ -12,13 +12,16 @@ import { wrk } from "../../lib/wrk.ts";
 import { declare } from "../../programs/program.ts";
 import { usageOf } from "../cluster/process-usage.ts";
 import { median } from "../raft/quantile.ts";
+import { removeRules, withAllRules } from "./all-rules.ts";
 import * as proxies from "./proxies.ts";
+import { compareUploads } from "./uploads.ts";
 
 const OPTIONS = {
   rounds: whole("rounds of load", 7),
   seconds: whole("the length of a round", 5),
   starts: whole("new services that are timed", 10),
   routes: whole("routes in the second half", 1_000),
+  mib: whole("the size of an upload", 8),
 };
 type Settings = Values<typeof OPTIONS>;
 
@@ -71,8 +74,9 @@ async function measure({ host, seconds }: Bench, proxy: proxies.Proxy) {
   const total = (what: "cpuMs" | "rssMiB"): number =>
     pids.reduce((sum, pid) => sum + usageOf(pid)[what], 0);
   const before = total("cpuMs");
-  const url = `https://${SITE}:${proxy.port}/`;
-  const { requests, p99Ms, failures } = await wrk(host, url, { connections: CONNECTIONS, seconds });
+  const url = `https://${SITE}:${proxy.port}${proxy.path ?? "/"}`;
+  const load = { connections: CONNECTIONS, seconds, headers: proxy.headers };
+  const { requests, p99Ms, failures } = await wrk(host, url, load);
   if (failures !== "") throw new Error(`${proxy.name}: ${failures}`);
   const perCpuSecond = (1000 * requests) / (total("cpuMs") - before);
   return { perCpuSecond, p99Ms, rssMiB: total("rssMiB") };
@@ -147,6 +151,14 @@ async function compare(bench: Bench): Promise<void> {
   printFigure("listening to first answer, ms", news, ({ afterStartMs }) => afterStartMs);
 }
 
+async function compareWithRules(bench: Bench): Promise<void> {
+  for (const proxy of bench.all) await measure(bench, proxy); // warms up
+  printRow("\nall rules on".padEnd(35), ["Skep", "HAProxy", "Skep / HAProxy"]);
+  const loads = await inTurns(bench, bench.rounds, (proxy) => measure(bench, proxy));
+  printFigure("requests per CPU second", loads, ({ perCpuSecond }) => perCpuSecond);
+  printFigure("p99, ms", loads, ({ p99Ms }) => p99Ms);
+}
+
 /** Each route has a service without tasks. Under Skep it also has a certificate. */
 async function addRoutes(bench: Bench, server: string): Promise<void> {
   const { host, sites, routes } = bench;
@@ -174,6 +186,7 @@ export const program = declare({
   options: OPTIONS,
   async run(settings, run) {
     const { rounds, seconds, starts, routes } = settings;
+    await compareUploads(rounds, settings.mib);
     const hosts = run.keep(await startHosts({ count: 1 }));
     const visitor = new Visitor(hosts.client);
     run.atEnd(() => visitor.stop());
@@ -200,6 +213,9 @@ export const program = declare({
     );
     console.log(`with answers of 100 bytes; medians of ${starts} new services`);
     await compare(bench);
+    const all = await withAllRules(host, visitor, { host: SITE, server }, certificate);
+    await compareWithRules({ ...bench, all });
+    await removeRules(host, SITE);
     if (routes > 1) {
       await addRoutes(bench, server);
       await compare(bench);

@@ -15,6 +15,9 @@ export interface Site {
 export interface Proxy {
   readonly name: string;
   readonly port: number;
+  /** What a request needs to pass the site's rules. */
+  readonly path?: string;
+  readonly headers?: Readonly<Record<string, string>>;
   /** Writes the configuration and has it loaded. Skep's edge follows labels instead. */
   readonly configure?: (sites: readonly Site[]) => Promise<void>;
 }
