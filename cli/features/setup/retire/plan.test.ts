@@ -13,7 +13,7 @@ import {
   type Rehearsal,
 } from "./facts.ts";
 import { obstaclesToAsking } from "./obstacles.ts";
-import { planRetirement, refusalOf } from "./plan.ts";
+import { asPlainWorker, planRetirement, refusalOf } from "./plan.ts";
 
 type Given = Partial<ClusterFacts & Holdings> & {
   planned?: Partial<PlannedService>;
@@ -181,6 +181,12 @@ test("a process task's volume needs a home, or --abandon-data", () => {
   const engineVolumes = mountedVolumes(facts(given));
   expect(refusal({ ...given, engineVolumes })).toContain("The volume data of db has no home");
   expect(refusal({ ...given, engineVolumes, volumes: [home("data", ["db"])] })).toBe("");
+});
+
+test("the demotion ends an edge, and makes none", () => {
+  const demoted = (edge: string) => asPlainWorker({ Labels: { "skep.edge": edge, zone: "1" } });
+  expect(demoted("on")).toEqual({ Role: "worker", Labels: { zone: "1" } });
+  expect(demoted("off").Labels).toEqual({ "skep.edge": "off", zone: "1" });
 });
 
 test("a node that is down is refused, with its volumes and the tasks that must not run twice", () => {

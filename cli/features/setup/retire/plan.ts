@@ -1,4 +1,6 @@
 /** Decides whether a node can be retired, and words the plan or the refusal. */
+import type { NodeSpec } from "../../../../shared/domain/spec.ts";
+import { EDGE_LABEL } from "../../../../shared/features/sites/edge-nodes.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
@@ -49,6 +51,12 @@ export function refusalOf(
     "The cluster would lose these data. Save or delete them, or give them up with --abandon-data:",
     ...bullets(lost.map(({ text }) => text)),
   ];
+}
+
+/** `off` stays: without it, a manager would be an edge until it has left Raft. */
+export function asPlainWorker(spec: NodeSpec): NodeSpec {
+  const { [EDGE_LABEL]: edge, ...Labels } = spec.Labels ?? {};
+  return { ...spec, ...(edge === "on" && { Labels }), Role: "worker" };
 }
 
 function bullets(texts: readonly string[]): readonly string[] {

@@ -27,7 +27,7 @@ import { detourAround } from "./contexts-driver.ts";
 import { type ClusterFacts, homesOn, isFolder } from "./facts.ts";
 import type { LeftData } from "./left-data.ts";
 import { obstaclesToAsking, roleObstacles } from "./obstacles.ts";
-import { planRetirement, planText, type Retirement, refusalOf } from "./plan.ts";
+import { asPlainWorker, planRetirement, planText, type Retirement, refusalOf } from "./plan.ts";
 import { readCluster, readHoldings, rehearse } from "./read-driver.ts";
 
 export interface RetireOptions {
@@ -197,9 +197,7 @@ class Run {
       await this.#awaitServices();
     } else if (isManager(node) || isEdge) {
       // An edge that is told so closes its ports in order, and deletes the sites' keys.
-      await this.#update(({ Labels: { [EDGE_LABEL]: _edge, ...Labels } = {}, ...spec }) => {
-        return { ...spec, Labels, Role: "worker" };
-      });
+      await this.#update(asPlainWorker);
       await this.#wait(POLL_MS, async (now) =>
         isManager(now.node) ? `${name} is still a manager` : undefined,
       );
