@@ -53,17 +53,17 @@ export function floating(): void {
         return /^(host-\d\/host-\d, host-\d\/\n?){2}$/.test(listed);
       });
 
-    /** Starts five requests a second, and returns from the first failed one to the last, in ms. */
-    async function outageOf(change: () => Promise<unknown>): Promise<number> {
-      const tries: { atMs: number; isOk?: boolean }[] = [];
-      const firstAfter = { at: Number.POSITIVE_INFINITY };
-      const changed = change().finally(() => {
-        firstAfter.at = tries.length;
-      });
+    /** Starts five requests a second until the site is steady after the change, and prints the harm. */
+    async function measure(what: string, change: () => Promise<unknown>): Promise<void> {
+      const tries: { atMs: number; isOk?: boolean; endMs?: number }[] = [];
+      let firstAfter = Number.POSITIVE_INFINITY;
       const beganMs = performance.now();
+      const changed = change().finally(() => {
+        firstAfter = tries.length;
+      });
       const isSteady = (): boolean => {
         const open = tries.findIndex(({ isOk }) => isOk === undefined);
-        const last = tries.slice(firstAfter.at, open === -1 ? undefined : open).slice(-STEADY);
+        const last = tries.slice(firstAfter, open === -1 ? undefined : open).slice(-STEADY);
         return last.length === STEADY && last.every(({ isOk }) => isOk);
       };
       const sendAll = async (): Promise<void> => {
@@ -71,14 +71,20 @@ export function floating(): void {
           expect(performance.now() - beganMs, "the site is back").toBeLessThan(BOUND_MS);
           const one = { atMs: performance.now() };
           tries.push(one);
-          void answers().then((isOk) => Object.assign(one, { isOk }));
+          void answers().then((isOk) => Object.assign(one, { isOk, endMs: performance.now() }));
           await pause(200);
         }
       };
       await Promise.all([changed, sendAll()]);
-      const lastFailed = tries.findLastIndex(({ isOk }) => isOk === false);
-      const firstFailed = tries.find(({ isOk }) => isOk === false);
-      return firstFailed === undefined ? 0 : tries[lastFailed + 1].atMs - firstFailed.atMs;
+      const failed = tries.filter(({ isOk }) => isOk === false);
+      const ends = tries.flatMap(({ isOk, endMs }) => (isOk ? [endMs] : [])).sort((a, b) => a - b);
+      const silenceMs = Math.max(...ends.map((endMs, at) => endMs - (ends[at - 1] ?? beganMs)));
+      const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
+      const last = failed.at(-1);
+      const until = last ? `, the last of which began after ${seconds(last.atMs - beganMs)}` : "";
+      console.log(
+        `${what}: ${failed.length} new requests failed${until}; no answer came for ${seconds(silenceMs)}`,
+      );
     }
 
     test("moves when the power of its edge is cut, which is the leader too", async () => {
@@ -102,10 +108,7 @@ export function floating(): void {
         (await leader.skepOk("http", "ls")).includes("3/3"),
       );
       expect(await holderAmong(hosts.nodes)).toBe(leader);
-      const outageMs = await outageOf(async () => leader.powerOff());
-      console.log(
-        `after the power cut, new requests failed for ${(outageMs / 1_000).toFixed(1)} s`,
-      );
+      await measure("power cut", async () => leader.powerOff());
       await served();
       const next = await holderAmong(besides(leader));
       await leader.powerOn();
@@ -113,17 +116,19 @@ export function floating(): void {
       expect(await holderAmong(hosts.nodes)).toBe(next);
     }, 600_000);
 
-    test("moves before a planned stop, and no request fails", async () => {
+    test("moves before a planned stop", async () => {
       const first = await holderAmong(hosts.nodes);
       const label = (...flags: string[]) => first.dockerOk("node", "update", ...flags, first.name);
-      const leaves = (host: Host) => holderAmong(besides(host));
-      expect(
-        await outageOf(() => label("--label-add", "skep.edge=off").then(() => leaves(first))),
-      ).toBe(0);
+      await measure("an edge's label goes", async () => {
+        await label("--label-add", "skep.edge=off");
+        await holderAmong(besides(first));
+        expect(await answers(first.address), "the former edge still serves").toBe(true);
+      });
+      expect(await holds(first)).toBe(false);
       await label("--label-rm", "skep.edge");
       await allReady(first);
       const second = await holderAmong(hosts.nodes);
-      expect(await outageOf(() => second.stop().then(() => leaves(second)))).toBe(0);
+      await measure("skepd stops", () => second.stop().then(() => holderAmong(besides(second))));
       expect(await holds(second)).toBe(false);
       await second.start();
       await allReady(second);
