@@ -1,5 +1,6 @@
 /** Names, virtual addresses and published ports on three real hosts. */
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { unrelatedServices } from "../features/networks/closed-ingress.ts";
 import { ask, type DatagramServer, namespaceOf, serveDatagrams } from "../lib/datagrams.ts";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
@@ -291,48 +292,8 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
     await eventually("the new one is refused", BOUND_MS, () => refused(at(first, 8011)));
   });
 
-  test("an unrelated task reaches only the published port at an ingress address", async () => {
-    const store = [
-      "--name",
-      "store",
-      "-p",
-      "8102:8080",
-      "-p",
-      "mode=host,published=8103,target=9000",
-    ];
-    store.push("--constraint", `node.hostname==${hosts.first.name}`, "--stop-signal", "SIGKILL");
-    const serve = "httpd -p 9000 -h /www && exec httpd -f -p 8080 -h /www";
-    const create = ["service", "create", "--detach", "--no-resolve-image", "--quiet"];
-    await swarm(...create, ...store, WEB_IMAGE, "sh", "-c", serve);
-    onTestFinished(async () => void (await swarm("service", "rm", "store")));
-    await running("store", 1);
-    const ofTask = ["inspect", "--format", "{{index (index .NetworksAttachments 0).Addresses 0}}"];
-    const [address] = (await swarm(...ofTask, await swarm("service", "ps", "-q", "store"))).split(
-      "/",
-    );
-    /** Asks from a task on the store's host, and from one on another host. */
-    const reaches = async (port: number): Promise<string> => {
-      const connect = `nc -w 2 ${address} ${port} -e true && echo yes || echo no`;
-      const askers = [hosts.first, hosts.node(1)];
-      return (await Promise.all(askers.map((host) => inTask(host, "web", connect)))).join();
-    };
-    const comesTo = (port: number, answers: string): Promise<boolean> =>
-      eventually(
-        `port ${port}: ${answers}`,
-        BOUND_MS,
-        async () => (await reaches(port)) === answers,
-      );
-    await comesTo(8080, "yes,yes");
-    expect(await reaches(9000)).toBe("no,no");
-    const hostPort = `http://${hosts.first.address}:8103/`;
-    expect(await hosts.client.run("curl", "-s", ...LONG_TIMEOUT, hostPort)).toMatchObject({
-      code: 0,
-    });
-    await hosts.first.skepOk("network", "ingress", "open");
-    await comesTo(9000, "yes,yes");
-    await hosts.first.skepOk("network", "ingress", "closed");
-    await comesTo(9000, "no,no");
-  });
+  test("an unrelated task reaches only the published port at an ingress address", () =>
+    unrelatedServices({ hosts, swarm, running, inTask }));
 
   test("a network that conflicts with a host reports why and delays no other", LONG, async () => {
     await swarm("network", "create", "-d", "overlay", "--subnet", "172.17.0.0/24", "clash");
