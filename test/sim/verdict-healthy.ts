@@ -45,7 +45,8 @@ async function quietPhase(stage: Stage): Promise<void> {
   const { world, engines, simulation } = stage;
   const endMs = world.now() + EPILOGUE_MS;
   world.note("--- the quiet phase begins");
-  engines.images.clear();
+  // A container that is prepared already still boots slowly, and needs its image's start period.
+  for (const image of engines.images.values()) Object.assign(image, { pullMs: 0, bootMs: 0 });
   // A story may be in the middle of a deploy.
   await world.sleep(10_000);
   for (const spec of [...stage.specs.values()]) await deploy(stage, hurried(spec));

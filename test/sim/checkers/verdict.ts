@@ -112,6 +112,8 @@ export class VerdictWitness {
     for (const { id } of unseen) this.#unseenMs.set(id, now);
     return checkWell(tx, told, ({ id, nodeId }) => {
       if (now - (this.#unseenMs.get(nodeId) ?? -Infinity) <= CATCH_UP_MS) return true;
+      // A container may start and end between two looks at its engine.
+      if (!this.#readyMs.has(id)) this.#readyMs.set(id, now);
       const isRestarting = tx.get("node", nodeId)?.status.state === "disconnected";
       const sinceMs = Math.max(this.#readyMs.get(id) ?? 0, this.#electedMs);
       return now - sinceMs <= IGNORANCE_MS + (isRestarting ? RESTART_MS : 0);
