@@ -119,7 +119,8 @@ describe.skipIf(unavailable(...HOSTS_NEED))("troubles", { ...LONG, timeout: 1_80
       b.write("/root/.bashrc", "echo 'Welcome to b'; printf 'No mail.'; echo 'Updates!' >&2\n");
       await b.runOk("systemctl", "restart", "ssh");
       servers.lan.block({ to: c.station, only: `ip saddr ${laptop.station.address}` });
-      laptop.write("/root/.ssh/config", `Host c\n  ProxyJump ${d.login}\n`);
+      const viaJumpHost = `HostName ${c.station.address}\nProxyJump ${d.login}\n`;
+      laptop.write("/root/.ssh/config", `Host c\n${viaJumpHost}`);
       stopWatching = watchProcessLists([laptop, a, b, c]);
     });
     afterAll(() => stopWatching?.());

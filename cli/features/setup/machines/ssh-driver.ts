@@ -163,7 +163,8 @@ export class SshMachine implements Machine {
     if (!Buffer.isBuffer(first)) throw new Error(lastLines(stderr()));
     const stream = Duplex.from({ readable: child.stdout.pause(), writable: child.stdin });
     const socket = (child.stdout as Socket).on("timeout", () => stream.emit("timeout"));
-    stream.once("close", () => stop(child));
+    // A request reports errors itself. After Ctrl-C during the dial, none listens any more.
+    stream.on("error", () => {}).once("close", () => stop(child));
     // Node's HTTP client measures silence with the stream's own timer.
     return Object.assign(stream, { setTimeout: (ms: number) => socket.setTimeout(ms) });
   }
