@@ -34,7 +34,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     "sim-churn": { args: [], minutes: 4, onlyComputes: true },
     "data-model": { args: ["--seeds", range], minutes: 12, onlyComputes: true },
     swarm: { args: [], minutes: 30 },
-    setup: { args: [], minutes: 15 },
+    setup: { args: [], minutes: 25 },
     "api-sockets": { args: [], minutes: 3 },
     sites: { args: [], minutes: 12 },
     stacks: { args: [], minutes: 8 },

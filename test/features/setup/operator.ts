@@ -1,4 +1,4 @@
-/** What the operator on the laptop types, and how the tests see what it has done to the machines. */
+/** What the operator on the laptop types, and what that has done to the machines. */
 import { copyFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";

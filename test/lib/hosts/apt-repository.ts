@@ -23,7 +23,8 @@ ${FIND_MIRROR}
 rm -rf "$folder.partial"
 mkdir -p "$folder.partial/apt/lists/partial" "$folder.partial/partial"
 cd "$folder.partial"
-echo "deb [signed-by=$root/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $suite main" >apt/sources.list
+keys=$root/usr/share/keyrings/debian-archive-keyring.gpg
+echo "deb [signed-by=$keys] $mirror $suite main" >apt/sources.list
 apt() {
   apt-get -qq -o Dir::State="$PWD/apt" -o Dir::State::status="$root/var/lib/dpkg/status" \\
     -o Dir::Cache="$PWD/apt" -o Dir::Cache::archives="$PWD" -o Dir::Etc::sourceparts=- \\

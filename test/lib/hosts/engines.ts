@@ -59,7 +59,7 @@ export const FORKY: DebianRelease = {
   works: ENGINE_WORKS,
 };
 
-/** What a hoster's image has. boot-systemd.sh needs busybox, and a wrong clock needs libfaketime. */
+/** What a hoster's image has, with busybox for the boot and libfaketime for a wrong clock. */
 const BARE = [
   ...["ca-certificates", "dbus", "iproute2", "openssh-server", "procps", "sudo", "systemd-sysv"],
   ...["util-linux", "busybox-static", "libfaketime"],
