@@ -1,6 +1,6 @@
 /** Names, virtual addresses and published ports on three real hosts. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { unrelatedServices } from "../features/networks/closed-ingress.ts";
+import { unrelatedServices } from "../core/closed-ingress.ts";
 import { ask, type DatagramServer, namespaceOf, serveDatagrams } from "../lib/datagrams.ts";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";

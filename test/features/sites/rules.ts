@@ -90,9 +90,11 @@ export function rules(use: () => World): void {
 
   test("a refused visitor wakes no service, and a rate limits the others", LONG, async () => {
     const world = use();
-    const labels = ["skep.scale=0..2", "skep.http.allow=192.0.2.0/24"].map(
-      (one) => `--label=${one}`,
-    );
+    const labels = [
+      "skep.scale=0..2",
+      "skep.scale.requests=10",
+      "skep.http.allow=192.0.2.0/24",
+    ].map((one) => `--label=${one}`);
     await world.create("staging", `${SITE}:8080`, "--replicas=0", ...labels, ...on(world.worker));
     await answer(403);
     for (let round = 0; round < 20; round++) expect(await statuses()).toBe("403,403");

@@ -1,5 +1,9 @@
 /** Makes the image `pg` from Debian's PostgreSQL, with only the files that it needs. */
-import { type DebianImage, loadDebianImage, type WithEngine } from "../../../lib/hosts/debian-image.ts";
+import {
+  type DebianImage,
+  loadDebianImage,
+  type WithEngine,
+} from "../../../lib/hosts/debian-image.ts";
 
 const HOME = "/usr/lib/postgresql/15";
 const PROGRAMS = [

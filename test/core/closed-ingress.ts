@@ -1,8 +1,8 @@
 /** Two services that publish ports and share no network. It runs in test/e2e/networks.test.ts. */
 import { expect, onTestFinished } from "vitest";
-import { WEB_IMAGE } from "../../lib/engine.ts";
-import type { Host, Hosts } from "../../lib/hosts.ts";
-import { eventually } from "../../lib/wait.ts";
+import { WEB_IMAGE } from "../lib/engine.ts";
+import type { Host, Hosts } from "../lib/hosts.ts";
+import { eventually } from "../lib/wait.ts";
 
 const BOUND_MS = 90_000;
 
