@@ -3,7 +3,7 @@
  * backend: it wakes no service, and counts for no scaling. A lookup that fails refuses the request.
  */
 import { MAX_PERIOD_MS } from "../../../../shared/features/sites/rule-labels.ts";
-import { ROUTE_BACKEND, routeHas, routeSetting } from "./route-entry.ts";
+import { HAS_SETTINGS, ROUTE_BACKEND, routeHas, routeSetting } from "./route-entry.ts";
 import { answer, HOST, rules, WILDCARD } from "./terms.ts";
 import { IS_PROXIED } from "./visitor.ts";
 
@@ -16,14 +16,20 @@ const IS_SHARED = `{ var(txn.hosted) -m str ${SHARED} }`;
 const PLACE = "concat(,txn.plain,/),map_beg(places.map)";
 const UNCLEAR = answer(400, "Bad Request", "This path can be read in several ways.");
 
+/** Each rule costs time, so a site without settings skips the rest, unless it shares its host. */
+export const SKIP_IF_PLAIN: string = rules(
+  `http-request set-var(txn.hosted) ${HOST},map_str(hosts.map)`,
+  `http-request set-var(txn.hosted) ${WILDCARD},map_str(hosts.map) unless { var(txn.hosted) -m found }`,
+  `http-request allow unless ${HAS_SETTINGS} || ${IS_SHARED}`,
+  `http-response allow unless ${HAS_SETTINGS}`,
+);
+
 /**
  * An application may read `//admin`, `/%61dmin`, `/ADMIN`, `/admin;x` and `/x/../admin` as `/admin`.
  * So the path is made as plain as any server would make it, and must then still belong to the same
  * site or to an open one. The task gets the path as it came.
  */
 const PATHS = rules(
-  `http-request set-var(txn.hosted) ${HOST},map_str(hosts.map)`,
-  `http-request set-var(txn.hosted) ${WILDCARD},map_str(hosts.map) unless { var(txn.hosted) -m found }`,
   `http-request set-var(txn.plain) var(txn.path),url_dec if ${IS_SHARED}`,
   `${UNCLEAR} if ${IS_SHARED} !{ var(txn.plain) -m found } || ${IS_SHARED} { var(txn.path) -m sub %00 %2500 }`,
   `http-request set-var(txn.plain) var(txn.plain),url_dec if ${IS_SHARED}`,

@@ -3,7 +3,7 @@ import { UNKNOWN } from "../wanted.ts";
 import { CHALLENGE } from "./challenge.ts";
 import { CERTIFICATE_LIST } from "./commands.ts";
 import type { Frame } from "./configuration.ts";
-import { ENTRY_RULES } from "./entry-rules.ts";
+import { ENTRY_RULES, SKIP_IF_PLAIN } from "./entry-rules.ts";
 import { healthRules } from "./health.ts";
 import { FIND_ROUTE, ROUTE_BACKEND } from "./route-entry.ts";
 import { STICKY } from "./sticky.ts";
@@ -32,7 +32,6 @@ function firstRules(frame: Frame): string {
   ${CHALLENGE}`;
 }
 
-/** Every rule here runs for every request of a site. */
 const SITE_RULES = `# The maps and servers of a process that is stopping can't be changed, so its last requests move on as they came.
   http-request set-var(txn.moves) bool(1) if { stopping }
   http-request allow if { var(txn.moves) -m found }
@@ -40,11 +39,12 @@ const SITE_RULES = `# The maps and servers of a process that is stopping can't b
   ${FIND_ROUTE}
   ${TO_HTTPS} if ${CAME_BY_HTTP} { var(txn.route) -m found }
   ${NAME_VISITOR}
+  http-response set-var(txn.bucket) date(0,ms),sub(txn.start),map_int_int(buckets.map)
+  http-response track-sc0 be_id,mul(${BUCKETS_A_BACKEND}),add(txn.bucket) table responses
+  ${SKIP_IF_PLAIN}
   ${ENTRY_RULES}
   ${STICKY}
   ${STRIP}
-  http-response set-var(txn.bucket) date(0,ms),sub(txn.start),map_int_int(buckets.map)
-  http-response track-sc0 be_id,mul(${BUCKETS_A_BACKEND}),add(txn.bucket) table responses
   use_backend successor if { var(txn.moves) -m found }
   use_backend %[${ROUTE_BACKEND}]
   default_backend ${UNKNOWN}`;

@@ -31,6 +31,8 @@ export const FIND_ROUTE: string = `http-request set-var(txn.route) ${HOST},${LOO
 
 export const ROUTE_BACKEND = "var(txn.route),field(1,:)";
 
+export const HAS_SETTINGS = "{ var(txn.route) -m sub : }";
+
 /** Returns the expression for a setting of the request's route. */
 export const routeSetting = (name: Field): string =>
   `var(txn.route),field(${FIELDS.indexOf(name) + 2},:)`;
