@@ -217,6 +217,7 @@ function networkRow(
       return { subnet, gateway: gateway?.split("/")[0] ?? "" };
     }),
     ingress: spec.Ingress ?? false,
+    closed: spec.Ingress ?? false,
     labels: { ...spec.Labels },
     dataPathPort: 4789,
   };
