@@ -34,6 +34,7 @@ const ROWS: readonly (readonly [method: string, target: string, least: UiRole])[
   ["GET", "/skep/v1/scale/web", READ],
   ["GET", "/skep/v1/schedules", READ],
   ["GET", "/skep/v1/http", READ],
+  ["GET", "/skep/v1/http/addresses", READ],
   ["GET", "/skep/v1/schedules/backup", READ],
   ["GET", "/tasks?filters=%7B%7D", READ],
   ["GET", "/tasks/k2lbqvfbcmbtcnpbw0oh4wx9z", READ],
