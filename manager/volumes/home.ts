@@ -35,7 +35,9 @@ export function hasRun({ status: { state, container }, milestonesMs = [] }: Task
 export function wasReady(task: Task): boolean {
   const { status, milestonesMs = [] } = task;
   if (!isTerminal(status.state)) return status.state === "running";
-  if (status.state === "complete" || milestonesMs.length < ASSIGNED_MILESTONES) return hasRun(task);
+  // An exit with 0 passes through the state running, also before the first health check.
+  if (status.state === "complete") return false;
+  if (milestonesMs.length < ASSIGNED_MILESTONES) return hasRun(task);
   return milestonesMs.length > STARTED_MILESTONES;
 }
 
