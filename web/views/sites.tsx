@@ -6,7 +6,7 @@ import type {
   RouteReport,
 } from "../../shared/features/sites/http-report.ts";
 import { formatDuration } from "../../shared/util/duration.ts";
-import { moment, query } from "../address-client.ts";
+import { query } from "../address-client.ts";
 import { now } from "../cluster.ts";
 import { formatCount, formatMoment } from "../format.ts";
 import { Badge } from "../parts/badge.tsx";
@@ -14,7 +14,6 @@ import { Card } from "../parts/card.tsx";
 import { Empty } from "../parts/empty.tsx";
 import { PageHeader } from "../parts/page-header.tsx";
 import { Table } from "../parts/table.tsx";
-import { problems } from "../problems.ts";
 import { Search } from "../search.tsx";
 import type { Tone } from "../service-state.ts";
 import { useAnswer } from "./answer-client.ts";
@@ -65,16 +64,13 @@ function Report({ report }: { readonly report: HttpReport }): JSX.Element {
   const rows = siteRows(report.Routes, query.value);
   const [shown, more] = useFirst(rows, "route");
   const [edges, moreEdges] = useFirst(report.Edges, "edge");
-  // The problems above say the same, with a next step.
-  const isTold = moment.value === undefined && problems.value.some(({ kind }) => kind === "edge");
   return (
     <>
-      {!isTold &&
-        report.Warnings.map((warning) => (
-          <p key={warning} class="note" data-tone="warning">
-            {capitalized(warning)}
-          </p>
-        ))}
+      {report.Warnings.map((warning) => (
+        <p key={warning} class="note" data-tone="warning">
+          {capitalized(warning)}
+        </p>
+      ))}
       <Card flush>
         {rows.length === 0 ? (
           <Empty title="No route matches" />
