@@ -10,7 +10,6 @@ import type { HttpReport, RouteReport } from "../../../shared/features/sites/htt
 import { redirectsOf, routesOf, taskPortsOf } from "../../../shared/features/sites/labels.ts";
 import { ROOT_PATH } from "../../../shared/features/sites/route.ts";
 import { placeOf } from "../../../shared/features/sites/route-text.ts";
-import { hasRules } from "../../../shared/features/sites/rule-labels.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { edgesIn, sitesIn } from "../../store/sites.ts";
@@ -22,6 +21,7 @@ import { ownerOf } from "./claims.ts";
 import { portConflicts } from "./edge-ports.ts";
 import { EDGE_REPORTS, type EdgeReports } from "./edge-reports.ts";
 import { edgeWarnings, statusOfEdge } from "./edges.ts";
+import { rulesOf } from "./rules/in-force.ts";
 import {
   ruleWarnings,
   shownRules,
@@ -50,7 +50,7 @@ export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): HttpRep
     ...edgeWarnings(Edges),
     ...portConflicts(tx),
     ...trustWarnings(tx),
-    ...(sites.some(({ spec }) => hasRules(spec)) ? silentEdgeWarnings(Edges) : []),
+    ...(sites.some((site) => rulesOf(tx, site)) ? silentEdgeWarnings(Edges) : []),
     ...sites.flatMap((service) => ruleWarnings(tx, service)),
   ];
   return { Routes, Edges, ...settings, Warnings };

@@ -365,8 +365,8 @@ describe("what an application needs", () => {
 });
 
 describe("a site's rules", () => {
-  const ALLOW = { Labels: { "skep.http.allow": "10.0.0.0/8" } };
-  const RULES = { allow: ["10.0.0.0/8"] };
+  const ALLOW = { Labels: { "skep.http.allow": "192.0.2.0/24" } };
+  const RULES = { allow: ["192.0.2.0/24"] };
 
   async function upgraded() {
     const all = await world();
@@ -403,12 +403,13 @@ describe("a site's rules", () => {
     expect(placesOn("c")).toEqual(placesOn("a"));
   });
 
-  test("outlast their label until the outdated tasks have ended", async () => {
+  test("outlast their label until the outdated tasks have ended, also through another deploy", async () => {
     const { cluster, orderOf } = await upgraded();
     await cluster.send(site(1, undefined, ALLOW));
     await cluster.run(20);
     const [old] = cluster.running("web");
     await cluster.send(site(2));
+    await cluster.send(site(3));
     while (cluster.running("web").some(({ id }) => id === old.id)) {
       expect(orderOf().rules).toEqual(RULES);
       await cluster.run(0.5);

@@ -74,6 +74,24 @@ test("a rule and a published routed port refuse each other", async () => {
   await expect(stockDeploy(moved)).rejects.toThrow("the routed port 22 is published");
 });
 
+test("a held update that would leave the routed port published can't add a rule", async () => {
+  const { stockDeploy } = await shop();
+  const after = { "skep.after": "db:healthy", "skep.after.updates": "on" };
+  await stockDeploy(site(after, publishing(80)));
+  await stockDeploy(site({}, publishing(80)));
+  const next = site({ ...after, [RATE]: "5/1s" });
+  const TaskTemplate = { ...next.TaskTemplate, ForceUpdate: 1 };
+  await expect(stockDeploy({ ...next, TaskTemplate })).rejects.toThrow("stays published");
+});
+
+test("a trusted network that tasks are on is named", async () => {
+  const { ok } = await shop();
+  const IPAM = { Config: [{ Subnet: "172.30.1.0/24" }] };
+  await ok("POST", "/networks/create", { Name: "back", Driver: "overlay", IPAM });
+  const { Warnings } = await ok("POST", "/skep/v1/http/trust", { Networks: ["172.30.0.0/16"] });
+  expect(Warnings.join()).toContain("includes addresses of the network back");
+});
+
 test("a rule and an open ingress network refuse each other", async () => {
   const { stockDeploy, setIngress } = await shop();
   const guarded = site({ [ALLOW]: "10.0.0.0/8" });

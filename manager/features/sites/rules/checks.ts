@@ -10,27 +10,42 @@ import type { ServiceSpec, SwarmSpec } from "../../../../shared/domain/spec.ts";
 import { isTerminal } from "../../../../shared/domain/task-state.ts";
 import { hasRoutes, taskPortsOf } from "../../../../shared/features/sites/labels.ts";
 import {
+  ALLOW_LABEL,
   AUTH_LABEL,
   hasRules,
   RULE_LABELS,
 } from "../../../../shared/features/sites/rule-labels.ts";
 import { refuse } from "../../../../shared/util/document.ts";
+import { overlap, parseCidr } from "../../../../shared/util/ip.ts";
 import type { SecretWrite, ServiceCheck } from "../../../api/feature.ts";
 import { listOfServices, refuseInUse } from "../../../control/in-use.ts";
 import { fieldOf } from "../../../control/respell-labels.ts";
+import { holdAfter } from "../../../orchestrator/hold.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
-import { passwordsIn, protectedSitesIn, specWith, usersSecretOf } from "./in-force.ts";
+import {
+  outdatedSpecs,
+  passwordsIn,
+  protectedSitesIn,
+  rulesOf,
+  specWith,
+  usersSecretOf,
+} from "./in-force.ts";
 import { passwordsOf } from "./password-file.ts";
 
-/** Lists the ways to the routed ports that pass no edge, each with its next step. */
+/**
+ * Lists the ways to the routed ports that pass no edge, each with its next step.
+ * @param keepsPorts the update to `spec` is held, so the ports of `stored` stay meanwhile
+ */
 export function waysAround(
   tx: ReadTx,
   spec: ServiceSpec,
   stored: Service | undefined,
+  keepsPorts = false,
 ): readonly string[] {
-  const routed = taskPortsOf(spec);
+  const outdated = stored === undefined ? [] : outdatedSpecs(tx, stored, spec).values();
+  const routed = [spec, ...outdated].flatMap((one) => taskPortsOf(one));
   const isRouted = ({ protocol, targetPort }: ReturnType<typeof portOf>): boolean =>
     protocol === "tcp" && routed.includes(targetPort);
   const published = (spec.EndpointSpec?.Ports ?? []).map(portOf).filter(isRouted);
@@ -39,7 +54,12 @@ export function waysAround(
     .filter(({ status }) => !isTerminal(status.state))
     .flatMap(({ endpointPorts }) => endpointPorts)
     .filter((port) => port.publishMode === "host" && isRouted(port));
+  const held = keepsPorts ? (stored?.endpoint?.ports ?? []).filter(isRouted) : [];
   const ways = [
+    ...held.map(
+      ({ targetPort: port }) =>
+        `the routed port ${port} stays published while the update waits: remove it in an update of its own first`,
+    ),
     ...published.map(
       ({ targetPort: port }) =>
         `the routed port ${port} is published: remove it from the service's ports`,
@@ -53,17 +73,45 @@ export function waysAround(
   return [...new Set(ways.flat())];
 }
 
+/** A task can reach its node's edge from its address on an overlay network. */
+export function taskNetworkWarnings(
+  tx: ReadTx,
+  what: string,
+  networks: readonly string[],
+): readonly string[] {
+  const named = networks
+    .flatMap((text) => parseCidr(text) ?? [])
+    .filter(({ prefix }) => prefix > 0);
+  const isNamed = ({ subnet }: { readonly subnet: string }): boolean => {
+    const pool = parseCidr(subnet);
+    return pool !== undefined && named.some((network) => overlap(network, pool));
+  };
+  const network = [...tx.all("network")].find(({ ipam }) => ipam?.pools.some(isNamed));
+  if (network === undefined) return [];
+  return [`${what} includes addresses of the network ${network.spec.Name}, so its tasks count too`];
+}
+
 /** A service that has a way around its rules already can still be changed, and gets a warning. */
-export const checkRules: ServiceCheck = (tx, spec, stored) => {
+export const checkRules: ServiceCheck = (tx, spec, stored, now) => {
   const before = stored?.spec ?? {};
   const has = (one: ServiceSpec): readonly string[] =>
     RULE_LABELS.filter((label) => labelOf(one, label) !== undefined).map(({ name }) => name);
   const removed = hasRoutes(spec) ? has(before).filter((name) => !has(spec).includes(name)) : [];
   const warnings = removed.map((name) => `this update removes the site's rule ${name}`);
-  if (!hasRules(spec)) return warnings;
+  if (!hasRules(spec)) {
+    // This may be a rollback in an emergency, so it is not refused.
+    const hasOld = stored && rulesOf(tx, stored) && outdatedSpecs(tx, stored, spec).size > 0;
+    const ways = hasOld ? waysAround(tx, spec, stored) : [];
+    return [
+      ...warnings,
+      ...ways.map((way) => `the old tasks lose their rules now, because ${way}`),
+    ];
+  }
+  warnings.push(...taskNetworkWarnings(tx, ALLOW_LABEL.name, labelOf(spec, ALLOW_LABEL) ?? []));
   const added = has(spec).find((name) => !has(before).includes(name));
   const known = added === undefined ? waysAround(tx, before, stored) : [];
-  for (const way of waysAround(tx, spec, stored)) {
+  const keepsPorts = added !== undefined && stored && holdAfter(stored, spec, now) !== undefined;
+  for (const way of waysAround(tx, spec, stored, keepsPorts)) {
     const problem = `visitors could get around ${added ? "this rule" : "the site's rules"}, because ${way}`;
     if (known.includes(way)) warnings.push(problem);
     else refuse(fieldOf(added ?? has(spec)[0] ?? ""), problem, "FAILED_PRECONDITION");

@@ -29,14 +29,42 @@ export function specWith(tx: ReadTx, service: Service, label: Label): ServiceSpe
   if (labelOf(spec, label) !== undefined) return spec;
   const revision = (version: number): ServiceSpec | undefined =>
     tx.get("specRevision", specRevisionId(id, version))?.spec;
+  const outdated = outdatedSpecs(tx, service, spec);
   // An automatic rollback leaves no previous spec.
   const before = previousSpec ?? revision(specVersion - 1);
-  if (before === undefined || labelOf(before, label) === undefined) return undefined;
-  const live = tx.by("task", "service", id).filter(({ status }) => !isTerminal(status.state));
-  const isOutdated = (version: number): boolean =>
-    compareSpecs(revision(version) ?? spec, spec) === "task";
-  const versions = [...new Set(live.map((task) => task.specVersion))];
-  return isHeld(service) || versions.some(isOutdated) ? before : undefined;
+  if (before !== undefined && labelOf(before, label) !== undefined)
+    return isHeld(service) || outdated.size > 0 ? before : undefined;
+  // Further deploys may have followed the one that removed the rule, before that one was through.
+  let after = spec;
+  for (let version = specVersion - 1; version >= Math.min(...outdated.keys()); version--) {
+    const earlier = revision(version);
+    if (earlier !== undefined && labelOf(earlier, label) !== undefined) {
+      const wasToEnd = ([own, ran]: readonly [number, ServiceSpec]): boolean =>
+        own <= version && compareSpecs(ran, after) === "task";
+      return [...outdated].some(wasToEnd) ? earlier : undefined;
+    }
+    after = earlier ?? after;
+  }
+  return undefined;
+}
+
+/** By version: the specs of the tasks that have not ended, and that `spec` replaces. */
+export function outdatedSpecs(
+  tx: ReadTx,
+  service: Service,
+  spec: ServiceSpec,
+): ReadonlyMap<number, ServiceSpec> {
+  const live = tx
+    .by("task", "service", service.id)
+    .filter(({ status }) => !isTerminal(status.state));
+  const versions = new Set(live.map(({ specVersion }) => specVersion));
+  if (spec === service.spec) versions.delete(service.specVersion);
+  return new Map(
+    [...versions].flatMap((version) => {
+      const own = tx.get("specRevision", specRevisionId(service.id, version))?.spec;
+      return own !== undefined && compareSpecs(own, spec) === "task" ? [[version, own]] : [];
+    }),
+  );
 }
 
 /** Returns the full name of the secret that the spec's `skep.http.auth` means. */

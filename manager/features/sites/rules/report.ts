@@ -4,12 +4,11 @@ import { hostnameOf } from "../../../../shared/domain/hostname.ts";
 import { labelOf, labelProblems } from "../../../../shared/domain/label-values.ts";
 import { STICKY_LABEL } from "../../../../shared/domain/network/labels.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
-import { servedSpec } from "../../../../shared/domain/served-spec.ts";
+import { isHeld, servedSpec } from "../../../../shared/domain/served-spec.ts";
 import type { EdgeStatus } from "../../../../shared/features/sites/http-report.ts";
 import { HTTP_LABELS } from "../../../../shared/features/sites/labels.ts";
 import {
   AUTH_LABEL,
-  hasRules,
   RULE_LABELS,
   RULES_LEVEL,
 } from "../../../../shared/features/sites/rule-labels.ts";
@@ -20,8 +19,8 @@ import { managersLevel } from "../../../store/managers-level.ts";
 import { edgesIn } from "../../../store/sites.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
-import { waysAround } from "./checks.ts";
-import { passwordsIn, specWith, usersSecretOf } from "./in-force.ts";
+import { taskNetworkWarnings, waysAround } from "./checks.ts";
+import { passwordsIn, rulesOf, specWith, usersSecretOf } from "./in-force.ts";
 
 /** The report has fields of their own for the older labels. */
 const OPTION_LABELS = [
@@ -56,8 +55,8 @@ export function ruleWarnings(tx: ReadTx, service: Service): readonly string[] {
   const warnings = [...labelProblems(spec, RULE_LABELS)].map(
     ([name, problem]) => `${name} has no effect: ${problem}`,
   );
-  if (hasRules(spec)) {
-    const around = waysAround(tx, spec, service);
+  if (rulesOf(tx, service) !== undefined) {
+    const around = waysAround(tx, spec, service, isHeld(service));
     warnings.push(...around.map((way) => `visitors can get around its rules, because ${way}`));
     warnings.push(...olderEdges(tx, RULES_LEVEL, "answers its requests with 503"));
     if (managersLevel(tx) < RULES_LEVEL) {
@@ -93,7 +92,7 @@ export function trustedNodeWarnings(tx: ReadTx): readonly string[] {
     const address = parseIp(bareAddress(status.addr));
     return address !== undefined && networks.some((network) => contains(network, address));
   });
-  if (node === undefined) return [];
+  if (node === undefined) return taskNetworkWarnings(tx, "this list", trustOf(tx)?.Networks ?? []);
   const claim = "so its tasks can claim any visitor's address. Name only the proxies, if you can";
   return [`these networks include the node ${hostnameOf(node)}, ${claim}`];
 }
