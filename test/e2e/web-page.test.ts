@@ -43,7 +43,7 @@ describe.skipIf(unavailable("docker", "chromium"))("the web page", () => {
     await page.getByText("No services yet").waitFor();
     await page.evaluate("window.isFirstLoad = true");
     await createService("first", "--env", "V=1");
-    await page.getByRole("link", { name: "first" }).waitFor();
+    await page.getByRole("link", { name: "first", exact: true }).waitFor();
     expect(await page.evaluate("window.isFirstLoad")).toBe(true);
   });
 
