@@ -70,7 +70,7 @@ export class Keepalived {
     return "keepalived is not installed: install the package keepalived";
   }
 
-  /** Empty unless keepalived has ended unasked, and has not started well since. */
+  /** Empty unless keepalived has exited unexpectedly, and has not started well since. */
   get failure(): string {
     return this.#failure;
   }
