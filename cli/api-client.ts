@@ -78,6 +78,11 @@ export class ApiClient {
     });
   }
 
+  /** Begins a login over ssh, to go on beside other work. The first request reports its failure. */
+  logInEarly(): void {
+    this.target.tunnel?.().catch(() => {});
+  }
+
   async call<T>(path: string, options: CallOptions = {}): Promise<T> {
     const response = await this.#open(path, options, options.timeoutMs ?? ANSWER_TIMEOUT_MS);
     const text = await readText(response);

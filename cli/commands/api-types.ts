@@ -62,6 +62,7 @@ export interface ApiService {
 export interface ApiTask {
   readonly ID: string;
   readonly CreatedAt?: string;
+  readonly UpdatedAt?: string;
   readonly ServiceID: string;
   readonly Slot?: number;
   readonly NodeID?: string;

@@ -76,6 +76,8 @@ export interface StackResult {
   readonly Started?: readonly string[];
   /** The stack's version after the deploy. Managers that keep no versions yet give none. */
   readonly Version?: number;
+  /** The leader's time at a deploy. Its clock also gives tasks their `UpdatedAt`. Absent before 0.4.0. */
+  readonly DeployedAt?: string;
   readonly Changes: readonly StackChange[];
   readonly Warnings: readonly StackRemark[];
   /** Only a `Check` has any, for all objects at once. A deploy fails with them instead. */

@@ -8,7 +8,7 @@ import { CliError, EXIT } from "../../exit.ts";
 import { parseEnvFile } from "../../flags/environment.ts";
 import { mayHaveInput } from "../../terminal.ts";
 import { oneService } from "../stacks/names/meanings.ts";
-import { readProject, withProjectChoice } from "../stacks/names/read-project-driver.ts";
+import { readWholeProject, withProjectChoice } from "../stacks/names/read-project-driver.ts";
 import { isFromOlderManager } from "../stacks/stack-api.ts";
 import { runAttached, runDetached } from "./attach-driver.ts";
 import { undeployedField } from "./dependencies.ts";
@@ -73,12 +73,9 @@ async function run(
   const variables = (options.envFromFile ?? []).flatMap((path) =>
     parseEnvFile(readFileSync(path), path, process.env),
   );
-  // The login over ssh goes on while Compose reads the project. The first request reports its failure.
-  context
-    .api()
-    .target.tunnel?.()
-    .catch(() => {});
-  const project = await readProject(context, options);
+  context.api().logInEarly();
+  const { project, config } = (await readWholeProject(context, options)) ?? {};
+  const choice = { ...options, config };
   const request = requestOf(words, options, {
     project,
     variables,
@@ -91,7 +88,7 @@ async function run(
   if (options.build && key === undefined) {
     throw new CliError(EXIT.usage, `--build: no Compose file of this folder has ${named.name}`);
   }
-  if (options.deps !== false) await startDependencies(context, project, named, options);
+  if (options.deps !== false) await startDependencies(context, project, named, choice);
   const own = key === undefined ? undefined : project?.services?.[key];
   const changed = own && service && !options.build ? undeployedField(own, service.Spec) : undefined;
   if (changed !== undefined) {
@@ -102,7 +99,7 @@ async function run(
   }
   const creating =
     key !== undefined && project !== undefined && (service === undefined || options.build)
-      ? runFromFile(context, project, key, request, options)
+      ? runFromFile(context, project, key, request, choice)
       : context.api().call<CreatedRun>(RUNS_PATH, {
           method: "POST",
           query: { service: service?.ID },

@@ -17,7 +17,7 @@ import { awaitStack } from "../stacks/await-stack.ts";
 import { DEFAULT_TIMEOUT_MS } from "../stacks/compose/convert/lifecycle.ts";
 import { changeLine, deployProject } from "../stacks/compose/deploy-driver.ts";
 import type { Project } from "../stacks/compose/project/model.ts";
-import { resolveProject } from "../stacks/compose/project/project-driver.ts";
+import { type Config, resolveProject } from "../stacks/compose/project/project-driver.ts";
 import type { NamedService } from "../stacks/names/meanings.ts";
 import type { ProjectChoice } from "../stacks/names/read-project-driver.ts";
 import { sendStack } from "../stacks/send-stack.ts";
@@ -25,12 +25,18 @@ import { listMembers, NEW_IMAGE_TIMEOUT_MS, stackFilter, stackPath } from "../st
 import { changeServices } from "../stop/stop-driver.ts";
 import { type Dependency, dependenciesIn, isMet, partOf } from "./dependencies.ts";
 
+interface PartChoice extends ProjectChoice {
+  readonly build?: boolean;
+  /** Compose has printed this with all profiles. */
+  readonly config: Config | undefined;
+}
+
 /** Deploys the dependencies that the stack lacks, and waits for those that are not ready. */
 export async function startDependencies(
   context: CliContext,
   project: Project | undefined,
   { key, service }: NamedService,
-  choice: ProjectChoice,
+  choice: PartChoice,
 ): Promise<void> {
   const file = key === undefined ? undefined : project;
   const stack = file?.name ?? service?.Spec.Labels?.[STACK_LABEL];
@@ -108,7 +114,7 @@ export async function runFromFile(
   project: Project,
   key: string,
   Run: RunRequest,
-  choice: ProjectChoice,
+  choice: PartChoice,
 ): Promise<CreatedRun> {
   const part = { key, wanted: [key] };
   const result = await deployPart(
@@ -133,16 +139,20 @@ async function deployPart(
   context: CliContext,
   project: Project,
   { key, wanted }: { readonly key: string; readonly wanted: readonly string[] },
-  { file = [], envFile = [], build }: ProjectChoice & { readonly build?: boolean },
+  { file = [], envFile = [], build, config }: PartChoice,
   send: (deploy: StackDeploy) => Promise<StackResult>,
 ): Promise<StackResult> {
   const { services = {} } = partOf(project, key, wanted);
   const profile = Object.values(services).flatMap(({ profiles = [] }) => profiles);
+  // Another profile's secrets, networks and volumes must stay out of the stack.
+  const isAll = Object.values(project.services ?? {}).every(
+    ({ profiles }) => profiles?.some((one) => profile.includes(one)) ?? true,
+  );
   const whole = await resolveProject(context, project.name, {
     composeFile: file,
     envFile,
     profile,
-    hasCompose: true,
+    config: isAll ? config : undefined,
   });
   const resolved = { ...whole, project: partOf(whole.project, key, wanted) };
   const others = Object.keys(services)

@@ -9,22 +9,23 @@ import { CliError, EXIT } from "../../exit.ts";
 import { adviceLines } from "../problems/problem-text.ts";
 import { outlastProblems, WaitProblems } from "../problems/wait-driver.ts";
 import { names } from "../problems/wait-rules.ts";
-import { addressesIn, addressLines } from "./waiting/addresses.ts";
+import { addressLines } from "./waiting/addresses.ts";
 import { ProgressDisplay } from "./waiting/display.ts";
 import { withMisbound } from "./waiting/reach.ts";
-import { tryAddresses } from "./waiting/reach-driver.ts";
-import {
-  readClusterHost,
-  readEvidence,
-  readSiteWarnings,
-  readSnapshot,
-} from "./waiting/read-driver.ts";
+import { Reaches } from "./waiting/reach-driver.ts";
+import { readEvidence, readSiteWarnings, readSnapshot } from "./waiting/read-driver.ts";
 import { culpritsOf, describeOutcome, type Ending } from "./waiting/report.ts";
 import type { Snapshot } from "./waiting/snapshot.ts";
-import { awaitedOf, failedBy, judgeStack, type StackProgress } from "./waiting/stack-progress.ts";
+import {
+  awaitedOf,
+  failedBy,
+  judgeStack,
+  POLL_MS,
+  pauseAfter,
+  QUICK_POLL_MS,
+  type StackProgress,
+} from "./waiting/stack-progress.ts";
 import { afterOutage, applySnapshot, newWatch } from "./waiting/watch.ts";
-
-const POLL_MS = 400;
 
 interface Followed {
   readonly snapshot: Snapshot;
@@ -46,8 +47,15 @@ export async function awaitStack(
 ): Promise<void> {
   const display = new ProgressDisplay(context.rawNote, context.interactive && process.stderr);
   const deadline = context.now() + timeoutMs;
+  const addresses = new Reaches(context);
   try {
-    const { snapshot, progress, problems } = await follow(context, display, name, result, deadline);
+    const { snapshot, progress, problems } = await follow(
+      context,
+      { display, addresses },
+      name,
+      result,
+      deadline,
+    );
     display.finish();
     const ending = { stack: name, result, snapshot, progress, timeoutMs };
     if (progress.outcome !== "done") throw await failure(context, ending, problems);
@@ -58,8 +66,7 @@ export async function awaitStack(
       ({ ID }) => snapshot.services.get(ID) ?? { ID },
     );
     await outlastProblems(context, deployed, deadline, (line) => context.note(`${line}\n`));
-    const places = addressesIn({ ...snapshot, services }, await readClusterHost(context, snapshot));
-    const reaches = await tryAddresses(context, places);
+    const reaches = await addresses.tryAll({ ...snapshot, services });
     const tried = withMisbound(progress, reaches);
     if (tried.outcome !== "done") throw await failure(context, { ...ending, progress: tried }, []);
     const heads =
@@ -75,21 +82,26 @@ export async function awaitStack(
       EXIT.interrupted,
       `stopped waiting. The cluster goes on with ${name}: \`skep stack ps ${name}\` shows how far it is.`,
     );
+  } finally {
+    addresses.close();
   }
 }
 
 /** Returns when the outcome is known, or the time is up. */
 async function follow(
   context: CliContext,
-  display: ProgressDisplay,
+  { display, addresses }: { readonly display: ProgressDisplay; readonly addresses: Reaches },
   name: string,
   result: StackResult,
   deadline: number,
 ): Promise<Followed> {
   const listed = new WaitProblems(context);
   let watch = newWatch(result);
+  let firstRead: number | undefined;
   while (true) {
     const began = context.now();
+    firstRead ??= began;
+    let pauseMs = POLL_MS;
     // An election or a restart of skepd fails requests in many ways, and all of them pass.
     const read = await readSnapshot(context, name, watch.services).then(
       (snapshot) => ({ snapshot }),
@@ -110,10 +122,20 @@ async function follow(
       // Tasks that began to run in time are watched to the end.
       const goesOn =
         progress.outcome === "settling" || (progress.outcome === "waiting" && now < deadline);
-      display.show(progress.services, goesOn ? notices.map(({ text }) => text) : []);
+      if (!goesOn) display.show(progress.services);
+      else
+        display.show(
+          addresses.withServing(progress.services, snapshot),
+          notices.map(({ text }) => text),
+        );
       // Any other failure has its own explanation.
       const untold = progress.outcome === "waiting" ? problems : [];
       if (!goesOn) return { snapshot, progress, problems: untold };
+      const wanted = addresses.isTrying
+        ? QUICK_POLL_MS
+        : pauseAfter(progress, now - firstRead, now);
+      // A manager that is slow to answer gets as long a rest.
+      pauseMs = Math.max(wanted, now - began);
     } else if (now < deadline) {
       watch = afterOutage(watch);
       display.warn(`no answer from the cluster, trying again: ${read.problem}`);
@@ -121,8 +143,6 @@ async function follow(
       const message = `${name} is deployed, but its state is unknown: ${read.problem}`;
       throw new CliError(EXIT.unavailable, message);
     }
-    // A manager that is slow to answer gets as long a rest.
-    const pauseMs = "snapshot" in read ? Math.max(POLL_MS, now - began) : POLL_MS;
     await sleep(pauseMs, undefined, { signal: context.signal });
   }
 }

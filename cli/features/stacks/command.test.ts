@@ -28,7 +28,10 @@ afterEach(() => {
 test("a deployment that is interrupted takes no further step", async () => {
   const interrupt = new AbortController();
   const program = new Command().exitOverride();
-  const context = { signal: interrupt.signal } as Partial<CliContext>;
+  const context = {
+    signal: interrupt.signal,
+    api: () => ({ logInEarly() {} }),
+  } as Partial<CliContext>;
   registerStack(program, context as CliContext);
   const deployed = program.parseAsync(["stack", "deploy", "shop"], { from: "user" });
   const ended = expect(deployed).rejects.toThrow("interrupted");
@@ -36,7 +39,6 @@ test("a deployment that is interrupted takes no further step", async () => {
   interrupt.abort();
   await ended;
   expect(readFileSync(join(folder, "calls"), "utf8").trim().split("\n")).toEqual([
-    "--host=unix:///run/skep/skep.sock compose version",
     "--host=unix:///run/skep/skep.sock compose --project-name shop config --format json",
   ]);
 });

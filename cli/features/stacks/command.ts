@@ -99,6 +99,7 @@ async function deploy(
   if (timeoutMs !== undefined && timeoutMs < 1_000) {
     throw usageError("--timeout", `${timeoutMs}ms`, "at least 1s");
   }
+  if (options.dryRun !== true) context.api().logInEarly();
   const resolved = await resolveProject(context, stack, options);
   if (options.dryRun === true) return printStackFile(context, resolved, options.strict === true);
   // `skep plan` sets this variable. In a plan the end is reached at once, or never.

@@ -11,6 +11,7 @@ import { conform, refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { ClusterAct } from "../../api/action.ts";
 import { completeSpec, labelsOf, overruleSpec } from "../../api/feature.ts";
+import { timestamp } from "../../api/json.ts";
 import { FILE_KINDS } from "../../control/file-versions.ts";
 import { parseFile } from "../../control/file-writes.ts";
 import { parseNetworkSpec } from "../../control/network-rules.ts";
@@ -42,10 +43,10 @@ const RENEWAL_LENGTH = 8;
 
 export function deployStack(document: unknown): ClusterAct {
   const deploy = parseDeploy(document);
-  return (tx, _now, context) => {
+  return (tx, now, context) => {
     checkStackName(context.subject);
     const result = allOrNothing(tx, context, deploy.isCheck, (write) => apply(write, deploy));
-    return { answer: { ...result, IsCheck: deploy.isCheck } };
+    return { answer: { ...result, DeployedAt: timestamp(now), IsCheck: deploy.isCheck } };
   };
 }
 

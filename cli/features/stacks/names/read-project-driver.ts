@@ -8,7 +8,7 @@ import { usageError } from "../../../units.ts";
 import { runDocker } from "../compose/docker-driver.ts";
 import type { Project } from "../compose/project/model.ts";
 import { parsePrinted } from "../compose/project/printed.ts";
-import { nearestFiles } from "../compose/project/project-driver.ts";
+import { type Config, nearestFiles } from "../compose/project/project-driver.ts";
 import { listMembers } from "../stack-api.ts";
 
 export interface ProjectChoice {
@@ -50,8 +50,21 @@ export function mayHaveProject(): boolean {
  */
 export async function readProject(
   context: CliContext,
-  { file = [], projectName, envFile = [] }: ProjectChoice = {},
+  choice: ProjectChoice = {},
 ): Promise<Project | undefined> {
+  return (await readWholeProject(context, choice))?.project;
+}
+
+export interface WholeProject {
+  readonly project: Project;
+  readonly config: Config;
+}
+
+/** Like `readProject`, for a command that may go on to deploy a part of the project. */
+export async function readWholeProject(
+  context: CliContext,
+  { file = [], projectName, envFile = [] }: ProjectChoice,
+): Promise<WholeProject | undefined> {
   if (file.length + envFile.length === 0 && !mayHaveProject()) return undefined;
   const flags = [
     ...(projectName === undefined ? [] : ["--project-name", projectName]),
@@ -63,11 +76,20 @@ export async function readProject(
   const note = (text: string): void => {
     said = text;
   };
-  const config = (...profiles: readonly string[]): Promise<string> =>
-    runDocker({ ...context, note }, ["compose", ...flags, ...profiles, "config", "--format=json"]);
+  const config = (...profiles: readonly string[]): Promise<string> => {
+    said = "";
+    return runDocker({ ...context, note }, [
+      "compose",
+      ...flags,
+      ...profiles,
+      "config",
+      "--format=json",
+    ]);
+  };
   try {
     // A service under a profile may name an `env_file` that this machine lacks.
-    return parsePrinted(await config("--profile", "*").catch(() => config()));
+    const printed = await config("--profile", "*").catch(() => config());
+    return { project: parsePrinted(printed), config: { printed, warnings: said } };
   } catch (error) {
     if (!(error instanceof CliError) || context.signal.aborted) throw error;
     if (file.length === 0 && !hasFile()) return undefined;

@@ -4,8 +4,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { notListening } from "../../../../shared/features/sites/listening.ts";
 import { addressesIn, addressLines } from "./addresses.ts";
 import { reachOf } from "./reach.ts";
-import { knock, tryAddresses } from "./reach-driver.ts";
-import { play, service, snapshotOf, task } from "./testing.ts";
+import { knock, Reaches, tryAddresses } from "./reach-driver.ts";
+import { node, play, service, snapshotOf, task } from "./testing.ts";
 
 const { signal } = new AbortController();
 const NetworksAttachments = [{ Network: { Spec: { Ingress: true } }, Addresses: ["10.0.0.5/24"] }];
@@ -47,7 +47,9 @@ test.each([
   const server = createServer((socket) => serve(socket.on("error", () => socket.destroy())));
   onTestFinished(() => void server.close());
   await once(server.listen(0, "127.0.0.1"), "listening");
-  expect(await knock({ host: "127.0.0.1", port: server.address().port }, signal)).toBe(answer);
+  expect(
+    await knock({ host: "127.0.0.1", port: server.address().port }, signal, async () => false),
+  ).toBe(answer);
 });
 
 test.each([
@@ -57,4 +59,21 @@ test.each([
   const Err = notListening(3000, { addresses: [address], ports: [] });
   const { second, progress } = play(() => [service("web", [task("t", "starting", { Err })])]);
   expect([second, progress.outcome, progress.services[0].text]).toEqual([after, "failed", Err]);
+});
+
+test("the line of a watched service names its address once that has answered", async () => {
+  const server = createServer((socket) => socket.on("error", () => socket.destroy()).resume());
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { port } = server.address();
+  const Endpoint = { Ports: [{ TargetPort: 3000, PublishedPort: port }] };
+  const here = { ...node(1), Status: { State: "ready", Addr: "127.0.0.1" } };
+  const snapshot = snapshotOf([service("web", [task("t", "running")], {}, { Endpoint })], [here]);
+  const api = () => ({ call: async () => ({}), target: { name: "unix:///skep.sock" } });
+  const reaches = new Reaches({ api, signal, now: Date.now });
+  onTestFinished(() => reaches.close());
+  const text = () =>
+    reaches.withServing([{ id: "web", text: "started", watchedUntil: 1 }], snapshot)[0].text;
+  expect(text()).toBe("started");
+  await expect.poll(text).toBe(`serves http://127.0.0.1:${port}; watching that it stays up`);
 });

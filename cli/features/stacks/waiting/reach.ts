@@ -12,6 +12,10 @@ export type Reach =
 
 const SILENT: Reach = { kind: "closed", why: "accepts no connection from this machine" };
 
+export function listensForAll(listeners: readonly string[] = []): boolean {
+  return listeners.some((one) => ["0.0.0.0", "::"].includes(one));
+}
+
 /**
  * @param listeners the addresses at which the task behind the port listens, if its node has told
  * @param fromHere what this machine has seen, which counts if the task listens as it should
@@ -30,7 +34,7 @@ export function reachOf(
   const ingress = (task.NetworksAttachments ?? [])
     .filter(({ Network }) => Network.Spec?.Ingress === true)
     .flatMap(({ Addresses = [] }) => Addresses.map((one) => one.split("/")[0]));
-  if (listeners.some((one) => ["0.0.0.0", "::", ...ingress].includes(one))) return fromHere;
+  if (listensForAll(listeners) || listeners.some((one) => ingress.includes(one))) return fromHere;
   // The engine may send a host-mode port to that very address.
   if (!isMesh && !isOnLoopback(first) && fromHere.kind === "untried") return fromHere;
   const why = `listens on port ${port} only at ${first}; ${listenAdvice(first)}`;

@@ -45,6 +45,8 @@ interface Judgement {
   readonly text: string;
   /** The task that the text is about. */
   readonly task?: StackTask | undefined;
+  /** Set while all tasks run and are only watched: when that ends here. The managers may watch longer. */
+  readonly watchedUntil?: Instant;
 }
 
 export interface ServiceProgress extends Judgement {
@@ -81,6 +83,8 @@ const CRASHING_MS = 8_000;
 const CRASHING_BESIDE_NEW_SERVICES_MS = 25_000;
 /** An image may run a server on the loopback while it sets itself up. */
 const ON_LOOPBACK_MS = 30_000;
+
+export const WATCHING = "watching that it stays up";
 
 export function judgeService(
   change: StackChange,
@@ -245,7 +249,8 @@ function underWay(input: Input): Judgement | undefined {
   if (rollout.outdated > 0) return { state: "waiting", text: "replaces its tasks" };
   const isFull = ready + idle.length >= wanted;
   // A global service has as many slots as the orchestrator has made so far.
-  if (isFull && !(isPerNode(service.Spec) && isTooEarly(input))) return undefined;
+  const isKnown = input.change.Action === "none" && ready > 0 && haveSettled(input);
+  if (isFull && (!isPerNode(service.Spec) || isKnown || !isTooEarly(input))) return undefined;
   return { state: "waiting", text: "waits for its tasks" };
 }
 
@@ -262,14 +267,18 @@ function asleep(input: Input): Judgement | undefined {
   return { state: "failed", text: `went to 0 replicas before it was up: ${why}` };
 }
 
-function haveSettled({ service, rollout, crashes, watch, now }: Input): boolean {
+function settledAt({ service, rollout, crashes, watch, now }: Input): Instant {
   const own = crashes.filter(({ task }) => task.isUpToDate);
   const crashedSlots = new Set(own.map(({ task }) => slotOf(task, service.Spec)));
-  return rollout.running.every((task) => {
+  return rollout.running.reduce((latest, task) => {
     const followsCrash = crashedSlots.has(slotOf(task, service.Spec));
-    const ranMs = now - (watch.runningSince.get(task.ID) ?? now);
-    return ranMs >= (followsCrash ? SETTLE_AFTER_CRASH_MS : SETTLE_MS);
-  });
+    const since = watch.runningSince.get(task.ID) ?? now;
+    return Math.max(latest, since + (followsCrash ? SETTLE_AFTER_CRASH_MS : SETTLE_MS));
+  }, Number.NEGATIVE_INFINITY);
+}
+
+function haveSettled(input: Input): boolean {
+  return settledAt(input) <= input.now;
 }
 
 function arrived(input: Input): Judgement {
@@ -281,10 +290,11 @@ function arrived(input: Input): Judgement {
     };
   }
   const isRunning = rollout.running.length > 0;
-  const text = isRunning ? "started; watching that it stays up" : "completed";
-  if (!haveSettled(input)) return { state: "settling", text };
+  const text = isRunning ? `started; ${WATCHING}` : "completed";
+  const watched = { text, ...(isRunning && { watchedUntil: settledAt(input) }) };
+  if (!haveSettled(input)) return { state: "settling", ...watched };
   // The managers still watch the new tasks, and may yet roll them back.
   const isMonitored = ["updating", "rollback_started"].includes(service.UpdateStatus?.State ?? "");
-  if (isMonitored) return { state: "waiting", text };
+  if (isMonitored) return { state: "waiting", ...watched };
   return { state: "done", text: isRunning ? "running" : text };
 }

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { NOT_RUN_AGAIN } from "../../../../shared/domain/start-condition.ts";
 import { NOT_HEALTHY_YET } from "../../../../shared/domain/start-timeout.ts";
 import type { StackTask } from "./snapshot.ts";
+import { pauseAfter } from "./stack-progress.ts";
 import { crashed, node, play, type Story, service, snapshotOf, task } from "./testing.ts";
 
 const JOB = { Mode: { ReplicatedJob: {} } };
@@ -116,4 +117,46 @@ test("ends when a canary waits for a person, and others only wait for it", () =>
     held("edge", "waits for shop_web: healthy"),
   ];
   check("canary")("", () => services, 5, "the canary waits", "update");
+});
+
+/** The leader's clock is an hour behind this machine's. */
+const DEPLOYED_AT = "2026-01-01T11:00:00Z";
+function aged(seconds: number, fields = {}): StackTask {
+  const UpdatedAt = new Date(Date.parse(DEPLOYED_AT) - seconds * 1_000).toISOString();
+  return task("t", "running", { UpdatedAt, Timestamp: UpdatedAt, ...fields });
+}
+
+// biome-ignore format: a row a case
+test.each<[string, Story, number]>([
+  ["has run for 5 s", () => [service("web", [aged(5)])], 0],
+  ["has run for 2 s", () => [service("web", [aged(2)])], 3],
+  ["has started after the deploy", () => [service("web", [aged(-1)])], 5],
+  ["has just started on a node whose clock is behind", () => [service("web", [aged(0, { Timestamp: "2026-01-01T09:00:00Z" })])], 5],
+  ["follows a crash", () => [service("web", [crashed("c"), aged(20)])], 5],
+  ["has run for minutes since a crash", () => [service("web", [crashed("c"), aged(120)])], 0],
+  ["follows a crash of an earlier spec", () => [service("web", [crashed("c", OLD), aged(20)])], 0],
+  ["is of a global service", () => [service("log", [aged(20)], GLOBAL)], 0],
+  ["is on a node that was silent at first", (s) => snapshotOf([service("web", [aged(20)])], [node(1, s < 2 ? "unknown" : "ready")]), 7],
+  ["belongs to an update that the managers still watch", (s) => [service("web", [aged(20)], {}, update(s < 4 ? "updating" : "completed"))], 4],
+])("in an unchanged stack, ends the watch of a task that %s", (_, story, second) => {
+  const played = play(story, "none", DEPLOYED_AT);
+  expect([played.progress.outcome, played.second]).toEqual(["done", second]);
+});
+
+test("fails an unchanged stack whose task crashes every 20 s", () => {
+  const story: Story = (second) => {
+    const round = Math.floor((second + 17) / 20);
+    const ended = Array.from({ length: round + 1 }, (_, at) => crashed(`c${at}`));
+    return [service("web", [...ended, second < 3 ? aged(17) : task(`t${round}`, "starting")])];
+  };
+  expect(play(story, "none", DEPLOYED_AT).progress.outcome).toBe("failed");
+});
+
+test.each([
+  ["a task starts", { state: "waiting" }, 0, 100],
+  ["a task has been starting for long", { state: "waiting" }, 60_000, 400],
+  ["a watch goes on", { state: "settling", watchedUntil: 4_000 }, 0, 400],
+  ["a watch is about to end", { state: "settling", watchedUntil: 30 }, 0, 30],
+])("chooses the pause when %s", (_, progress, waitedMs, pauseMs) => {
+  expect(pauseAfter({ services: [{ state: "done" }, progress] }, waitedMs, 0)).toBe(pauseMs);
 });

@@ -12,11 +12,24 @@ export interface StackProgress {
   readonly services: readonly ServiceProgress[];
 }
 
+export const POLL_MS = 400;
+export const QUICK_POLL_MS = 100;
+const QUICK_FOR_MS = 10_000;
+
 /** @param watch has seen `snapshot` already */
 export function judgeStack(watch: Watch, snapshot: Snapshot, now: Instant): StackProgress {
   const nodeOf = nodesAmong(snapshot.nodes.values());
   const services = watch.services.map((one) => judgeService(one, watch, snapshot, nodeOf, now));
   return { outcome: outcomeOf(new Set(services.map(({ state }) => state))), services };
+}
+
+/** Returns the pause before the next reading. It is short early in a wait, and ends when a watch does. */
+export function pauseAfter({ services }: StackProgress, waitedMs: number, now: Instant): number {
+  const pauses = services.map(({ state, watchedUntil = now }) => {
+    if (watchedUntil > now) return watchedUntil - now;
+    return state !== "done" && waitedMs < QUICK_FOR_MS ? QUICK_POLL_MS : POLL_MS;
+  });
+  return Math.min(POLL_MS, ...pauses);
 }
 
 export function awaitedOf({ services }: StackProgress): readonly Awaited[] {

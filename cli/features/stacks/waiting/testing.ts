@@ -80,12 +80,16 @@ export interface Played {
 }
 
 /** Looks once a second, until the outcome is known or two minutes have passed. */
-export function play(story: Story, action: StackChange["Action"] = "create"): Played {
+export function play(
+  story: Story,
+  action: StackChange["Action"] = "create",
+  DeployedAt?: string,
+): Played {
   const at = (second: number): Snapshot | undefined => {
     const state = story(second);
     return Array.isArray(state) ? snapshotOf(state) : state;
   };
-  const result = resultOf(at(0), action);
+  const result = { ...resultOf(at(0), action), DeployedAt };
   let watch = newWatch(result);
   for (let second = 0; ; second++) {
     const snapshot = at(second);

@@ -1,6 +1,6 @@
 /**
  * Remembers what one snapshot can't tell: how long tasks have run, and which have crashed since the
- * deploy. All times are this machine's, because the clocks of the nodes may differ from it.
+ * deploy. It never compares the times of two machines without a wide margin, because clocks differ.
  */
 
 import { dependenciesOf } from "../../../../shared/domain/after-labels.ts";
@@ -16,6 +16,7 @@ import {
   type Snapshot,
   type StackService,
   type StackTask,
+  slotOf,
 } from "./snapshot.ts";
 
 export interface Crash {
@@ -27,6 +28,8 @@ export interface Crash {
 
 export interface Watch {
   readonly services: readonly StackChange[];
+  /** On the leader's clock. All other times are this machine's. */
+  readonly deployedAt: Instant | undefined;
   readonly first?: Snapshot;
   /** The snapshots have come without a gap since then. */
   readonly steadySince?: Instant;
@@ -40,13 +43,19 @@ export interface Watch {
   readonly notRunning: ReadonlyMap<string, StackTask>;
 }
 
-/** A task that is this much older than the wait needs no watching, even if the clocks differ. */
+/** A task that is this much older than the wait needs no watching, even after a crash or on another clock. */
 const ESTABLISHED_MS = 60_000;
 const STARTING: readonly string[] = ["assigned", "accepted", "preparing", "ready", "starting"];
 
-export function newWatch({ Changes }: StackResult): Watch {
+export function newWatch({ Changes, DeployedAt }: StackResult): Watch {
   const services = Changes.filter(({ Kind, Action }) => Kind === "service" && Action !== "remove");
-  return { services, runningSince: new Map(), crashes: new Map(), notRunning: new Map() };
+  return {
+    services,
+    deployedAt: DeployedAt === undefined ? undefined : Date.parse(DeployedAt),
+    runningSince: new Map(),
+    crashes: new Map(),
+    notRunning: new Map(),
+  };
 }
 
 export function afterOutage({ steadySince: _, misboundSince: __, ...watch }: Watch): Watch {
@@ -63,12 +72,8 @@ export function applySnapshot(watch: Watch, snapshot: Snapshot, now: Instant): W
     const service = snapshot.services.get(ID);
     if (service === undefined) continue;
     for (const task of service.tasks.filter((one) => runs(one, snapshot))) {
-      const reported = Date.parse(task.Status.Timestamp ?? "");
-      const isEstablished = snapshot === first && now - reported > ESTABLISHED_MS;
-      runningSince.set(
-        task.ID,
-        isEstablished ? reported : (watch.runningSince.get(task.ID) ?? now),
-      );
+      const ranMs = watch.first === undefined ? ranBefore(task, service, watch, now) : 0;
+      runningSince.set(task.ID, watch.runningSince.get(task.ID) ?? now - ranMs);
     }
     const wanted = service.tasks.filter((task) => isWanted(task) && task.isUpToDate);
     for (const task of wanted.filter(({ Status }) => otherAddressIn(Status.Err))) {
@@ -86,8 +91,25 @@ export function applySnapshot(watch: Watch, snapshot: Snapshot, now: Instant): W
       .map((task) => ({ task, seenAt: now, isExcused: isExcused(task, service, watch, snapshot) }));
     crashes.set(ID, [...known, ...added]);
   }
-  const { services } = watch;
-  return { services, first, steadySince, runningSince, misboundSince, crashes, notRunning };
+  return { ...watch, first, steadySince, runningSince, misboundSince, crashes, notRunning };
+}
+
+/**
+ * Returns how much of a running task's time before the wait counts as watched. The task has not
+ * changed since `UpdatedAt`. A task that follows a crash may be in a loop, and gets no such credit.
+ */
+function ranBefore(task: StackTask, own: StackService, watch: Watch, now: Instant): number {
+  const { deployedAt } = watch;
+  const ranMs =
+    deployedAt === undefined
+      ? now - Date.parse(task.Status.Timestamp ?? "")
+      : deployedAt - Date.parse(task.UpdatedAt ?? "");
+  if (ranMs > ESTABLISHED_MS) return ranMs;
+  const slot = slotOf(task, own.Spec);
+  const followsCrash = own.tasks.some(
+    (one) => one.isUpToDate && hasCrashed(one, own.Spec) && slotOf(one, own.Spec) === slot,
+  );
+  return deployedAt !== undefined && !followsCrash && ranMs > 0 ? ranMs : 0;
 }
 
 /**

@@ -34,6 +34,14 @@ export function parseProbe(printed: string): Probed {
   };
 }
 
+/** False if the project itself shows what a probe would, or has no bind that depends on it. */
+export function dependsOnVersion({ services = {} }: Project): boolean {
+  const said = Object.values(services)
+    .flatMap(({ volumes = [] }) => volumes)
+    .flatMap(({ bind }) => (bind ? [bind.create_host_path] : []));
+  return said.includes(undefined) && !said.includes(true);
+}
+
 /** Returns the project as model.ts describes it. */
 export function evenedOut(project: Project, { createsUnlessSaid }: Probed): Project {
   const even = (service: Service): Service => {

@@ -11,14 +11,27 @@ import { MISSING, type Run, runDocker } from "../docker-driver.ts";
 import { withIncludedVariables } from "./includes-driver.ts";
 import { labelSecretsIn, withLabelSecrets } from "./label-secrets.ts";
 import type { Source } from "./lines.ts";
-import { evenedOut, type Probed, parsePrinted, parseProbe, probeFor } from "./printed.ts";
+import {
+  dependsOnVersion,
+  evenedOut,
+  type Probed,
+  parsePrinted,
+  parseProbe,
+  probeFor,
+} from "./printed.ts";
 
 export interface ProjectOptions {
   readonly composeFile?: readonly string[];
   readonly envFile?: readonly string[];
   readonly profile?: readonly string[];
-  /** This command has run Compose already. Each call of it takes as long as a container's start. */
-  readonly hasCompose?: boolean;
+  /** What Compose has said for these same options, earlier in this command. */
+  readonly config?: Config | undefined;
+}
+
+/** The output of `docker compose config`. */
+export interface Config {
+  readonly printed: string;
+  readonly warnings: string;
 }
 
 export interface ResolvedProject extends Pick<Input, "project" | "folder" | "files" | "variables"> {
@@ -35,13 +48,15 @@ const STDIN = "-";
 const UNREADABLE =
   "Compose cannot read the project. Fix what it names above, or name a file with --compose-file.";
 
-/** @param stack without one, Compose names the project */
+/**
+ * Most projects take one call of Compose, which lasts as long as a container's start.
+ * @param stack without one, Compose names the project
+ */
 export async function resolveProject(
   context: CliContext,
   stack: string | undefined,
-  { composeFile = [], envFile = [], profile = [], hasCompose }: ProjectOptions,
+  { composeFile = [], envFile = [], profile = [], config }: ProjectOptions,
 ): Promise<ResolvedProject> {
-  if (!hasCompose) await runDocker(context, ["compose", "version"], { failure: MISSING });
   const input = composeFile.includes(STDIN) ? await readText(process.stdin) : undefined;
   const envFlags = (files: readonly string[]): readonly string[] =>
     files.flatMap((file) => ["--env-file", file]);
@@ -53,7 +68,8 @@ export async function resolveProject(
   ];
   const compose: ResolvedProject["compose"] = (args, run) =>
     runDocker(context, ["compose", ...flags, ...args], { ...run, input });
-  const printed = await compose(CONFIG, { nextStep: UNREADABLE });
+  const { printed, warnings } = config ?? (await readConfig(context, flags, input));
+  if (warnings !== "") context.note(warnings);
   const probe = async (
     folder: string,
     variables: readonly string[],
@@ -63,7 +79,7 @@ export async function resolveProject(
     const args = ["compose", ...where, ...envFlags(envFiles), ...CONFIG];
     return parseProbe(await runDocker(context, args, { input: probeFor(variables) }));
   };
-  const paths = composeFile.length > 0 ? composeFile : await defaultFiles(probe);
+  const paths = composeFile.length > 0 ? composeFile : await defaultFiles(envFile, probe);
   const folder = resolve(dirname(paths.find((path) => path !== STDIN) ?? STDIN));
   let given = parsePrinted(printed);
   if (labelSecretsIn(given).length > 0) {
@@ -72,10 +88,11 @@ export async function resolveProject(
     const whole = await compose(["--all-resources", ...CONFIG], { failure });
     given = withLabelSecrets(given, parsePrinted(whole));
   }
-  const probed = await probe(
-    folder,
-    variablesOf(given).filter((name) => /^[a-z_]\w*$/i.test(name)),
-  );
+  const asked = variablesOf(given).filter((name) => /^[a-z_]\w*$/i.test(name));
+  const probed =
+    asked.length > 0 || dependsOnVersion(given)
+      ? await probe(folder, asked)
+      : { variables: new Map(), createsUnlessSaid: false };
   const sources = paths.flatMap((path) => sourceOf(path, input));
   const { project, variables } = await withIncludedVariables(
     { project: evenedOut(given, probed), variables: probed.variables },
@@ -94,10 +111,38 @@ export async function resolveProject(
   };
 }
 
+/** A docker without the plugin only complains of the flags, so a failure leads to a question for it. */
+async function readConfig(
+  context: CliContext,
+  flags: readonly string[],
+  input: string | undefined,
+): Promise<Config> {
+  let warnings = "";
+  const note = (text: string): void => {
+    warnings += text;
+  };
+  try {
+    const args = ["compose", ...flags, ...CONFIG];
+    const printed = await runDocker({ ...context, note }, args, { input, nextStep: UNREADABLE });
+    return { printed, warnings };
+  } catch (error) {
+    if (context.signal.aborted) throw error;
+    await runDocker(context, ["compose", "version"], { failure: MISSING });
+    context.note(warnings);
+    throw error;
+  }
+}
+
 /** Looks where Compose looks: at `COMPOSE_FILE`, then in this folder and those above it. */
 async function defaultFiles(
+  envFiles: readonly string[],
   probe: (folder: string, variables: readonly string[]) => Promise<Probed>,
 ): Promise<readonly string[]> {
+  const maySetFile = (path: string): boolean =>
+    statSync(path, { throwIfNoEntry: false })?.isFile() === true &&
+    readFileSync(path, "utf8").includes("COMPOSE_FILE");
+  const isSet = process.env["COMPOSE_FILE"] || process.env["COMPOSE_ENV_FILES"];
+  if (!isSet && ![".env", ...envFiles].some(maySetFile)) return nearestFiles();
   const { variables } = await probe(process.cwd(), ["COMPOSE_FILE", "COMPOSE_PATH_SEPARATOR"]);
   const named = variables.get("COMPOSE_FILE");
   if (named) return named.split(variables.get("COMPOSE_PATH_SEPARATOR") || delimiter);
