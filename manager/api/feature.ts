@@ -3,6 +3,7 @@
  * features, and docs/design/architecture.md has an example.
  */
 
+import type { ApiCaller } from "../../shared/domain/api-caller.ts";
 import type { Secret, Service } from "../../shared/domain/objects.ts";
 import type { WhyReport } from "../../shared/domain/plan-report.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
@@ -20,7 +21,7 @@ import type { ClusterAction, ServiceAction } from "./action.ts";
 import type { EventAttributes, FeatureEvent } from "./event.ts";
 import type { GatewayPorts } from "./ports.ts";
 import type { ProblemSource } from "./problem-source.ts";
-import type { Route } from "./route.ts";
+import type { ApiAnswer, ApiRequest, Route } from "./route.ts";
 import type { UsageReader } from "./usage.ts";
 
 export interface ManagerFeature {
@@ -70,6 +71,21 @@ export interface ManagerFeature {
   readonly standingDuty?: (ports: StandingPorts, signal: AbortSignal) => void;
   /** Any manager answers these routes. A route that writes asks the leader for an action. */
   readonly routes?: readonly Route[];
+  /**
+   * Runs around the handler of every route, the first feature outermost. It throws a ClusterError
+   * to refuse the request, and may give the handler other ports.
+   */
+  readonly aroundRequest?: (
+    route: Route,
+    request: ApiRequest,
+    ports: GatewayPorts,
+    next: (ports: GatewayPorts) => Promise<ApiAnswer>,
+  ) => Promise<ApiAnswer>;
+  /**
+   * Runs on the leader, in the transaction of each write that a client has asked for, the first
+   * feature outermost. It throws a ClusterError to refuse, and may give `write` another view.
+   */
+  readonly aroundWrite?: <R>(tx: WriteTx, asked: ClientWrite, write: (tx: WriteTx) => R) => R;
   /** Returns what the feature adds to an answer of `skep why`. Any manager calls it. */
   readonly explain?: (
     report: WhyReport,
@@ -115,6 +131,18 @@ export interface Overruled {
   readonly spec: ServiceSpec;
   /** These say what the client has asked for in vain. */
   readonly warnings: readonly string[];
+}
+
+export interface ClientWrite {
+  readonly call: "create" | "update" | "remove" | "service-action" | "cluster-action";
+  /** The kind of object, or the name of the action. */
+  readonly name: string;
+  /** The id of the object, or the `subject` of a cluster action. */
+  readonly subject: string;
+  /** Undefined for a manager's own write. */
+  readonly caller: ApiCaller | undefined;
+  readonly now: Instant;
+  readonly newId: () => string;
 }
 
 export interface ServiceWrite {

@@ -1,6 +1,7 @@
 /** What the handler of a route gets from the rest of the manager. */
 
 import type { Duplex } from "node:stream";
+import type { ApiCaller } from "../../shared/domain/api-caller.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
@@ -72,7 +73,23 @@ export interface Plans {
   close(id: string): Promise<void>;
 }
 
+/** Something for the audit that is no change of the cluster's state. */
+export interface AuditNote {
+  /** Like `exec`. */
+  readonly action: string;
+  /** The name of a task, a service or a stack. */
+  readonly subject: string;
+  /** The service whose stack the note concerns. */
+  readonly serviceId?: string;
+  /** Why the caller may not do that. It must hold no value of a variable. */
+  readonly refusal?: string;
+  /** Names the caller of a request that had none, such as a login. */
+  readonly caller?: ApiCaller;
+}
+
 export interface GatewayPorts extends MemoryOption {
+  /** Records a note in the request's name, as soon as there is a quorum. A plan has no audit. */
+  readonly audit?: (note: AuditNote) => void;
   readonly store: Store;
   readonly consensus: Consensus;
   readonly features: readonly ManagerFeature[];

@@ -12,19 +12,28 @@ export type DecodedRequest<Message> = {
   readonly [Field in Exclude<keyof Message, "$unknowns">]-?: NonNullable<Message[Field]>;
 };
 
-export interface CreateRequest
-  extends Omit<DecodedRequest<skep.v1.CreateRequest.$Properties>, "client"> {
-  readonly kind: (typeof CREATED)[number];
+/** Says who sends a write. The router adds it to each write of a route. */
+export interface Sender {
+  /** The name for histories. */
   readonly client?: string;
+  /** As skepd's header has it. A write without one is a manager's own. */
+  readonly caller?: string;
 }
 
-export interface UpdateRequest extends DecodedRequest<skep.v1.UpdateRequest.$Properties> {
+type Sent<Message> = Omit<DecodedRequest<Message>, keyof Sender> & Sender;
+
+export interface CreateRequest extends Sent<skep.v1.CreateRequest.$Properties> {
+  readonly kind: (typeof CREATED)[number];
+}
+
+export interface UpdateRequest extends Sent<skep.v1.UpdateRequest.$Properties> {
+  readonly client: string;
   readonly kind: (typeof UPDATED)[number];
   readonly registryAuthFrom: "spec" | "previous-spec";
   readonly rollback: "" | "previous";
 }
 
-export interface RemoveRequest extends DecodedRequest<skep.v1.RemoveRequest.$Properties> {
+export interface RemoveRequest extends Sent<skep.v1.RemoveRequest.$Properties> {
   readonly kind: Removed;
 }
 
@@ -32,15 +41,14 @@ export type UsageRequest = DecodedRequest<skep.v1.UsageQuery.$Properties>;
 
 export type LiveUsageRequest = DecodedRequest<skep.v1.LiveUsageQuery.$Properties>;
 
-export type ServiceActionRequest = DecodedRequest<skep.v1.ServiceActionRequest.$Properties>;
+export type ServiceActionRequest = Sent<skep.v1.ServiceActionRequest.$Properties>;
 
 export type ServiceActionResult = DecodedRequest<skep.v1.ServiceActionResponse.$Properties>;
 
-export interface ClusterActionRequest {
+export interface ClusterActionRequest extends Sender {
   readonly action: string;
   readonly argumentsJson: Uint8Array;
   readonly subject?: string;
-  readonly client?: string;
 }
 
 export type ClusterActionResult = DecodedRequest<skep.v1.ClusterActionResponse.$Properties>;
@@ -74,8 +82,8 @@ export function updateRequest(
 export function checkCreate(
   request: DecodedRequest<skep.v1.CreateRequest.$Properties>,
 ): CreateRequest {
-  const { kind, specJson, registryAuth, client } = request;
-  return { kind: oneOf("kind", kind, CREATED), specJson, registryAuth, client };
+  const { kind, specJson, registryAuth, client, caller } = request;
+  return { kind: oneOf("kind", kind, CREATED), specJson, registryAuth, client, caller };
 }
 
 export function checkUpdate(
@@ -99,8 +107,9 @@ export function checkUpdate(
 export function checkRemove(
   request: DecodedRequest<skep.v1.RemoveRequest.$Properties>,
 ): RemoveRequest {
-  const { kind, id, force } = request;
-  return { kind: oneOf("kind", kind, REMOVED), id: id || refuse("id", "expected a value"), force };
+  const { force, client, caller } = request;
+  const kind = oneOf("kind", request.kind, REMOVED);
+  return { kind, id: request.id || refuse("id", "expected a value"), force, client, caller };
 }
 
 const MAX_POINTS = 500;
@@ -120,6 +129,18 @@ function oneOf<const Value extends string>(
 ): Value {
   const found = values.find((one) => one === value);
   return found ?? refuse(field, `${value}: expected one of ${values.join(", ")}`);
+}
+
+/** Returns requests whose writes say who sends them. */
+export function sentBy(control: LeaderRequests, sender: Sender): LeaderRequests {
+  return {
+    create: (request, signal) => control.create({ ...request, ...sender }, signal),
+    update: (request, signal) => control.update({ ...request, ...sender }, signal),
+    remove: (request, signal) => control.remove({ ...request, ...sender }, signal),
+    actOnService: (request, signal) => control.actOnService({ ...request, ...sender }, signal),
+    actOnCluster: (request, signal) => control.actOnCluster({ ...request, ...sender }, signal),
+    usage: (request, signal) => control.usage(request, signal),
+  };
 }
 
 /** Any manager takes these requests, and the leader answers them. */

@@ -1,5 +1,6 @@
 /** Defines routes, requests and answers as plain values that do not depend on a socket. */
 
+import type { ApiCaller } from "../../shared/domain/api-caller.ts";
 import type { ApiVersion } from "../../shared/domain/docker-api.ts";
 import type { RouteFacts } from "../../shared/domain/routes/route-facts.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
@@ -16,6 +17,8 @@ export interface ApiRequest {
   readonly params: Readonly<Record<string, string | undefined>>;
   readonly query: URLSearchParams;
   readonly header: (name: string) => string | undefined;
+  /** Undefined for skepd's own requests. */
+  readonly caller: ApiCaller | undefined;
   readonly body: Uint8Array;
   readonly version: ApiVersion;
   readonly signal: AbortSignal;

@@ -1,5 +1,6 @@
 /** On the leader: validates each request that writes, and stores its result. */
 
+import { parseApiCaller } from "../../shared/domain/api-caller.ts";
 import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import { nodeLocalId } from "../../shared/domain/network/node-local.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
@@ -16,7 +17,7 @@ import {
 } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import { parseAction } from "../api/action.ts";
-import { labelsOf, type ManagerFeature } from "../api/feature.ts";
+import { type ClientWrite, labelsOf, type ManagerFeature } from "../api/feature.ts";
 import {
   type ClusterActionRequest,
   type ClusterActionResult,
@@ -24,6 +25,7 @@ import {
   type CreateResult,
   NO_BYTES,
   type RemoveRequest,
+  type Sender,
   type ServiceActionRequest,
   type ServiceActionResult,
   type UpdateRequest,
@@ -91,7 +93,8 @@ export class LeaderWrites {
     const document = parseDocument(request);
     const fresh = newId<string>(this.#ports.rng);
     const id = request.kind === "network" && isNodeLocalSpec(document) ? nodeLocalId(fresh) : fresh;
-    const plan = this.#planCreate(request, document, id);
+    const asked = { call: "create", name: request.kind, subject: id } as const;
+    const plan = this.#asked(request, asked, this.#planCreate(request, document, id));
     return { id, warnings: await this.#write(id, plan, signal) };
   }
 
@@ -143,7 +146,8 @@ export class LeaderWrites {
   }
 
   async update(request: UpdateRequest, signal: AbortSignal): Promise<UpdateResult> {
-    const plan = await this.#planUpdate(request);
+    const asked = { call: "update", name: request.kind, subject: request.id } as const;
+    const plan = this.#asked(request, asked, await this.#planUpdate(request));
     return { warnings: await this.#write(request.id, plan, signal) };
   }
 
@@ -193,7 +197,9 @@ export class LeaderWrites {
   }
 
   async remove(request: RemoveRequest, signal: AbortSignal): Promise<object> {
-    await this.#ports.store.update((tx) => this.#remove(tx, request), signal);
+    const asked = { call: "remove", name: request.kind, subject: request.id } as const;
+    const write = this.#asked(request, asked, (tx) => this.#remove(tx, request));
+    await this.#ports.store.update(write, signal);
     return {};
   }
 
@@ -228,9 +234,13 @@ export class LeaderWrites {
   ): Promise<ServiceActionResult> {
     const ofFeatures = this.#ports.features.map(({ serviceActions = {} }) => serviceActions);
     const act = parseAction([SERVICE_ACTIONS, ...ofFeatures], request);
-    const context = { ...this.#context(), client: request.client };
+    const context = { ...this.#context(), client: request.client ?? "" };
     const id = request.serviceId as ServiceId;
-    const write = this.#limited(id, (tx) => act(tx, find(tx, "service", id), context));
+    const write = this.#asked(
+      request,
+      { call: "service-action", name: request.action, subject: id },
+      this.#limited(id, (tx) => act(tx, find(tx, "service", id), context)),
+    );
     return { warnings: [...((await this.#ports.store.update(write, signal)) ?? [])] };
   }
 
@@ -249,7 +259,12 @@ export class LeaderWrites {
       hostNetworks,
       memory,
     };
-    const result = await store.update((tx) => act(tx, context.now, context), signal);
+    const write = this.#asked(
+      request,
+      { call: "cluster-action", name: request.action, subject: context.subject },
+      (tx) => act(tx, context.now, context),
+    );
+    const result = await store.update(write, signal);
     return "answer" in result
       ? { warnings: [], answerJson: jsonBytes(result.answer) }
       : { warnings: [...result], answerJson: NO_BYTES };
@@ -258,6 +273,25 @@ export class LeaderWrites {
   async leave(nodeId: NodeId, signal: AbortSignal): Promise<object> {
     await this.#ports.store.update((tx) => leaveNode(tx, nodeId, this.#ports.now()), signal);
     return {};
+  }
+
+  /** Every write of a client passes the features' `aroundWrite`. */
+  #asked<R>(
+    { caller = "" }: Sender,
+    what: Pick<ClientWrite, "call" | "name" | "subject">,
+    write: (tx: WriteTx) => R,
+  ): (tx: WriteTx) => R {
+    const { features, rng, now } = this.#ports;
+    const asked = {
+      ...what,
+      caller: parseApiCaller(caller),
+      now: now(),
+      newId: () => newId<string>(rng),
+    };
+    return features.reduceRight(
+      (inner, { aroundWrite }) => (aroundWrite ? (tx) => aroundWrite(tx, asked, inner) : inner),
+      write,
+    );
   }
 
   #limited(serviceId: string, write: Write): Write {

@@ -129,11 +129,17 @@ const refuseVolume: Handler = async () => {
 };
 
 export const NETWORK_ROUTES: readonly Route[] = [
-  { method: "GET", path: "/networks", handler: listNetworks, plan: true },
-  { method: "GET", path: "/networks/:id", handler: inspectNetwork, plan: true },
-  { method: "POST", path: "/networks/create", handler: createNetwork, plan: true },
-  { method: "POST", path: "/networks/prune", handler: pruneNetworks },
-  { method: "DELETE", path: "/networks/:id", handler: removeNetwork, plan: true },
-  { method: "POST", path: "/volumes/create", handler: refuseVolume },
-  { method: "PUT", path: "/volumes/:id", handler: refuseVolume },
+  { method: "GET", path: "/networks", access: "read", handler: listNetworks, plan: true },
+  { method: "GET", path: "/networks/:id", access: "read", handler: inspectNetwork, plan: true },
+  {
+    method: "POST",
+    path: "/networks/create",
+    access: "deploy",
+    handler: createNetwork,
+    plan: true,
+  },
+  { method: "POST", path: "/networks/prune", access: "admin", handler: pruneNetworks },
+  { method: "DELETE", path: "/networks/:id", access: "deploy", handler: removeNetwork, plan: true },
+  { method: "POST", path: "/volumes/create", access: "admin", handler: refuseVolume },
+  { method: "PUT", path: "/volumes/:id", access: "admin", handler: refuseVolume },
 ];

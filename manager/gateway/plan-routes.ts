@@ -56,6 +56,7 @@ export const PLAN_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/why/:name",
+    access: "read",
     handler: why,
     page: "read-only",
     about: "Explains where a task can run, and where not (`skep why`).",
@@ -63,20 +64,31 @@ export const PLAN_ROUTES: readonly Route[] = [
   {
     method: "POST",
     path: "/skep/v1/plans",
+    access: "deploy",
     handler: openPlan,
     about: "Opens a plan, which is a copy of the cluster (`skep plan`, `skep diff`).",
   },
   {
     method: "GET",
     path: "/skep/v1/plans/:id",
+    access: "deploy",
     handler: reportPlan,
     about: "Reports what the plan's changes would do.",
   },
-  { method: "DELETE", path: "/skep/v1/plans/:id", handler: closePlan, about: "Closes the plan." },
-  ...(["GET", "POST", "PUT", "DELETE"] as const).map((method) => ({
-    method,
-    path: `/skep/v1/plans/:id${DOCKER}/*`,
-    handler: askPlan(method),
-    about: "Makes a request of the Docker API to the plan's copy of the cluster.",
-  })),
+  {
+    method: "DELETE",
+    path: "/skep/v1/plans/:id",
+    access: "deploy",
+    handler: closePlan,
+    about: "Closes the plan.",
+  },
+  ...(["GET", "POST", "PUT", "DELETE"] as const).map(
+    (method): Route => ({
+      method,
+      path: `/skep/v1/plans/:id${DOCKER}/*`,
+      access: "deploy",
+      handler: askPlan(method),
+      about: "Makes a request of the Docker API to the plan's copy of the cluster.",
+    }),
+  ),
 ];

@@ -1,10 +1,17 @@
 /** Finds the handler of a request, whatever connection the request came over. */
 
 import findMyWay, { type HTTPMethod } from "find-my-way";
-import { MAX_API_VERSION, requireSupported, splitTarget } from "../../shared/domain/docker-api.ts";
+import { CALLER_HEADER, parseApiCaller } from "../../shared/domain/api-caller.ts";
+import {
+  CLIENT_HEADER,
+  MAX_API_VERSION,
+  requireSupported,
+  splitTarget,
+} from "../../shared/domain/docker-api.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { ManagerFeature } from "../api/feature.ts";
 import type { GatewayPorts } from "../api/ports.ts";
+import { sentBy } from "../api/requests.ts";
 import type { ApiAnswer, ApiRequest, Handler, Route } from "../api/route.ts";
 import { FILE_ROUTES } from "./file-routes.ts";
 import { NETWORK_ROUTES } from "./network-routes.ts";
@@ -43,7 +50,7 @@ export function createRouter(ports: GatewayPorts): (method: string, url: string)
   for (const route of routesOf(ports.features)) {
     // find-my-way needs a distinct function per route.
     const mark = (): void => {};
-    handlers.set(mark, route.handler);
+    handlers.set(mark, handlerOf(route, ports.features));
     router.on(route.method, route.path, mark);
   }
   return (method, url) => {
@@ -57,6 +64,22 @@ export function createRouter(ports: GatewayPorts): (method: string, url: string)
     const { params } = found;
     const query = new URLSearchParams(target.query);
     const version = target.version ?? MAX_API_VERSION;
-    return (call) => handler({ ...call, url, params, query, version, now: ports.now() }, ports);
+    return async (call) => {
+      const [client = "", text = ""] = [call.header(CLIENT_HEADER), call.header(CALLER_HEADER)];
+      const caller = parseApiCaller(text);
+      const control = sentBy(ports.control, { client, caller: text });
+      const request = { ...call, url, params, query, version, caller, now: ports.now() };
+      return await handler(request, { ...ports, control });
+    };
   };
+}
+
+function handlerOf(route: Route, features: readonly ManagerFeature[]): Handler {
+  return features.reduceRight<Handler>(
+    (inner, { aroundRequest }) =>
+      aroundRequest === undefined
+        ? inner
+        : (request, ports) => aroundRequest(route, request, ports, (own) => inner(request, own)),
+    route.handler,
+  );
 }

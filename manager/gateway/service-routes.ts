@@ -1,6 +1,6 @@
 /** /services and /tasks. */
 
-import { AGENT_HEADER, CLIENT_HEADER, isBefore } from "../../shared/domain/docker-api.ts";
+import { AGENT_HEADER, isBefore } from "../../shared/domain/docker-api.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import {
   type Filters,
@@ -86,7 +86,6 @@ const createService: Handler = async (request, ports) => {
         kind: "service",
         specJson: adjustServiceDocument(request.body, request.version),
         registryAuth: registryAuthOf(request),
-        client: request.header(CLIENT_HEADER) ?? "",
       },
       request.signal,
     ),
@@ -117,7 +116,6 @@ const updateService: Handler = async (request, ports) => {
         registryAuth: registryAuthOf(request),
         registryAuthFrom: from === "previous-spec" ? "previous-spec" : "spec",
         rollback: rollback === "previous" ? "previous" : "",
-        client: request.header(CLIENT_HEADER) ?? "",
       }),
       request.signal,
     ),
@@ -136,8 +134,7 @@ const removeService: Handler = async (request, ports) => {
 const actOnService: Handler = async (request, ports) => {
   const service = await read(ports, request.signal, (tx) => lookUp(tx, "service", idOf(request)));
   const action = request.params["action"] ?? "";
-  const client = request.header(CLIENT_HEADER) ?? "";
-  const asked = { serviceId: service.id, action, argumentsJson: request.body, client };
+  const asked = { serviceId: service.id, action, argumentsJson: request.body };
   const { warnings } = await ports.control.actOnService(asked, request.signal);
   return request.query.get("warnings") === "1" ? json({ Warnings: warnings }) : empty(204);
 };
@@ -221,20 +218,49 @@ const refuseTaskWrite: Handler = async () => {
 };
 
 export const SERVICE_ROUTES: readonly Route[] = [
-  { method: "GET", path: "/services", handler: listServices, page: "read-only", plan: true },
-  { method: "POST", path: "/services/create", handler: createService, plan: true },
-  { method: "GET", path: "/services/:id", handler: inspectService, page: "read-only", plan: true },
+  {
+    method: "GET",
+    path: "/services",
+    access: "read",
+    handler: listServices,
+    page: "read-only",
+    plan: true,
+  },
+  {
+    method: "POST",
+    path: "/services/create",
+    access: "deploy",
+    handler: createService,
+    plan: true,
+  },
+  {
+    method: "GET",
+    path: "/services/:id",
+    access: "read",
+    handler: inspectService,
+    page: "read-only",
+    plan: true,
+  },
   {
     method: "POST",
     path: "/services/:id/update",
+    access: "deploy",
     handler: updateService,
     page: "operator",
     plan: true,
   },
-  { method: "DELETE", path: "/services/:id", handler: removeService, page: "operator", plan: true },
+  {
+    method: "DELETE",
+    path: "/services/:id",
+    access: "deploy",
+    handler: removeService,
+    page: "operator",
+    plan: true,
+  },
   {
     method: "POST",
     path: "/skep/v1/services/:id/:action",
+    access: "deploy",
     handler: actOnService,
     page: "operator",
     plan: true,
@@ -246,6 +272,7 @@ export const SERVICE_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/services/:id/history",
+    access: "read",
     handler: serviceHistory,
     page: "read-only",
     plan: true,
@@ -254,17 +281,38 @@ export const SERVICE_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/used-images",
+    access: "admin",
     handler: usedImages,
     about: "Lists the images of all services and of their earlier versions, for skepd.",
   },
-  { method: "GET", path: "/agent/services/:id/registry-auth", handler: storedRegistryAuth },
-  { method: "GET", path: "/tasks", handler: listTasks, page: "read-only", plan: true },
-  { method: "GET", path: "/tasks/:id", handler: inspectTask, page: "read-only", plan: true },
+  {
+    method: "GET",
+    path: "/agent/services/:id/registry-auth",
+    access: "admin",
+    handler: storedRegistryAuth,
+  },
+  {
+    method: "GET",
+    path: "/tasks",
+    access: "read",
+    handler: listTasks,
+    page: "read-only",
+    plan: true,
+  },
+  {
+    method: "GET",
+    path: "/tasks/:id",
+    access: "read",
+    handler: inspectTask,
+    page: "read-only",
+    plan: true,
+  },
   {
     method: "GET",
     path: "/skep/v1/trace/:id",
+    access: "read",
     handler: traceTask,
     about: "Shows where a task's time went, as OTLP/JSON (`skep trace`).",
   },
-  { method: "DELETE", path: "/tasks/:id", handler: refuseTaskWrite },
+  { method: "DELETE", path: "/tasks/:id", access: "admin", handler: refuseTaskWrite },
 ];

@@ -129,10 +129,18 @@ export const STREAM_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/services/:id/logs",
+    access: "read",
     handler: serviceLogs,
     page: "read-only",
     plan: true,
   },
-  { method: "GET", path: "/tasks/:id/logs", handler: taskLogs, page: "read-only", plan: true },
-  { method: "GET", path: "/events", handler: events },
+  {
+    method: "GET",
+    path: "/tasks/:id/logs",
+    access: "read",
+    handler: taskLogs,
+    page: "read-only",
+    plan: true,
+  },
+  { method: "GET", path: "/events", access: "read", handler: events },
 ];

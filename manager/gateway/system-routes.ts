@@ -67,14 +67,15 @@ const metrics: Handler = async (_request, ports) => {
 };
 
 export const SYSTEM_ROUTES: readonly Route[] = [
-  { method: "GET", path: "/_ping", handler: ping },
-  { method: "GET", path: "/version", handler: version },
-  { method: "GET", path: "/healthz", handler: healthz },
-  { method: "GET", path: "/readyz", handler: readyz },
-  { method: "GET", path: "/metrics", handler: metrics },
+  { method: "GET", path: "/_ping", access: "read", handler: ping },
+  { method: "GET", path: "/version", access: "read", handler: version },
+  { method: "GET", path: "/healthz", access: "admin", handler: healthz },
+  { method: "GET", path: "/readyz", access: "admin", handler: readyz },
+  { method: "GET", path: "/metrics", access: "admin", handler: metrics },
   {
     method: "GET",
     path: "/skep/v1/usage",
+    access: "read",
     handler: usage,
     page: "read-only",
     about: "Returns samples of usage, by default those of the last hour.",
@@ -82,6 +83,7 @@ export const SYSTEM_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/top",
+    access: "read",
     handler: top,
     page: "read-only",
     about: "Shows the current usage by service, node or task (`skep top`).",

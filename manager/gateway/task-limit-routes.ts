@@ -50,12 +50,14 @@ export const TASK_LIMIT_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/task-limit",
+    access: "admin",
     handler: showLimit,
     about: "Shows the limit on the cluster's tasks (`skep task-limit`).",
   },
   {
     method: "POST",
     path: "/skep/v1/task-limit",
+    access: "admin",
     handler: setLimit,
     about: 'Sets the limit on the cluster\'s tasks to `{"MaxTasks": N}`; 0 means `auto`.',
   },

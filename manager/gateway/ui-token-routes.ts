@@ -64,18 +64,21 @@ export const UI_TOKEN_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/ui/tokens",
+    access: "admin",
     handler: listTokens,
     about: "Lists the tokens of the web page (`skep ui token`).",
   },
   {
     method: "POST",
     path: "/skep/v1/ui/tokens",
+    access: "admin",
     handler: createToken,
     about: "Creates a token for the web page (`skep ui token`).",
   },
   {
     method: "DELETE",
     path: "/skep/v1/ui/tokens/:id",
+    access: "admin",
     handler: removeToken,
     about: "Removes a token of the web page (`skep ui token`).",
   },

@@ -6,6 +6,7 @@
 import { NETWORK_LABELS } from "../../shared/domain/network/labels.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
 import { labelsOf, type ManagerFeature } from "../api/feature.ts";
+import { ACCESS } from "../features/access/feature.ts";
 import { ADDRESSES } from "../features/addresses/feature.ts";
 import { API_SOCKETS } from "../features/api-sockets/feature.ts";
 import { AUTOSCALE } from "../features/autoscale/feature.ts";
@@ -47,6 +48,7 @@ const CORE: ManagerFeature = {
 /** Checks run, and warnings appear, in this order. */
 export const FEATURES: readonly ManagerFeature[] = [
   CORE,
+  ACCESS,
   ADDRESSES,
   SITES,
   CERTIFICATES,

@@ -4,6 +4,8 @@
  */
 
 import type {
+  Access,
+  AuditRecord,
   BackupDrill,
   BackupRepository,
   Cluster,
@@ -13,6 +15,8 @@ import type {
   LastingVolume,
   Network,
   Node,
+  OwnedStack,
+  OwnedVolume,
   Receiver,
   Secret,
   Service,
@@ -48,6 +52,10 @@ export interface Tables {
   readonly lastingVolume: LastingVolume;
   readonly backupRepository: BackupRepository;
   readonly clusterBackup: ClusterBackup;
+  readonly access: Access;
+  readonly ownedStack: OwnedStack;
+  readonly ownedVolume: OwnedVolume;
+  readonly auditRecord: AuditRecord;
 }
 
 export type TableName = keyof Tables;
@@ -82,6 +90,10 @@ export interface Indexes {
   readonly lastingVolume: never;
   readonly backupRepository: "place";
   readonly clusterBackup: never;
+  readonly access: "name";
+  readonly ownedStack: never;
+  readonly ownedVolume: never;
+  readonly auditRecord: never;
 }
 
 export interface ReadTx {

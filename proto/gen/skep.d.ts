@@ -1095,6 +1095,8 @@ export namespace skep {
 
             stoppedMs: number;
 
+            owner: string;
+
             static create(properties: skep.v1.Service.$Shape): skep.v1.Service & skep.v1.Service.$Shape;
             static create(properties?: skep.v1.Service.$Properties): skep.v1.Service;
 
@@ -1160,6 +1162,8 @@ export namespace skep {
                 migration?: (skep.v1.Migration.$Properties|null);
 
                 stoppedMs?: (number|null);
+
+                owner?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -2016,6 +2020,8 @@ export namespace skep {
 
             pendingDelete: boolean;
 
+            owner: string;
+
             static create(properties: skep.v1.Network.$Shape): skep.v1.Network & skep.v1.Network.$Shape;
             static create(properties?: skep.v1.Network.$Properties): skep.v1.Network;
 
@@ -2043,6 +2049,8 @@ export namespace skep {
                 ipamJson?: (Uint8Array|null);
 
                 pendingDelete?: (boolean|null);
+
+                owner?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -2072,6 +2080,8 @@ export namespace skep {
             rolloutAtMs: number;
 
             version: number;
+
+            owner: string;
 
             static create(properties: skep.v1.Secret.$Shape): skep.v1.Secret & skep.v1.Secret.$Shape;
             static create(properties?: skep.v1.Secret.$Properties): skep.v1.Secret;
@@ -2103,6 +2113,8 @@ export namespace skep {
 
                 version?: (number|null);
 
+                owner?: (string|null);
+
                 $unknowns?: Uint8Array[];
             }
 
@@ -2131,6 +2143,8 @@ export namespace skep {
             rolloutAtMs: number;
 
             version: number;
+
+            owner: string;
 
             static create(properties: skep.v1.Config.$Shape): skep.v1.Config & skep.v1.Config.$Shape;
             static create(properties?: skep.v1.Config.$Properties): skep.v1.Config;
@@ -2161,6 +2175,8 @@ export namespace skep {
                 rolloutAtMs?: (number|null);
 
                 version?: (number|null);
+
+                owner?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -4308,6 +4324,8 @@ export namespace skep {
 
             floatingAddresses: skep.v1.FloatingAddress.$Properties[];
 
+            auditKeepMs: number;
+
             static create(properties: skep.v1.Cluster.$Shape): skep.v1.Cluster & skep.v1.Cluster.$Shape;
             static create(properties?: skep.v1.Cluster.$Properties): skep.v1.Cluster;
 
@@ -4371,6 +4389,8 @@ export namespace skep {
                 httpTrust?: (skep.v1.HttpTrust.$Properties|null);
 
                 floatingAddresses?: (skep.v1.FloatingAddress.$Properties[]|null);
+
+                auditKeepMs?: (number|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -4852,6 +4872,277 @@ export namespace skep {
             type $Shape = skep.v1.FloatingAddress.$Properties;
         }
 
+        interface IAccess extends skep.v1.Access.$Properties {
+        }
+
+        class Access {
+
+            constructor(properties?: skep.v1.Access.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            id: string;
+
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            name: string;
+
+            role: string;
+
+            stacks: string[];
+
+            grants: string[];
+
+            expiresMs: number;
+
+            static create(properties: skep.v1.Access.$Shape): skep.v1.Access & skep.v1.Access.$Shape;
+            static create(properties?: skep.v1.Access.$Properties): skep.v1.Access;
+
+            static encode(message: skep.v1.Access.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Access & skep.v1.Access.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace Access {
+
+            interface $Properties {
+
+                id?: (string|null);
+
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                name?: (string|null);
+
+                role?: (string|null);
+
+                stacks?: (string[]|null);
+
+                grants?: (string[]|null);
+
+                expiresMs?: (number|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.Access.$Properties;
+        }
+
+        interface IOwnedStack extends skep.v1.OwnedStack.$Properties {
+        }
+
+        class OwnedStack {
+
+            constructor(properties?: skep.v1.OwnedStack.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            id: string;
+
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            owner: string;
+
+            static create(properties: skep.v1.OwnedStack.$Shape): skep.v1.OwnedStack & skep.v1.OwnedStack.$Shape;
+            static create(properties?: skep.v1.OwnedStack.$Properties): skep.v1.OwnedStack;
+
+            static encode(message: skep.v1.OwnedStack.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OwnedStack & skep.v1.OwnedStack.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace OwnedStack {
+
+            interface $Properties {
+
+                id?: (string|null);
+
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                owner?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.OwnedStack.$Properties;
+        }
+
+        interface IOwnedVolume extends skep.v1.OwnedVolume.$Properties {
+        }
+
+        class OwnedVolume {
+
+            constructor(properties?: skep.v1.OwnedVolume.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            id: string;
+
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            owner: string;
+
+            static create(properties: skep.v1.OwnedVolume.$Shape): skep.v1.OwnedVolume & skep.v1.OwnedVolume.$Shape;
+            static create(properties?: skep.v1.OwnedVolume.$Properties): skep.v1.OwnedVolume;
+
+            static encode(message: skep.v1.OwnedVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OwnedVolume & skep.v1.OwnedVolume.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace OwnedVolume {
+
+            interface $Properties {
+
+                id?: (string|null);
+
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                owner?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.OwnedVolume.$Properties;
+        }
+
+        interface IAuditRecord extends skep.v1.AuditRecord.$Properties {
+        }
+
+        class AuditRecord {
+
+            constructor(properties?: skep.v1.AuditRecord.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            id: string;
+
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            who: string;
+
+            from: string;
+
+            action: string;
+
+            subject: string;
+
+            changes: skep.v1.AuditChange.$Properties[];
+
+            refusal: string;
+
+            stacks: string[];
+
+            owners: string[];
+
+            omitted: number;
+
+            atMs: number;
+
+            static create(properties: skep.v1.AuditRecord.$Shape): skep.v1.AuditRecord & skep.v1.AuditRecord.$Shape;
+            static create(properties?: skep.v1.AuditRecord.$Properties): skep.v1.AuditRecord;
+
+            static encode(message: skep.v1.AuditRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AuditRecord & skep.v1.AuditRecord.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace AuditRecord {
+
+            interface $Properties {
+
+                id?: (string|null);
+
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                who?: (string|null);
+
+                from?: (string|null);
+
+                action?: (string|null);
+
+                subject?: (string|null);
+
+                changes?: (skep.v1.AuditChange.$Properties[]|null);
+
+                refusal?: (string|null);
+
+                stacks?: (string[]|null);
+
+                owners?: (string[]|null);
+
+                omitted?: (number|null);
+
+                atMs?: (number|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.AuditRecord.$Properties;
+        }
+
+        interface IAuditChange extends skep.v1.AuditChange.$Properties {
+        }
+
+        class AuditChange {
+
+            constructor(properties?: skep.v1.AuditChange.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            verb: string;
+
+            kind: string;
+
+            name: string;
+
+            fields: string[];
+
+            static create(properties: skep.v1.AuditChange.$Shape): skep.v1.AuditChange & skep.v1.AuditChange.$Shape;
+            static create(properties?: skep.v1.AuditChange.$Properties): skep.v1.AuditChange;
+
+            static encode(message: skep.v1.AuditChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AuditChange & skep.v1.AuditChange.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace AuditChange {
+
+            interface $Properties {
+
+                verb?: (string|null);
+
+                kind?: (string|null);
+
+                name?: (string|null);
+
+                fields?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.AuditChange.$Properties;
+        }
+
         interface IReceiver extends skep.v1.Receiver.$Properties {
         }
 
@@ -5283,9 +5574,17 @@ export namespace skep {
 
             backupDrill?: (skep.v1.BackupDrill.$Properties|null);
 
+            access?: (skep.v1.Access.$Properties|null);
+
+            ownedStack?: (skep.v1.OwnedStack.$Properties|null);
+
+            ownedVolume?: (skep.v1.OwnedVolume.$Properties|null);
+
+            auditRecord?: (skep.v1.AuditRecord.$Properties|null);
+
             level: number;
 
-            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume"|"backupRepository"|"clusterBackup"|"backupDrill");
+            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume"|"backupRepository"|"clusterBackup"|"backupDrill"|"access"|"ownedStack"|"ownedVolume"|"auditRecord");
 
             static create(properties: skep.v1.StoreObject.$Shape): skep.v1.StoreObject & skep.v1.StoreObject.$Shape;
             static create(properties?: skep.v1.StoreObject.$Properties): skep.v1.StoreObject;
@@ -5343,9 +5642,17 @@ export namespace skep {
 
                 backupDrill?: (skep.v1.BackupDrill.$Properties|null);
 
+                access?: (skep.v1.Access.$Properties|null);
+
+                ownedStack?: (skep.v1.OwnedStack.$Properties|null);
+
+                ownedVolume?: (skep.v1.OwnedVolume.$Properties|null);
+
+                auditRecord?: (skep.v1.AuditRecord.$Properties|null);
+
                 level?: (number|null);
 
-                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume"|"backupRepository"|"clusterBackup"|"backupDrill");
+                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume"|"backupRepository"|"clusterBackup"|"backupDrill"|"access"|"ownedStack"|"ownedVolume"|"auditRecord");
 
                 $unknowns?: Uint8Array[];
             }
@@ -5371,10 +5678,14 @@ export namespace skep {
               backupRepository?: skep.v1.BackupRepository.$Shape|null;
               clusterBackup?: skep.v1.ClusterBackup.$Shape|null;
               backupDrill?: skep.v1.BackupDrill.$Shape|null;
+              access?: skep.v1.Access.$Shape|null;
+              ownedStack?: skep.v1.OwnedStack.$Shape|null;
+              ownedVolume?: skep.v1.OwnedVolume.$Shape|null;
+              auditRecord?: skep.v1.AuditRecord.$Shape|null;
               level?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume: skep.v1.Volume.$Shape; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome: skep.v1.VolumeHome.$Shape; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "stackVersion"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion: skep.v1.StackVersion.$Shape; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup: skep.v1.VolumeBackup.$Shape; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "hostCertificate"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate: skep.v1.HostCertificate.$Shape; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "receiver"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver: skep.v1.Receiver.$Shape; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "volumeCopy"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy: skep.v1.VolumeCopy.$Shape; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "lastingVolume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume: skep.v1.LastingVolume.$Shape; backupRepository?: null; clusterBackup?: null; backupDrill?: null }|{ object?: "backupRepository"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository: skep.v1.BackupRepository.$Shape; clusterBackup?: null; backupDrill?: null }|{ object?: "clusterBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup: skep.v1.ClusterBackup.$Shape; backupDrill?: null }|{ object?: "backupDrill"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill: skep.v1.BackupDrill.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume: skep.v1.Volume.$Shape; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome: skep.v1.VolumeHome.$Shape; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "stackVersion"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion: skep.v1.StackVersion.$Shape; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup: skep.v1.VolumeBackup.$Shape; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "hostCertificate"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate: skep.v1.HostCertificate.$Shape; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "receiver"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver: skep.v1.Receiver.$Shape; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "volumeCopy"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy: skep.v1.VolumeCopy.$Shape; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "lastingVolume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume: skep.v1.LastingVolume.$Shape; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "backupRepository"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository: skep.v1.BackupRepository.$Shape; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "clusterBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup: skep.v1.ClusterBackup.$Shape; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "backupDrill"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill: skep.v1.BackupDrill.$Shape; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "access"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access: skep.v1.Access.$Shape; ownedStack?: null; ownedVolume?: null; auditRecord?: null }|{ object?: "ownedStack"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack: skep.v1.OwnedStack.$Shape; ownedVolume?: null; auditRecord?: null }|{ object?: "ownedVolume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume: skep.v1.OwnedVolume.$Shape; auditRecord?: null }|{ object?: "auditRecord"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord: skep.v1.AuditRecord.$Shape })
             );
         }
 
@@ -6565,6 +6876,8 @@ export namespace skep {
 
             client: string;
 
+            caller: string;
+
             static create(properties: skep.v1.CreateRequest.$Shape): skep.v1.CreateRequest & skep.v1.CreateRequest.$Shape;
             static create(properties?: skep.v1.CreateRequest.$Properties): skep.v1.CreateRequest;
 
@@ -6588,6 +6901,8 @@ export namespace skep {
                 registryAuth?: (Uint8Array|null);
 
                 client?: (string|null);
+
+                caller?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -6667,6 +6982,8 @@ export namespace skep {
 
             client: string;
 
+            caller: string;
+
             static create(properties: skep.v1.UpdateRequest.$Shape): skep.v1.UpdateRequest & skep.v1.UpdateRequest.$Shape;
             static create(properties?: skep.v1.UpdateRequest.$Properties): skep.v1.UpdateRequest;
 
@@ -6706,6 +7023,8 @@ export namespace skep {
                 replaceData?: (boolean|null);
 
                 client?: (string|null);
+
+                caller?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -6763,6 +7082,10 @@ export namespace skep {
 
             force: boolean;
 
+            client: string;
+
+            caller: string;
+
             static create(properties: skep.v1.RemoveRequest.$Shape): skep.v1.RemoveRequest & skep.v1.RemoveRequest.$Shape;
             static create(properties?: skep.v1.RemoveRequest.$Properties): skep.v1.RemoveRequest;
 
@@ -6784,6 +7107,10 @@ export namespace skep {
                 id?: (string|null);
 
                 force?: (boolean|null);
+
+                client?: (string|null);
+
+                caller?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -7104,6 +7431,8 @@ export namespace skep {
 
             client: string;
 
+            caller: string;
+
             static create(properties: skep.v1.ServiceActionRequest.$Shape): skep.v1.ServiceActionRequest & skep.v1.ServiceActionRequest.$Shape;
             static create(properties?: skep.v1.ServiceActionRequest.$Properties): skep.v1.ServiceActionRequest;
 
@@ -7127,6 +7456,8 @@ export namespace skep {
                 argumentsJson?: (Uint8Array|null);
 
                 client?: (string|null);
+
+                caller?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -7186,6 +7517,8 @@ export namespace skep {
 
             client: string;
 
+            caller: string;
+
             static create(properties: skep.v1.ClusterActionRequest.$Shape): skep.v1.ClusterActionRequest & skep.v1.ClusterActionRequest.$Shape;
             static create(properties?: skep.v1.ClusterActionRequest.$Properties): skep.v1.ClusterActionRequest;
 
@@ -7209,6 +7542,8 @@ export namespace skep {
                 subject?: (string|null);
 
                 client?: (string|null);
+
+                caller?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }

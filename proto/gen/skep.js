@@ -3585,6 +3585,8 @@ export const skep = $root.skep = (() => {
 
             Service.prototype.stoppedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
+            Service.prototype.owner = "";
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -3662,6 +3664,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Migration.encode(message.migration, writer.uint32(/* id 60, wireType 2 =*/482).fork(), _depth + 1).ldelim();
                 if (message.stoppedMs != null && $Object.hasOwnProperty.call(message, "stoppedMs") && (typeof message.stoppedMs === "object" ? message.stoppedMs.low || message.stoppedMs.high : message.stoppedMs !== 0))
                     writer.uint32(/* id 75, wireType 0 =*/600).int64(message.stoppedMs);
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                    writer.uint32(/* id 90, wireType 2 =*/722).string(message.owner);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3898,6 +3902,15 @@ export const skep = $root.skep = (() => {
                                 delete message.stoppedMs;
                             continue;
                         }
+                    case 90: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.owner = value;
+                            else
+                                delete message.owner;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -4032,6 +4045,9 @@ export const skep = $root.skep = (() => {
                 if (message.stoppedMs != null && $Object.hasOwnProperty.call(message, "stoppedMs"))
                     if (!$util.isInteger(message.stoppedMs) && !(message.stoppedMs && $util.isInteger(message.stoppedMs.low) && $util.isInteger(message.stoppedMs.high)))
                         return "stoppedMs: integer|Long expected";
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner"))
+                    if (!$util.isString(message.owner))
+                        return "owner: string expected";
                 return null;
             };
 
@@ -6895,6 +6911,8 @@ export const skep = $root.skep = (() => {
 
             Network.prototype.pendingDelete = false;
 
+            Network.prototype.owner = "";
+
             Network.create = function(properties) {
                 return new Network(properties);
             };
@@ -6918,6 +6936,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.ipamJson);
                 if (message.pendingDelete != null && $Object.hasOwnProperty.call(message, "pendingDelete") && message.pendingDelete !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.pendingDelete);
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                    writer.uint32(/* id 90, wireType 2 =*/722).string(message.owner);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7002,6 +7022,15 @@ export const skep = $root.skep = (() => {
                                 delete message.pendingDelete;
                             continue;
                         }
+                    case 90: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.owner = value;
+                            else
+                                delete message.owner;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7046,6 +7075,9 @@ export const skep = $root.skep = (() => {
                 if (message.pendingDelete != null && $Object.hasOwnProperty.call(message, "pendingDelete"))
                     if (typeof message.pendingDelete !== "boolean")
                         return "pendingDelete: boolean expected";
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner"))
+                    if (!$util.isString(message.owner))
+                        return "owner: string expected";
                 return null;
             };
 
@@ -7081,6 +7113,8 @@ export const skep = $root.skep = (() => {
 
             Secret.prototype.version = 0;
 
+            Secret.prototype.owner = "";
+
             Secret.create = function(properties) {
                 return new Secret(properties);
             };
@@ -7106,6 +7140,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).int64(message.rolloutAtMs);
                 if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.version);
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                    writer.uint32(/* id 90, wireType 2 =*/722).string(message.owner);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7199,6 +7235,15 @@ export const skep = $root.skep = (() => {
                                 delete message.version;
                             continue;
                         }
+                    case 90: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.owner = value;
+                            else
+                                delete message.owner;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7246,6 +7291,9 @@ export const skep = $root.skep = (() => {
                 if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
                     if (!$util.isInteger(message.version))
                         return "version: integer expected";
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner"))
+                    if (!$util.isString(message.owner))
+                        return "owner: string expected";
                 return null;
             };
 
@@ -7281,6 +7329,8 @@ export const skep = $root.skep = (() => {
 
             Config.prototype.version = 0;
 
+            Config.prototype.owner = "";
+
             Config.create = function(properties) {
                 return new Config(properties);
             };
@@ -7306,6 +7356,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).int64(message.rolloutAtMs);
                 if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.version);
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                    writer.uint32(/* id 90, wireType 2 =*/722).string(message.owner);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7399,6 +7451,15 @@ export const skep = $root.skep = (() => {
                                 delete message.version;
                             continue;
                         }
+                    case 90: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.owner = value;
+                            else
+                                delete message.owner;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7446,6 +7507,9 @@ export const skep = $root.skep = (() => {
                 if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
                     if (!$util.isInteger(message.version))
                         return "version: integer expected";
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner"))
+                    if (!$util.isString(message.owner))
+                        return "owner: string expected";
                 return null;
             };
 
@@ -14577,6 +14641,8 @@ export const skep = $root.skep = (() => {
 
             Cluster.prototype.floatingAddresses = $util.emptyArray;
 
+            Cluster.prototype.auditKeepMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -14651,6 +14717,8 @@ export const skep = $root.skep = (() => {
                 if (message.awaitedVolumes != null && message.awaitedVolumes.length)
                     for (let i = 0; i < message.awaitedVolumes.length; ++i)
                         $root.skep.v1.AwaitedVolume.encode(message.awaitedVolumes[i], writer.uint32(/* id 95, wireType 2 =*/762).fork(), _depth + 1).ldelim();
+                if (message.auditKeepMs != null && $Object.hasOwnProperty.call(message, "auditKeepMs") && (typeof message.auditKeepMs === "object" ? message.auditKeepMs.low || message.auditKeepMs.high : message.auditKeepMs !== 0))
+                    writer.uint32(/* id 100, wireType 0 =*/800).uint64(message.auditKeepMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14871,6 +14939,15 @@ export const skep = $root.skep = (() => {
                             message.floatingAddresses.push($root.skep.v1.FloatingAddress.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 100: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.auditKeepMs = value;
+                            else
+                                delete message.auditKeepMs;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -15018,6 +15095,9 @@ export const skep = $root.skep = (() => {
                             return "floatingAddresses." + error;
                     }
                 }
+                if (message.auditKeepMs != null && $Object.hasOwnProperty.call(message, "auditKeepMs"))
+                    if (!$util.isInteger(message.auditKeepMs) && !(message.auditKeepMs && $util.isInteger(message.auditKeepMs.low) && $util.isInteger(message.auditKeepMs.high)))
+                        return "auditKeepMs: integer|Long expected";
                 return null;
             };
 
@@ -16594,6 +16674,943 @@ export const skep = $root.skep = (() => {
             return FloatingAddress;
         })();
 
+        v1.Access = (function() {
+
+            const Access = function (properties) {
+                this.stacks = [];
+                this.grants = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Access.prototype.id = "";
+
+            Access.prototype.meta = null;
+
+            Access.prototype.name = "";
+
+            Access.prototype.role = "";
+
+            Access.prototype.stacks = $util.emptyArray;
+
+            Access.prototype.grants = $util.emptyArray;
+
+            Access.prototype.expiresMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            Access.create = function(properties) {
+                return new Access(properties);
+            };
+
+            Access.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.name);
+                if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.role);
+                if (message.stacks != null && message.stacks.length)
+                    for (let i = 0; i < message.stacks.length; ++i)
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.stacks[i]);
+                if (message.grants != null && message.grants.length)
+                    for (let i = 0; i < message.grants.length; ++i)
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.grants[i]);
+                if (message.expiresMs != null && $Object.hasOwnProperty.call(message, "expiresMs") && (typeof message.expiresMs === "object" ? message.expiresMs.low || message.expiresMs.high : message.expiresMs !== 0))
+                    writer.uint32(/* id 7, wireType 0 =*/56).int64(message.expiresMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Access.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Access();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.role = value;
+                            else
+                                delete message.role;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.stacks && message.stacks.length))
+                                message.stacks = [];
+                            message.stacks.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.grants && message.grants.length))
+                                message.grants = [];
+                            message.grants.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.expiresMs = value;
+                            else
+                                delete message.expiresMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            Access.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
+                    if (!$util.isString(message.id))
+                        return "id: string expected";
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
+                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
+                    if (error)
+                        return "meta." + error;
+                }
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
+                    if (!$util.isString(message.name))
+                        return "name: string expected";
+                if (message.role != null && $Object.hasOwnProperty.call(message, "role"))
+                    if (!$util.isString(message.role))
+                        return "role: string expected";
+                if (message.stacks != null && $Object.hasOwnProperty.call(message, "stacks")) {
+                    if (!$Array.isArray(message.stacks))
+                        return "stacks: array expected";
+                    for (let i = 0; i < message.stacks.length; ++i)
+                        if (!$util.isString(message.stacks[i]))
+                            return "stacks: string[] expected";
+                }
+                if (message.grants != null && $Object.hasOwnProperty.call(message, "grants")) {
+                    if (!$Array.isArray(message.grants))
+                        return "grants: array expected";
+                    for (let i = 0; i < message.grants.length; ++i)
+                        if (!$util.isString(message.grants[i]))
+                            return "grants: string[] expected";
+                }
+                if (message.expiresMs != null && $Object.hasOwnProperty.call(message, "expiresMs"))
+                    if (!$util.isInteger(message.expiresMs) && !(message.expiresMs && $util.isInteger(message.expiresMs.low) && $util.isInteger(message.expiresMs.high)))
+                        return "expiresMs: integer|Long expected";
+                return null;
+            };
+
+            Access.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.Access";
+            };
+
+            return Access;
+        })();
+
+        v1.OwnedStack = (function() {
+
+            const OwnedStack = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            OwnedStack.prototype.id = "";
+
+            OwnedStack.prototype.meta = null;
+
+            OwnedStack.prototype.owner = "";
+
+            OwnedStack.create = function(properties) {
+                return new OwnedStack(properties);
+            };
+
+            OwnedStack.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.owner);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            OwnedStack.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.OwnedStack();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.owner = value;
+                            else
+                                delete message.owner;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            OwnedStack.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
+                    if (!$util.isString(message.id))
+                        return "id: string expected";
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
+                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
+                    if (error)
+                        return "meta." + error;
+                }
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner"))
+                    if (!$util.isString(message.owner))
+                        return "owner: string expected";
+                return null;
+            };
+
+            OwnedStack.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.OwnedStack";
+            };
+
+            return OwnedStack;
+        })();
+
+        v1.OwnedVolume = (function() {
+
+            const OwnedVolume = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            OwnedVolume.prototype.id = "";
+
+            OwnedVolume.prototype.meta = null;
+
+            OwnedVolume.prototype.owner = "";
+
+            OwnedVolume.create = function(properties) {
+                return new OwnedVolume(properties);
+            };
+
+            OwnedVolume.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.owner);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            OwnedVolume.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.OwnedVolume();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.owner = value;
+                            else
+                                delete message.owner;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            OwnedVolume.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
+                    if (!$util.isString(message.id))
+                        return "id: string expected";
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
+                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
+                    if (error)
+                        return "meta." + error;
+                }
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner"))
+                    if (!$util.isString(message.owner))
+                        return "owner: string expected";
+                return null;
+            };
+
+            OwnedVolume.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.OwnedVolume";
+            };
+
+            return OwnedVolume;
+        })();
+
+        v1.AuditRecord = (function() {
+
+            const AuditRecord = function (properties) {
+                this.changes = [];
+                this.stacks = [];
+                this.owners = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            AuditRecord.prototype.id = "";
+
+            AuditRecord.prototype.meta = null;
+
+            AuditRecord.prototype.who = "";
+
+            AuditRecord.prototype.from = "";
+
+            AuditRecord.prototype.action = "";
+
+            AuditRecord.prototype.subject = "";
+
+            AuditRecord.prototype.changes = $util.emptyArray;
+
+            AuditRecord.prototype.refusal = "";
+
+            AuditRecord.prototype.stacks = $util.emptyArray;
+
+            AuditRecord.prototype.owners = $util.emptyArray;
+
+            AuditRecord.prototype.omitted = 0;
+
+            AuditRecord.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            AuditRecord.create = function(properties) {
+                return new AuditRecord(properties);
+            };
+
+            AuditRecord.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.who != null && $Object.hasOwnProperty.call(message, "who") && message.who !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.who);
+                if (message.from != null && $Object.hasOwnProperty.call(message, "from") && message.from !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.from);
+                if (message.action != null && $Object.hasOwnProperty.call(message, "action") && message.action !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.action);
+                if (message.subject != null && $Object.hasOwnProperty.call(message, "subject") && message.subject !== "")
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.subject);
+                if (message.changes != null && message.changes.length)
+                    for (let i = 0; i < message.changes.length; ++i)
+                        $root.skep.v1.AuditChange.encode(message.changes[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                if (message.refusal != null && $Object.hasOwnProperty.call(message, "refusal") && message.refusal !== "")
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.refusal);
+                if (message.stacks != null && message.stacks.length)
+                    for (let i = 0; i < message.stacks.length; ++i)
+                        writer.uint32(/* id 9, wireType 2 =*/74).string(message.stacks[i]);
+                if (message.owners != null && message.owners.length)
+                    for (let i = 0; i < message.owners.length; ++i)
+                        writer.uint32(/* id 10, wireType 2 =*/82).string(message.owners[i]);
+                if (message.omitted != null && $Object.hasOwnProperty.call(message, "omitted") && message.omitted !== 0)
+                    writer.uint32(/* id 11, wireType 0 =*/88).uint32(message.omitted);
+                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs") && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
+                    writer.uint32(/* id 12, wireType 0 =*/96).int64(message.atMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            AuditRecord.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.AuditRecord();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.who = value;
+                            else
+                                delete message.who;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.from = value;
+                            else
+                                delete message.from;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.action = value;
+                            else
+                                delete message.action;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.subject = value;
+                            else
+                                delete message.subject;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.changes && message.changes.length))
+                                message.changes = [];
+                            message.changes.push($root.skep.v1.AuditChange.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.refusal = value;
+                            else
+                                delete message.refusal;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.stacks && message.stacks.length))
+                                message.stacks = [];
+                            message.stacks.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.owners && message.owners.length))
+                                message.owners = [];
+                            message.owners.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.omitted = value;
+                            else
+                                delete message.omitted;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.atMs = value;
+                            else
+                                delete message.atMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            AuditRecord.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
+                    if (!$util.isString(message.id))
+                        return "id: string expected";
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
+                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
+                    if (error)
+                        return "meta." + error;
+                }
+                if (message.who != null && $Object.hasOwnProperty.call(message, "who"))
+                    if (!$util.isString(message.who))
+                        return "who: string expected";
+                if (message.from != null && $Object.hasOwnProperty.call(message, "from"))
+                    if (!$util.isString(message.from))
+                        return "from: string expected";
+                if (message.action != null && $Object.hasOwnProperty.call(message, "action"))
+                    if (!$util.isString(message.action))
+                        return "action: string expected";
+                if (message.subject != null && $Object.hasOwnProperty.call(message, "subject"))
+                    if (!$util.isString(message.subject))
+                        return "subject: string expected";
+                if (message.changes != null && $Object.hasOwnProperty.call(message, "changes")) {
+                    if (!$Array.isArray(message.changes))
+                        return "changes: array expected";
+                    for (let i = 0; i < message.changes.length; ++i) {
+                        let error = $root.skep.v1.AuditChange.verify(message.changes[i], _depth + 1);
+                        if (error)
+                            return "changes." + error;
+                    }
+                }
+                if (message.refusal != null && $Object.hasOwnProperty.call(message, "refusal"))
+                    if (!$util.isString(message.refusal))
+                        return "refusal: string expected";
+                if (message.stacks != null && $Object.hasOwnProperty.call(message, "stacks")) {
+                    if (!$Array.isArray(message.stacks))
+                        return "stacks: array expected";
+                    for (let i = 0; i < message.stacks.length; ++i)
+                        if (!$util.isString(message.stacks[i]))
+                            return "stacks: string[] expected";
+                }
+                if (message.owners != null && $Object.hasOwnProperty.call(message, "owners")) {
+                    if (!$Array.isArray(message.owners))
+                        return "owners: array expected";
+                    for (let i = 0; i < message.owners.length; ++i)
+                        if (!$util.isString(message.owners[i]))
+                            return "owners: string[] expected";
+                }
+                if (message.omitted != null && $Object.hasOwnProperty.call(message, "omitted"))
+                    if (!$util.isInteger(message.omitted))
+                        return "omitted: integer expected";
+                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs"))
+                    if (!$util.isInteger(message.atMs) && !(message.atMs && $util.isInteger(message.atMs.low) && $util.isInteger(message.atMs.high)))
+                        return "atMs: integer|Long expected";
+                return null;
+            };
+
+            AuditRecord.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.AuditRecord";
+            };
+
+            return AuditRecord;
+        })();
+
+        v1.AuditChange = (function() {
+
+            const AuditChange = function (properties) {
+                this.fields = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            AuditChange.prototype.verb = "";
+
+            AuditChange.prototype.kind = "";
+
+            AuditChange.prototype.name = "";
+
+            AuditChange.prototype.fields = $util.emptyArray;
+
+            AuditChange.create = function(properties) {
+                return new AuditChange(properties);
+            };
+
+            AuditChange.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.verb != null && $Object.hasOwnProperty.call(message, "verb") && message.verb !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.verb);
+                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.kind);
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.name);
+                if (message.fields != null && message.fields.length)
+                    for (let i = 0; i < message.fields.length; ++i)
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.fields[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            AuditChange.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.AuditChange();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.verb = value;
+                            else
+                                delete message.verb;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.fields && message.fields.length))
+                                message.fields = [];
+                            message.fields.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            AuditChange.verify = function (message, _depth) {
+                if (typeof message !== "object" || message === null)
+                    return "object expected";
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    return "max depth exceeded";
+                if (message.verb != null && $Object.hasOwnProperty.call(message, "verb"))
+                    if (!$util.isString(message.verb))
+                        return "verb: string expected";
+                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind"))
+                    if (!$util.isString(message.kind))
+                        return "kind: string expected";
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
+                    if (!$util.isString(message.name))
+                        return "name: string expected";
+                if (message.fields != null && $Object.hasOwnProperty.call(message, "fields")) {
+                    if (!$Array.isArray(message.fields))
+                        return "fields: array expected";
+                    for (let i = 0; i < message.fields.length; ++i)
+                        if (!$util.isString(message.fields[i]))
+                            return "fields: string[] expected";
+                }
+                return null;
+            };
+
+            AuditChange.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/skep.v1.AuditChange";
+            };
+
+            return AuditChange;
+        })();
+
         v1.Receiver = (function() {
 
             const Receiver = function (properties) {
@@ -17981,13 +18998,21 @@ export const skep = $root.skep = (() => {
 
             StoreObject.prototype.backupDrill = null;
 
+            StoreObject.prototype.access = null;
+
+            StoreObject.prototype.ownedStack = null;
+
+            StoreObject.prototype.ownedVolume = null;
+
+            StoreObject.prototype.auditRecord = null;
+
             StoreObject.prototype.level = 0;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             $Object.defineProperty(StoreObject.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy", "lastingVolume", "backupRepository", "clusterBackup", "backupDrill"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy", "lastingVolume", "backupRepository", "clusterBackup", "backupDrill", "access", "ownedStack", "ownedVolume", "auditRecord"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -18042,6 +19067,14 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ClusterBackup.encode(message.clusterBackup, writer.uint32(/* id 19, wireType 2 =*/154).fork(), _depth + 1).ldelim();
                 if (message.backupDrill != null && $Object.hasOwnProperty.call(message, "backupDrill"))
                     $root.skep.v1.BackupDrill.encode(message.backupDrill, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
+                if (message.access != null && $Object.hasOwnProperty.call(message, "access"))
+                    $root.skep.v1.Access.encode(message.access, writer.uint32(/* id 21, wireType 2 =*/170).fork(), _depth + 1).ldelim();
+                if (message.ownedStack != null && $Object.hasOwnProperty.call(message, "ownedStack"))
+                    $root.skep.v1.OwnedStack.encode(message.ownedStack, writer.uint32(/* id 22, wireType 2 =*/178).fork(), _depth + 1).ldelim();
+                if (message.ownedVolume != null && $Object.hasOwnProperty.call(message, "ownedVolume"))
+                    $root.skep.v1.OwnedVolume.encode(message.ownedVolume, writer.uint32(/* id 23, wireType 2 =*/186).fork(), _depth + 1).ldelim();
+                if (message.auditRecord != null && $Object.hasOwnProperty.call(message, "auditRecord"))
+                    $root.skep.v1.AuditRecord.encode(message.auditRecord, writer.uint32(/* id 24, wireType 2 =*/194).fork(), _depth + 1).ldelim();
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
                     writer.uint32(/* id 40, wireType 0 =*/320).uint32(message.level);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -18215,6 +19248,34 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.backupDrill = $root.skep.v1.BackupDrill.decode(reader, reader.size(), $undefined, _depth + 1, message.backupDrill);
                             message.object = "backupDrill";
+                            continue;
+                        }
+                    case 21: {
+                            if (wireType !== 2)
+                                break;
+                            message.access = $root.skep.v1.Access.decode(reader, reader.size(), $undefined, _depth + 1, message.access);
+                            message.object = "access";
+                            continue;
+                        }
+                    case 22: {
+                            if (wireType !== 2)
+                                break;
+                            message.ownedStack = $root.skep.v1.OwnedStack.decode(reader, reader.size(), $undefined, _depth + 1, message.ownedStack);
+                            message.object = "ownedStack";
+                            continue;
+                        }
+                    case 23: {
+                            if (wireType !== 2)
+                                break;
+                            message.ownedVolume = $root.skep.v1.OwnedVolume.decode(reader, reader.size(), $undefined, _depth + 1, message.ownedVolume);
+                            message.object = "ownedVolume";
+                            continue;
+                        }
+                    case 24: {
+                            if (wireType !== 2)
+                                break;
+                            message.auditRecord = $root.skep.v1.AuditRecord.decode(reader, reader.size(), $undefined, _depth + 1, message.auditRecord);
+                            message.object = "auditRecord";
                             continue;
                         }
                     case 40: {
@@ -18447,6 +19508,46 @@ export const skep = $root.skep = (() => {
                         let error = $root.skep.v1.BackupDrill.verify(message.backupDrill, _depth + 1);
                         if (error)
                             return "backupDrill." + error;
+                    }
+                }
+                if (message.access != null && $Object.hasOwnProperty.call(message, "access")) {
+                    if (properties.object === 1)
+                        return "object: multiple values";
+                    properties.object = 1;
+                    {
+                        let error = $root.skep.v1.Access.verify(message.access, _depth + 1);
+                        if (error)
+                            return "access." + error;
+                    }
+                }
+                if (message.ownedStack != null && $Object.hasOwnProperty.call(message, "ownedStack")) {
+                    if (properties.object === 1)
+                        return "object: multiple values";
+                    properties.object = 1;
+                    {
+                        let error = $root.skep.v1.OwnedStack.verify(message.ownedStack, _depth + 1);
+                        if (error)
+                            return "ownedStack." + error;
+                    }
+                }
+                if (message.ownedVolume != null && $Object.hasOwnProperty.call(message, "ownedVolume")) {
+                    if (properties.object === 1)
+                        return "object: multiple values";
+                    properties.object = 1;
+                    {
+                        let error = $root.skep.v1.OwnedVolume.verify(message.ownedVolume, _depth + 1);
+                        if (error)
+                            return "ownedVolume." + error;
+                    }
+                }
+                if (message.auditRecord != null && $Object.hasOwnProperty.call(message, "auditRecord")) {
+                    if (properties.object === 1)
+                        return "object: multiple values";
+                    properties.object = 1;
+                    {
+                        let error = $root.skep.v1.AuditRecord.verify(message.auditRecord, _depth + 1);
+                        if (error)
+                            return "auditRecord." + error;
                     }
                 }
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level"))
@@ -22274,6 +23375,8 @@ export const skep = $root.skep = (() => {
 
             CreateRequest.prototype.client = "";
 
+            CreateRequest.prototype.caller = "";
+
             CreateRequest.create = function(properties) {
                 return new CreateRequest(properties);
             };
@@ -22293,6 +23396,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.registryAuth);
                 if (message.client != null && $Object.hasOwnProperty.call(message, "client") && message.client !== "")
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.client);
+                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
+                    writer.uint32(/* id 21, wireType 2 =*/170).string(message.caller);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22362,6 +23467,15 @@ export const skep = $root.skep = (() => {
                                 delete message.client;
                             continue;
                         }
+                    case 21: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.caller = value;
+                            else
+                                delete message.caller;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -22398,6 +23512,9 @@ export const skep = $root.skep = (() => {
                 if (message.client != null && $Object.hasOwnProperty.call(message, "client"))
                     if (!$util.isString(message.client))
                         return "client: string expected";
+                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller"))
+                    if (!$util.isString(message.caller))
+                        return "caller: string expected";
                 return null;
             };
 
@@ -22569,6 +23686,8 @@ export const skep = $root.skep = (() => {
 
             UpdateRequest.prototype.client = "";
 
+            UpdateRequest.prototype.caller = "";
+
             UpdateRequest.create = function(properties) {
                 return new UpdateRequest(properties);
             };
@@ -22604,6 +23723,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 11, wireType 0 =*/88).bool(message.replaceData);
                 if (message.client != null && $Object.hasOwnProperty.call(message, "client") && message.client !== "")
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.client);
+                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
+                    writer.uint32(/* id 21, wireType 2 =*/170).string(message.caller);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22745,6 +23866,15 @@ export const skep = $root.skep = (() => {
                                 delete message.client;
                             continue;
                         }
+                    case 21: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.caller = value;
+                            else
+                                delete message.caller;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -22805,6 +23935,9 @@ export const skep = $root.skep = (() => {
                 if (message.client != null && $Object.hasOwnProperty.call(message, "client"))
                     if (!$util.isString(message.client))
                         return "client: string expected";
+                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller"))
+                    if (!$util.isString(message.caller))
+                        return "caller: string expected";
                 return null;
             };
 
@@ -22942,6 +24075,10 @@ export const skep = $root.skep = (() => {
 
             RemoveRequest.prototype.force = false;
 
+            RemoveRequest.prototype.client = "";
+
+            RemoveRequest.prototype.caller = "";
+
             RemoveRequest.create = function(properties) {
                 return new RemoveRequest(properties);
             };
@@ -22959,6 +24096,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.id);
                 if (message.force != null && $Object.hasOwnProperty.call(message, "force") && message.force !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.force);
+                if (message.client != null && $Object.hasOwnProperty.call(message, "client") && message.client !== "")
+                    writer.uint32(/* id 20, wireType 2 =*/162).string(message.client);
+                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
+                    writer.uint32(/* id 21, wireType 2 =*/170).string(message.caller);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -23019,6 +24160,24 @@ export const skep = $root.skep = (() => {
                                 delete message.force;
                             continue;
                         }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.client = value;
+                            else
+                                delete message.client;
+                            continue;
+                        }
+                    case 21: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.caller = value;
+                            else
+                                delete message.caller;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -23052,6 +24211,12 @@ export const skep = $root.skep = (() => {
                 if (message.force != null && $Object.hasOwnProperty.call(message, "force"))
                     if (typeof message.force !== "boolean")
                         return "force: boolean expected";
+                if (message.client != null && $Object.hasOwnProperty.call(message, "client"))
+                    if (!$util.isString(message.client))
+                        return "client: string expected";
+                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller"))
+                    if (!$util.isString(message.caller))
+                        return "caller: string expected";
                 return null;
             };
 
@@ -23981,6 +25146,8 @@ export const skep = $root.skep = (() => {
 
             ServiceActionRequest.prototype.client = "";
 
+            ServiceActionRequest.prototype.caller = "";
+
             ServiceActionRequest.create = function(properties) {
                 return new ServiceActionRequest(properties);
             };
@@ -24000,6 +25167,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.argumentsJson);
                 if (message.client != null && $Object.hasOwnProperty.call(message, "client") && message.client !== "")
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.client);
+                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
+                    writer.uint32(/* id 21, wireType 2 =*/170).string(message.caller);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24069,6 +25238,15 @@ export const skep = $root.skep = (() => {
                                 delete message.client;
                             continue;
                         }
+                    case 21: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.caller = value;
+                            else
+                                delete message.caller;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -24105,6 +25283,9 @@ export const skep = $root.skep = (() => {
                 if (message.client != null && $Object.hasOwnProperty.call(message, "client"))
                     if (!$util.isString(message.client))
                         return "client: string expected";
+                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller"))
+                    if (!$util.isString(message.caller))
+                        return "caller: string expected";
                 return null;
             };
 
@@ -24244,6 +25425,8 @@ export const skep = $root.skep = (() => {
 
             ClusterActionRequest.prototype.client = "";
 
+            ClusterActionRequest.prototype.caller = "";
+
             ClusterActionRequest.create = function(properties) {
                 return new ClusterActionRequest(properties);
             };
@@ -24263,6 +25446,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.subject);
                 if (message.client != null && $Object.hasOwnProperty.call(message, "client") && message.client !== "")
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.client);
+                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
+                    writer.uint32(/* id 21, wireType 2 =*/170).string(message.caller);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24332,6 +25517,15 @@ export const skep = $root.skep = (() => {
                                 delete message.client;
                             continue;
                         }
+                    case 21: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.caller = value;
+                            else
+                                delete message.caller;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -24368,6 +25562,9 @@ export const skep = $root.skep = (() => {
                 if (message.client != null && $Object.hasOwnProperty.call(message, "client"))
                     if (!$util.isString(message.client))
                         return "client: string expected";
+                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller"))
+                    if (!$util.isString(message.caller))
+                        return "caller: string expected";
                 return null;
             };
 

@@ -7,10 +7,13 @@ import type { Instant } from "../util/clock.ts";
 import type { Protocol } from "./network/values.ts";
 
 export type {
+  Access,
   AcmeAccount,
   AcmeFailure,
   AcmeOrder,
   AcmeUse,
+  AuditChange,
+  AuditRecord,
   AwaitedVolume,
   BackupDrill,
   BackupOutcome,
@@ -56,6 +59,8 @@ export type {
   NodeDescription,
   NodeDevices,
   Outbox,
+  OwnedStack,
+  OwnedVolume,
   PendingMessage,
   Port,
   Rebalance,
@@ -156,6 +161,9 @@ export type RunResult =
   | "stopped"
   | "skipped"
   | "missed";
+/** What a login may do. The later ones may do more. */
+export const ACCESS_ROLES = ["read", "deploy", "admin"] as const;
+export type AccessRole = (typeof ACCESS_ROLES)[number];
 /** What a login to the web page may do. The later ones may do more. */
 export const UI_ROLES = ["read-only", "operator"] as const;
 export type UiRole = (typeof UI_ROLES)[number];

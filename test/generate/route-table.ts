@@ -9,6 +9,12 @@ import { compareRoutes, createRouteFinder } from "../../shared/domain/routes/rou
 
 export type DeclaredRoute = RouteRow & RouteFacts;
 
+/** Only an admin reaches a path that no declaration of the manager covers. */
+export const PASSED_ROWS: readonly DeclaredRoute[] = PASSED_ROUTES.map((route) => ({
+  ...route,
+  access: "admin",
+}));
+
 /**
  * skepd's declarations say who answers, and the manager's add the other facts. A manager's route
  * that skepd never passes on, such as `/metrics`, gets no row.
@@ -16,7 +22,7 @@ export type DeclaredRoute = RouteRow & RouteFacts;
 export function collectRoutes(): readonly DeclaredRoute[] {
   const ofSkepd: readonly DeclaredRoute[] = [
     ...NODE_ROUTES.map((route) => ({ ...route, answeredBy: "node" as const })),
-    ...PASSED_ROUTES,
+    ...PASSED_ROWS,
   ];
   const find = createRouteFinder(ofSkepd);
   const ofManager = [...routesOf(FEATURES), ...LIVE_ROUTES].flatMap((route) => {
@@ -28,8 +34,8 @@ export function collectRoutes(): readonly DeclaredRoute[] {
 }
 
 export function renderRouteTable(): string {
-  const rows = collectRoutes().map(({ method, path, answeredBy, page, plan }) => {
-    const fields = Object.entries({ method, path, answeredBy, page, plan })
+  const rows = collectRoutes().map(({ method, path, answeredBy, access, page, plan }) => {
+    const fields = Object.entries({ method, path, answeredBy, access, page, plan })
       .filter(([, value]) => value !== undefined)
       .map(([name, value]) => `${name}: ${JSON.stringify(value)}`);
     return `  { ${fields.join(", ")} },`;

@@ -1,7 +1,6 @@
 /** Writes the manual's page of routes. */
-import { PASSED_ROUTES } from "../../agent/engine-proxy/passed-routes.ts";
 import type { Answerer } from "../../shared/domain/routes/route-facts.ts";
-import { collectRoutes, type DeclaredRoute } from "./route-table.ts";
+import { collectRoutes, type DeclaredRoute, PASSED_ROWS } from "./route-table.ts";
 
 const ANSWERERS: Readonly<Record<Answerer, string>> = {
   node: "skepd",
@@ -20,7 +19,7 @@ const ANSWERERS: Readonly<Record<Answerer, string>> = {
 
 export function renderRoutesReference(): string {
   // A row that only passes requests on stands for a whole root, not for a route with a handler.
-  const routes = collectRoutes().filter((route) => !PASSED_ROUTES.some((root) => root === route));
+  const routes = collectRoutes().filter((route) => !PASSED_ROWS.includes(route));
   const own = routes.filter(({ path }) => path.startsWith("/skep/"));
   const others = routes.filter((route) => !own.includes(route));
   return `# Routes
@@ -32,6 +31,7 @@ below \`/skep\` and Swarm's paths, which a manager answers. A worker refuses a m
 
 | column | meaning |
 |---|---|
+| role | the least [role](../guides/teams.md#roles) that may call the route. Below \`admin\`, the caller sees and changes its own stacks only |
 | page | the least role that may call the route from the web page. With "no", a visitor cannot call it |
 | plan | "yes" if a client of \`skep plan\` reaches the plan's copy of the cluster. With "no", a read goes to the real cluster, and a write is refused |
 
@@ -39,8 +39,8 @@ below \`/skep\` and Swarm's paths, which a manager answers. A worker refuses a m
 
 They take and return JSON, except for backups and the page's files.
 
-| route | what it does | answered by | page | plan |
-|---|---|---|---|---|
+| route | what it does | answered by | role | page | plan |
+|---|---|---|---|---|---|
 ${own.map((route) => rowOf(route, [aboutOf(route)])).join("\n")}
 
 ## Docker's routes, and health
@@ -48,8 +48,8 @@ ${own.map((route) => rowOf(route, [aboutOf(route)])).join("\n")}
 Docker's routes take and return what the Docker Engine API specifies. \`/healthz\` succeeds while skepd runs. \`/readyz\`
 succeeds on a manager with a quorum, and on a worker in its swarm.
 
-| route | answered by | page | plan |
-|---|---|---|---|
+| route | answered by | role | page | plan |
+|---|---|---|---|---|
 ${others.map((route) => rowOf(route, [])).join("\n")}
 
 ## The metrics address
@@ -59,9 +59,9 @@ ${others.map((route) => rowOf(route, [])).join("\n")}
 }
 
 function rowOf(route: DeclaredRoute, description: readonly string[]): string {
-  const { method, path, answeredBy, page = "no", plan } = route;
+  const { method, path, answeredBy, access, page = "no", plan } = route;
   const name = `\`${method} ${path.replaceAll(/:(\w+)/g, "{$1}")}\``;
-  const cells = [name, ...description, ANSWERERS[answeredBy], page, plan ? "yes" : "no"];
+  const cells = [name, ...description, ANSWERERS[answeredBy], access, page, plan ? "yes" : "no"];
   return `| ${cells.join(" | ")} |`;
 }
 

@@ -2,6 +2,11 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { TLSSocket } from "node:tls";
 import {
+  type ApiCaller,
+  CALLER_HEADER,
+  formatApiCaller,
+} from "../../../shared/domain/api-caller.ts";
+import {
   CLIENT_HEADER,
   formatApiVersion,
   MAX_API_VERSION,
@@ -138,10 +143,18 @@ export function askManager(
   return manager.json({ method: "POST", target: incoming.url ?? "/", headers, body, signal });
 }
 
+export function callerOf(parts: ProxyParts, incoming: IncomingMessage): ApiCaller {
+  const from = incoming.socket.remoteAddress ?? parts.host.hostname;
+  return { name: clientOf(parts, incoming) ?? "the unix socket", from };
+}
+
 export function clientHeader(parts: ProxyParts, incoming: IncomingMessage): Record<string, string> {
   const client = clientOf(parts, incoming) ?? parts.host.hostname;
-  // Node refuses a header with other characters.
-  return { [CLIENT_HEADER]: client.replace(/[^ -~]/g, "?") };
+  return {
+    // Node refuses a header with other characters.
+    [CLIENT_HEADER]: client.replace(/[^ -~]/g, "?"),
+    [CALLER_HEADER]: formatApiCaller(callerOf(parts, incoming)),
+  };
 }
 
 export function engineTarget(

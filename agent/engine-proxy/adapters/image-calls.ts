@@ -28,10 +28,17 @@ const AUTH_HEADER = "x-registry-auth";
 const NO_ROUTE = /^Not Found$|^Path .* is not supported$/;
 
 export const IMAGE_ROUTES: readonly NodeRoute[] = [
-  { method: "GET", path: "/distribution/*/json", handler: resolve, waitsForManager: true },
+  {
+    method: "GET",
+    path: "/distribution/*/json",
+    access: "deploy",
+    handler: resolve,
+    waitsForManager: true,
+  },
   {
     method: "GET",
     path: "/skep/v1/images",
+    access: "admin",
     handler: listImages,
     waitsForManager: true,
     about: "Lists the images of all nodes (`skep image ls`). Only a manager's skepd answers.",
@@ -39,6 +46,7 @@ export const IMAGE_ROUTES: readonly NodeRoute[] = [
   {
     method: "GET",
     path: IMAGE_PROGRESS_PATH,
+    access: "deploy",
     handler: listProgress,
     page: "operator",
     about: "Says how far the new images are for which creates and updates on this manager wait.",
@@ -46,6 +54,7 @@ export const IMAGE_ROUTES: readonly NodeRoute[] = [
   {
     method: "GET",
     path: "/skep/v1/images/missing",
+    access: "admin",
     handler: listMissing,
     waitsForManager: true,
     about: "Lists the used images that `node` keeps and this manager lacks (`skep node retire`).",
@@ -53,6 +62,7 @@ export const IMAGE_ROUTES: readonly NodeRoute[] = [
   {
     method: "POST",
     path: "/skep/v1/images/prune",
+    access: "admin",
     handler: pruneImages,
     waitsForManager: true,
     about: "Prunes the images of all nodes (`skep image prune`). Only a manager's skepd answers.",

@@ -29,18 +29,21 @@ export const LOCAL_BACKUP_ROUTES: readonly NodeRoute[] = [
   {
     method: "GET",
     path: "/skep/v1/backup/local",
+    access: "admin",
     handler: async (parts, { response }) => sendJson(response, await filesOf(parts).list()),
     about: "Lists the backups that this machine's manager has made (`skep backup ls`).",
   },
   {
     method: "POST",
     path: "/skep/v1/backup/local/export",
+    access: "admin",
     handler: exportBackup,
     about: "Streams one of them, decrypted (`skep backup export`).",
   },
   {
     method: "POST",
     path: "/skep/v1/backup/local/leave",
+    access: "admin",
     handler: async ({ life }, { query, response }) =>
       sendJson(response, await leaveForRestore(life, query)),
     about: "Leaves the swarm by force, and keeps them (`skep backup restore --local`).",

@@ -11,6 +11,7 @@ import { clientOf, type Exchange, type NodeRoute, type ProxyParts } from "./exch
 export const MIGRATION_ROUTE: NodeRoute = {
   method: "*",
   path: `${NODES_PATH}/:id/*`,
+  access: "admin",
   handler: callNode,
   waitsForManager: true,
   about: "Reaches a node's engine, and says which ports the node has taken (`skep migrate`).",

@@ -8,6 +8,7 @@ function route(call: keyof RecoveryCalls, about: string): NodeRoute {
   return {
     method: "POST",
     path: `${RECOVERY_PATH}/${call}`,
+    access: "admin",
     waitsForManager: true,
     about: `${about} (\`skep recover\`).`,
     async handler({ recovery }, { incoming, response, signal }) {

@@ -54,6 +54,7 @@ export const SCALE_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/scale",
+    access: "read",
     handler: async ({ signal }, ports) => json(await scaleAtLeader(ports, "", signal)),
     page: "read-only",
     about: "Lists the services that follow their load, with their signals (`skep scale ls`).",
@@ -61,6 +62,7 @@ export const SCALE_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/scale/:id",
+    access: "read",
     handler: async (request, ports) =>
       json(await scaleAtLeader(ports, idOf(request), request.signal)),
     page: "read-only",

@@ -21,6 +21,7 @@ const ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/backup/schedule",
+    access: "admin",
     handler: showSchedule,
     about:
       "Shows the schedule of the cluster's backups, and the last one (`skep backup schedule`).",
@@ -28,30 +29,35 @@ const ROUTES: readonly Route[] = [
   {
     method: "POST",
     path: "/skep/v1/backup/schedule",
+    access: "admin",
     handler: asking("set-backup-schedule"),
     about: "Sets or changes that schedule.",
   },
   {
     method: "DELETE",
     path: "/skep/v1/backup/schedule",
+    access: "admin",
     handler: asking("remove-backup-schedule"),
     about: "Removes that schedule. The snapshots stay.",
   },
   {
     method: "POST",
     path: "/skep/v1/backup/run",
+    access: "admin",
     handler: asking("back-up-cluster"),
     about: "Starts or cancels a backup of the cluster to its repository (`skep backup now`).",
   },
   {
     method: "GET",
     path: "/skep/v1/backup/run",
+    access: "admin",
     handler: followRun,
     about: "Shows the progress or the outcome of that backup.",
   },
   {
     method: "POST",
     path: "/skep/v1/backup/sheet",
+    access: "admin",
     handler: asking("make-backup-sheet"),
     about: "Says what a recovery needs, on request with the secrets (`skep backup sheet`).",
   },

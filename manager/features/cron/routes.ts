@@ -21,6 +21,7 @@ export const SCHEDULE_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/schedules",
+    access: "read",
     handler: listSchedules,
     page: "read-only",
     plan: true,
@@ -29,6 +30,7 @@ export const SCHEDULE_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/schedules/:id",
+    access: "read",
     handler: inspectSchedule,
     page: "read-only",
     plan: true,

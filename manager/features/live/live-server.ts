@@ -50,6 +50,7 @@ const STATE_ROUTES: readonly LiveRoute[] = [
   {
     method: "GET",
     path: "/skep/v1/live",
+    access: "read",
     handler: streamLive,
     page: "read-only",
     about: "Streams the cluster's live state and its changes, one JSON object a line.",
@@ -57,6 +58,7 @@ const STATE_ROUTES: readonly LiveRoute[] = [
   {
     method: "GET",
     path: "/skep/v1/live/at",
+    access: "read",
     handler: sendPast,
     page: "read-only",
     about: "Returns the live state as it was at a past time.",
@@ -64,6 +66,7 @@ const STATE_ROUTES: readonly LiveRoute[] = [
   {
     method: "GET",
     path: "/skep/v1/live/timeline",
+    access: "read",
     handler: sendTimeline,
     page: "read-only",
     about: "Lists the deploys, failures and elections in a range of time.",
@@ -71,6 +74,7 @@ const STATE_ROUTES: readonly LiveRoute[] = [
   {
     method: "GET",
     path: "/skep/v1/live/usage",
+    access: "read",
     handler: sendUsage,
     page: "read-only",
     about: "Returns a chart of the usage of the cluster, of nodes, of services or of tasks.",
@@ -78,6 +82,7 @@ const STATE_ROUTES: readonly LiveRoute[] = [
   {
     method: "GET",
     path: "/skep/v1/live/activity",
+    access: "read",
     handler: sendActivity,
     page: "read-only",
     about:
@@ -87,7 +92,12 @@ const STATE_ROUTES: readonly LiveRoute[] = [
 
 export const LIVE_ROUTES: readonly RouteFacts[] = [
   ...STATE_ROUTES,
-  { method: "GET", path: `${PAGE}:file`, about: "Returns one of the web page's files." },
+  {
+    method: "GET",
+    path: `${PAGE}:file`,
+    access: "read",
+    about: "Returns one of the web page's files.",
+  },
 ];
 
 export function createLiveServer(ports: LivePorts): Server {

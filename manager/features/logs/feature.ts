@@ -8,6 +8,7 @@ export const LOGS: ManagerFeature = {
     {
       method: "GET",
       path: LOG_SEARCH_PATH,
+      access: "read",
       handler: searchLogs,
       page: "read-only",
       about: "Searches the logs of running and ended tasks, and merges the lines by time.",

@@ -44,18 +44,21 @@ export const MIGRATION: ManagerFeature = {
     {
       method: "GET",
       path: MIGRATING_PATH,
+      access: "admin",
       handler: listMigrating,
       about: "Lists the services that come from a Docker Swarm (`skep migrate status`).",
     },
     {
       method: "POST",
       path: MIGRATING_PATH,
+      access: "admin",
       handler: acting("hold-service"),
       about: "Creates or changes a service that starts no task yet (`skep migrate import`).",
     },
     {
       method: "POST",
       path: STAGES_PATH,
+      access: "admin",
       handler: acting("change-stages"),
       about: "Starts and stops such services (`skep migrate move`, `back` and `finish`).",
     },

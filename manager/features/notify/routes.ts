@@ -39,24 +39,28 @@ export const NOTIFY_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: RECEIVERS_PATH,
+    access: "admin",
     handler: listReceivers,
     about: "Lists the receivers of notifications, without their URLs (`skep notify ls`).",
   },
   {
     method: "POST",
     path: RECEIVERS_PATH,
+    access: "admin",
     handler: asking("add-receiver"),
     about: "Adds a receiver, and shows its signing secret once (`skep notify add`).",
   },
   {
     method: "DELETE",
     path: `${RECEIVERS_PATH}/:id`,
+    access: "admin",
     handler: asking("remove-receiver"),
     about: "Removes a receiver with the messages that wait for it (`skep notify rm`).",
   },
   {
     method: "POST",
     path: `${RECEIVERS_PATH}/:id/test`,
+    access: "admin",
     handler: testReceiver,
     about: "Sends a test message from this manager, and shows the answer (`skep notify test`).",
   },

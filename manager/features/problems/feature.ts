@@ -133,6 +133,7 @@ export const PROBLEMS: ManagerFeature = {
     {
       method: "GET",
       path: "/skep/v1/problems",
+      access: "read",
       handler: async (_request, { views }) => json(statusOf(keeperOf(views))),
       page: "read-only",
       about:
@@ -141,6 +142,7 @@ export const PROBLEMS: ManagerFeature = {
     {
       method: "GET",
       path: "/skep/v1/disks",
+      access: "read",
       handler: asking("list-disks"),
       page: "read-only",
       about: "Says how full each node's disks are.",

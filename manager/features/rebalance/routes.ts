@@ -66,6 +66,7 @@ export const REBALANCE_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/rebalance",
+    access: "read",
     handler: planMoves,
     plan: true,
     about: "Lists the tasks that a rebalance would move (`skep rebalance --dry-run`).",

@@ -1,5 +1,4 @@
 /** The routes that create, start and follow a run. `DELETE /services/ID` removes one. */
-import { CLIENT_HEADER } from "../../../shared/domain/docker-api.ts";
 import { RUNS_PATH } from "../../../shared/features/run/api.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { parseJson, refuse } from "../../../shared/util/document.ts";
@@ -15,10 +14,9 @@ import { findRun, requireRun, statusOf } from "./stored-runs.ts";
 
 const WATCH_MS = 5_000;
 
-const create: Handler = async ({ query, header, body, signal }, { control }) => {
+const create: Handler = async ({ query, body, signal }, { control }) => {
   const subject = query.get("service") || refuse("service", "nothing: expected a service's name");
-  const client = header(CLIENT_HEADER) ?? "";
-  const asked = { action: "run-service", subject, client, argumentsJson: body };
+  const asked = { action: "run-service", subject, argumentsJson: body };
   return json(parseJson((await control.actOnCluster(asked, signal)).answerJson), 201);
 };
 
@@ -80,24 +78,28 @@ export const RUN_ROUTES: readonly Route[] = [
   {
     method: "POST",
     path: RUNS_PATH,
+    access: "deploy",
     handler: create,
     about: "Creates a one-off run of the `service` (`skep run`).",
   },
   {
     method: "POST",
     path: "/skep/v1/stacks/:id/run",
+    access: "deploy",
     handler: actingOnStack("run-from-file"),
     about: "Creates a one-off run of a service as a stack's file has it (`skep run`).",
   },
   {
     method: "POST",
     path: `${RUNS_PATH}/:id/start`,
+    access: "deploy",
     handler: asking("start-run"),
     about: "Starts the command of a run, once its client is attached to the task.",
   },
   {
     method: "POST",
     path: `${RUNS_PATH}/:id/watch`,
+    access: "deploy",
     handler: watch,
     about:
       "Tells a run's status, and waits 5 s for another than `after`. An attached run is removed " +

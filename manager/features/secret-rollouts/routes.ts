@@ -54,6 +54,7 @@ export const HISTORY_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/secrets/:id/history",
+    access: "read",
     handler: history("secret"),
     plan: true,
     about: "Lists the versions of a secret (`skep secret history`).",
@@ -61,6 +62,7 @@ export const HISTORY_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/configs/:id/history",
+    access: "read",
     handler: history("config"),
     plan: true,
     about: "Lists the versions of a config (`skep config history`).",

@@ -16,6 +16,7 @@ export const SETTINGS: ManagerFeature = {
     {
       method: "GET",
       path: "/skep/v1/services/:id/settings",
+      access: "read",
       handler: listSettings,
       page: "read-only",
       about: "Lists a service's whole spec in ordinary words, with the names of its networks.",

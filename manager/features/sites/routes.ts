@@ -6,6 +6,7 @@ export const HTTP_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/http",
+    access: "read",
     handler: asking("list-http-routes"),
     page: "read-only",
     about: "Lists the sites' routes, their certificates and the edges (`skep http ls`).",
@@ -13,12 +14,14 @@ export const HTTP_ROUTES: readonly Route[] = [
   {
     method: "POST",
     path: "/skep/v1/http/access-log",
+    access: "admin",
     handler: acting("set-access-log"),
     about: "Turns the edges' access logs on or off (`skep http access-log`).",
   },
   {
     method: "POST",
     path: "/skep/v1/http/trust",
+    access: "admin",
     handler: acting("set-http-trust"),
     about: "Replaces the proxies whose word about a visitor the edges believe (`skep http trust`).",
   },

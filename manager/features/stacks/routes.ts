@@ -1,5 +1,4 @@
 /** The routes that deploy and roll back a stack, and list stacks and their versions. */
-import { CLIENT_HEADER } from "../../../shared/domain/docker-api.ts";
 import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
 import type { StackVersion } from "../../../shared/domain/objects.ts";
 import type { ServiceDifference } from "../../../shared/domain/settings-report.ts";
@@ -23,8 +22,7 @@ import { historyOfStack } from "./versions.ts";
 export function actingOnStack(action: string): Handler {
   return async (request, { control }) => {
     const subject = idOf(request);
-    const client = request.header(CLIENT_HEADER) ?? "";
-    const asked = { action, subject, client, argumentsJson: request.body };
+    const asked = { action, subject, argumentsJson: request.body };
     const { answerJson } = await control.actOnCluster(asked, request.signal);
     const { IsCheck, ...result } = parseJson(answerJson) as StackResult & { IsCheck?: boolean };
     if (result.Refusals.length > 0 && !IsCheck) refuse("", refusalText(subject, result.Refusals));
@@ -88,6 +86,7 @@ export const STACK_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/stacks",
+    access: "read",
     handler: listStacks,
     page: "read-only",
     plan: true,
@@ -96,6 +95,7 @@ export const STACK_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/stacks/:id/history",
+    access: "read",
     handler: listVersions,
     page: "read-only",
     plan: true,
@@ -104,6 +104,7 @@ export const STACK_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/stacks/:id/difference",
+    access: "read",
     handler: comparing(withoutPrivateValues),
     page: "read-only",
     about:
@@ -112,6 +113,7 @@ export const STACK_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/stacks/:id/difference/whole",
+    access: "deploy",
     handler: comparing((difference) => difference),
     page: "operator",
     about: "Compares the stack's versions `from` and `to`, with all values.",
@@ -119,6 +121,7 @@ export const STACK_ROUTES: readonly Route[] = [
   {
     method: "POST",
     path: "/skep/v1/stacks/:id/deploy",
+    access: "deploy",
     handler: actingOnStack("deploy-stack"),
     plan: true,
     about: "Checks a whole stack and commits it at once (`skep up`, `skep stack deploy`).",
@@ -126,6 +129,7 @@ export const STACK_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/stacks/:id/rollback",
+    access: "deploy",
     handler: checkRollback,
     page: "operator",
     about: "Says what a rollback would change, or why it would be refused. `to` names the version.",
@@ -133,6 +137,7 @@ export const STACK_ROUTES: readonly Route[] = [
   {
     method: "POST",
     path: "/skep/v1/stacks/:id/rollback",
+    access: "deploy",
     handler: actingOnStack("roll-back-stack"),
     page: "operator",
     plan: true,
@@ -141,6 +146,7 @@ export const STACK_ROUTES: readonly Route[] = [
   {
     method: "POST",
     path: "/skep/v1/stacks/:id/volumes",
+    access: "deploy",
     handler: asking("list-stack-volumes"),
     about:
       "Lists a stack's volumes on all nodes, and why `skep down --volumes` would keep one. It " +

@@ -13,6 +13,7 @@ export const STOP: ManagerFeature = {
     {
       method: "POST",
       path: "/skep/v1/stop",
+      access: "deploy",
       handler: asking("stop-services"),
       plan: true,
       about: "Stops the `Services` at once, and keeps their specs (`skep stop`).",
@@ -20,6 +21,7 @@ export const STOP: ManagerFeature = {
     {
       method: "POST",
       path: "/skep/v1/start",
+      access: "deploy",
       handler: asking("start-services"),
       plan: true,
       about:
@@ -29,6 +31,7 @@ export const STOP: ManagerFeature = {
     {
       method: "POST",
       path: "/skep/v1/restart",
+      access: "deploy",
       handler: asking("restart-services"),
       plan: true,
       about: "Replaces the tasks of the `Services`, and starts the stopped ones (`skep restart`).",

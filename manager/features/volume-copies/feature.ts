@@ -18,6 +18,7 @@ const ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/volume-copies",
+    access: "read",
     handler: listCopies,
     about:
       "Lists the copies of all volumes, or of `volume`, with their sizes. With `refresh=1` the nodes " +
@@ -26,30 +27,35 @@ const ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/volume-copies/:id/deletion",
+    access: "read",
     handler: asking("show-copy-deletion"),
     about: "Says whether a node has deleted a copy that a request has named.",
   },
   {
     method: "POST",
     path: "/skep/v1/volumes/use",
+    access: "deploy",
     handler: asking("use-copies"),
     about: "Makes copies on a node the current ones (`skep volume use`).",
   },
   {
     method: "POST",
     path: "/skep/v1/volumes/:id/discard",
+    access: "deploy",
     handler: asking("discard-old-copies"),
     about: "Deletes all old copies of a volume (`skep volume discard`).",
   },
   {
     method: "POST",
     path: "/skep/v1/volumes/:id/copies/discard",
+    access: "deploy",
     handler: asking("discard-copies"),
     about: "Deletes the copies whose ids are in `Copies` (`skep volume discard --copy`).",
   },
   {
     method: "POST",
     path: "/skep/v1/volumes/:id/remove",
+    access: "deploy",
     handler: asking("remove-volume"),
     about: "Deletes a volume that no service uses, on its home or on `Node` (`skep volume rm`).",
   },

@@ -6,12 +6,14 @@ export const MOVE_ROUTES: readonly Route[] = [
   {
     method: "POST",
     path: "/skep/v1/volume-moves",
+    access: "deploy",
     handler: asking("move-volume"),
     about: "Begins to move a volume to another node (`skep volume move`).",
   },
   {
     method: "GET",
     path: "/skep/v1/volume-moves",
+    access: "read",
     handler: asking("show-volume-moves"),
     page: "read-only",
     about: "Lists the moves and restores of volumes (`skep volume moves`).",
@@ -19,18 +21,21 @@ export const MOVE_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/volume-moves/:id",
+    access: "read",
     handler: asking("show-volume-moves"),
     about: "Shows the progress of a move.",
   },
   {
     method: "POST",
     path: "/skep/v1/volume-moves/:id/cancel",
+    access: "deploy",
     handler: asking("cancel-volume-move"),
     about: "Gives a move up before the home has changed (`skep volume move --cancel`).",
   },
   {
     method: "GET",
     path: "/skep/v1/volumes/:id/size",
+    access: "deploy",
     handler: asking("measure-volume"),
     page: "operator",
     about: "Has a volume's home measure it. The answer is empty until the size is known.",

@@ -23,6 +23,7 @@ export const VOLUME_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/volumes",
+    access: "read",
     handler: listVolumes,
     page: "read-only",
     about:
@@ -31,18 +32,21 @@ export const VOLUME_ROUTES: readonly Route[] = [
   {
     method: "POST",
     path: "/skep/v1/volumes/forget",
+    access: "admin",
     handler: acting("forget-volumes"),
     about: "Forgets where volumes have their homes (`skep volume forget`).",
   },
   {
     method: "GET",
     path: "/skep/v1/volumes/policy",
+    access: "admin",
     handler: getPolicy,
     about: "Shows whether tasks wait for their volume's home (`skep volume policy`).",
   },
   {
     method: "POST",
     path: "/skep/v1/volumes/policy",
+    access: "admin",
     handler: acting("set-volume-policy"),
     about: "Sets whether tasks wait for their volume's home (`skep volume policy`).",
   },

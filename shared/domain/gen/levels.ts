@@ -16,6 +16,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Service.httpPlaces","level":3,"path":["httpPlaces"]},
     {"name":"the field Service.migration","level":3,"path":["migration"]},
     {"name":"the field Service.stoppedMs","level":4,"path":["stoppedMs"]},
+    {"name":"the field Service.owner","level":4,"path":["owner"]},
   ],
   task: [
     {"name":"the field TaskStatus.volumes","level":3,"path":["status","volumes"]},
@@ -23,6 +24,9 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Task.volumes","level":3,"path":["volumes"]},
     {"name":"the field VolumeCheck.advice","level":4,"path":["volumes","advice"]},
     {"name":"the field Task.runsAgain","level":4,"path":["runsAgain"]},
+  ],
+  network: [
+    {"name":"the field Network.owner","level":4,"path":["owner"]},
   ],
   cluster: [
     {"name":"the field Cluster.waitsForVolumes","level":3,"path":["waitsForVolumes"]},
@@ -35,6 +39,13 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Cluster.succession","level":4,"path":["succession"]},
     {"name":"the field Cluster.httpTrust","level":4,"path":["httpTrust"]},
     {"name":"the field Cluster.floatingAddresses","level":4,"path":["floatingAddresses"]},
+    {"name":"the field Cluster.auditKeepMs","level":4,"path":["auditKeepMs"]},
+  ],
+  secret: [
+    {"name":"the field Secret.owner","level":4,"path":["owner"]},
+  ],
+  config: [
+    {"name":"the field Config.owner","level":4,"path":["owner"]},
   ],
   volumeHome: [
     {"name":"the field VolumePlace.isBound","level":4,"path":["former","isBound"]},

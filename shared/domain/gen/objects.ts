@@ -6,7 +6,7 @@ import type { NodeSpec, ServiceSpec, TaskSpec, NetworkSpec, SwarmSpec, SecretSpe
 import type { DesiredState, TaskState } from "../task-state.ts";
 import type { Severity, ProblemKind } from "../../features/problems/problem.ts";
 import type { MessageFormat, News } from "../../features/notify/message.ts";
-import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, CopyRole, CopyFate, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, MigrationStage, Heading, MigrationWay, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
+import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, CopyRole, CopyFate, AccessRole, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, MigrationStage, Heading, MigrationWay, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
 import { type Draft, copyBytes, decodeList, intern, decodeDesiredState, encodeDesiredState, decodeTaskState, encodeTaskState } from "../codec.ts";
 import { jsonBytes, parseJsonBytes, utf8Bytes, utf8Text } from "../json-bytes.ts";
 
@@ -116,6 +116,8 @@ export interface Service {
   readonly migration?: Migration;
   /** from `skep stop` until its start, it gets no tasks */
   readonly stoppedMs?: Instant;
+  /** OwnedStack.owner, if a team has its stack */
+  readonly owner?: string;
 }
 
 export function encodeService(value: Service): skep.v1.Service.$Properties {
@@ -146,6 +148,7 @@ export function encodeService(value: Service): skep.v1.Service.$Properties {
   if (value.httpPlaces !== undefined) wire.httpPlaces = value.httpPlaces.slice();
   if (value.migration !== undefined) wire.migration = encodeMigration(value.migration);
   if (value.stoppedMs !== undefined) wire.stoppedMs = value.stoppedMs;
+  if (value.owner !== undefined) wire.owner = value.owner;
   return wire;
 }
 
@@ -177,6 +180,7 @@ export function decodeService(wire: skep.v1.Service.$Properties): Service {
   if (wire.httpPlaces?.length) value.httpPlaces = decodeList(wire.httpPlaces);
   if (wire.migration) value.migration = decodeMigration(wire.migration);
   if (wire.stoppedMs) value.stoppedMs = wire.stoppedMs;
+  if (wire.owner) value.owner = wire.owner;
   return value;
 }
 
@@ -297,6 +301,8 @@ export interface Network {
   readonly driverState?: NetworkDriverState;
   readonly ipam?: NetworkIpam;
   readonly pendingDelete: boolean;
+  /** OwnedStack.owner, if a team has its stack */
+  readonly owner?: string;
 }
 
 export function encodeNetwork(value: Network): skep.v1.Network.$Properties {
@@ -308,6 +314,7 @@ export function encodeNetwork(value: Network): skep.v1.Network.$Properties {
   };
   if (value.driverState !== undefined) wire.driverStateJson = jsonBytes(value.driverState);
   if (value.ipam !== undefined) wire.ipamJson = jsonBytes(value.ipam);
+  if (value.owner !== undefined) wire.owner = value.owner;
   return wire;
 }
 
@@ -320,6 +327,7 @@ export function decodeNetwork(wire: skep.v1.Network.$Properties): Network {
   };
   if (wire.driverStateJson?.length) value.driverState = parseJsonBytes<NetworkDriverState>(wire.driverStateJson, "driverState");
   if (wire.ipamJson?.length) value.ipam = parseJsonBytes<NetworkIpam>(wire.ipamJson, "ipam");
+  if (wire.owner) value.owner = wire.owner;
   return value;
 }
 
@@ -356,6 +364,8 @@ export interface Cluster {
   readonly succession?: Succession;
   readonly httpTrust?: HttpTrust;
   readonly floatingAddresses?: readonly FloatingAddress[];
+  /** absent until a command turns the audit on */
+  readonly auditKeepMs?: number;
 }
 
 export function encodeCluster(value: Cluster): skep.v1.Cluster.$Properties {
@@ -385,6 +395,7 @@ export function encodeCluster(value: Cluster): skep.v1.Cluster.$Properties {
   if (value.succession !== undefined) wire.succession = encodeSuccession(value.succession);
   if (value.httpTrust !== undefined) wire.httpTrust = encodeHttpTrust(value.httpTrust);
   if (value.floatingAddresses !== undefined) wire.floatingAddresses = value.floatingAddresses.map(encodeFloatingAddress);
+  if (value.auditKeepMs !== undefined) wire.auditKeepMs = value.auditKeepMs;
   return wire;
 }
 
@@ -415,6 +426,7 @@ export function decodeCluster(wire: skep.v1.Cluster.$Properties): Cluster {
   if (wire.succession) value.succession = decodeSuccession(wire.succession);
   if (wire.httpTrust) value.httpTrust = decodeHttpTrust(wire.httpTrust);
   if (wire.floatingAddresses?.length) value.floatingAddresses = decodeList(wire.floatingAddresses, decodeFloatingAddress);
+  if (wire.auditKeepMs) value.auditKeepMs = wire.auditKeepMs;
   return value;
 }
 
@@ -430,6 +442,8 @@ export interface Secret {
   readonly rolloutAtMs?: Instant;
   /** of the data, from 2 */
   readonly version?: number;
+  /** OwnedStack.owner, if a team has its stack */
+  readonly owner?: string;
 }
 
 export function encodeSecret(value: Secret): skep.v1.Secret.$Properties {
@@ -442,6 +456,7 @@ export function encodeSecret(value: Secret): skep.v1.Secret.$Properties {
   if (value.replacedBy !== undefined) wire.replacedBy = value.replacedBy;
   if (value.rolloutAtMs !== undefined) wire.rolloutAtMs = value.rolloutAtMs;
   if (value.version !== undefined) wire.version = value.version;
+  if (value.owner !== undefined) wire.owner = value.owner;
   return wire;
 }
 
@@ -455,6 +470,7 @@ export function decodeSecret(wire: skep.v1.Secret.$Properties): Secret {
   if (wire.replacedBy) value.replacedBy = wire.replacedBy;
   if (wire.rolloutAtMs) value.rolloutAtMs = wire.rolloutAtMs;
   if (wire.version) value.version = wire.version;
+  if (wire.owner) value.owner = wire.owner;
   return value;
 }
 
@@ -470,6 +486,8 @@ export interface Config {
   readonly rolloutAtMs?: Instant;
   /** of the data, from 2 */
   readonly version?: number;
+  /** OwnedStack.owner, if a team has its stack */
+  readonly owner?: string;
 }
 
 export function encodeConfig(value: Config): skep.v1.Config.$Properties {
@@ -482,6 +500,7 @@ export function encodeConfig(value: Config): skep.v1.Config.$Properties {
   if (value.replacedBy !== undefined) wire.replacedBy = value.replacedBy;
   if (value.rolloutAtMs !== undefined) wire.rolloutAtMs = value.rolloutAtMs;
   if (value.version !== undefined) wire.version = value.version;
+  if (value.owner !== undefined) wire.owner = value.owner;
   return wire;
 }
 
@@ -495,6 +514,7 @@ export function decodeConfig(wire: skep.v1.Config.$Properties): Config {
   if (wire.replacedBy) value.replacedBy = wire.replacedBy;
   if (wire.rolloutAtMs) value.rolloutAtMs = wire.rolloutAtMs;
   if (wire.version) value.version = wire.version;
+  if (wire.owner) value.owner = wire.owner;
   return value;
 }
 
@@ -1188,6 +1208,155 @@ export function decodeBackupDrill(wire: skep.v1.BackupDrill.$Properties): Backup
   };
   if (wire.run) value.run = decodeDrillRun(wire.run);
   if (wire.last) value.last = decodeDrillOutcome(wire.last);
+  return value;
+}
+
+/** The rights of one person or CI system. See manager/features/access. */
+export interface Access {
+  readonly id: string;
+  readonly meta: Meta;
+  readonly name: string;
+  readonly role: AccessRole;
+  /** their names; the role read may have *, and admin has none */
+  readonly stacks: readonly string[];
+  /** see shared/features/access/grants.ts */
+  readonly grants: readonly string[];
+  readonly expiresMs: Instant;
+}
+
+export function encodeAccess(value: Access): skep.v1.Access.$Properties {
+  const wire: skep.v1.Access.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    name: value.name,
+    role: value.role,
+    expiresMs: value.expiresMs,
+  };
+  if (value.stacks.length > 0) wire.stacks = value.stacks.slice();
+  if (value.grants.length > 0) wire.grants = value.grants.slice();
+  return wire;
+}
+
+export function decodeAccess(wire: skep.v1.Access.$Properties): Access {
+  const value: Draft<Access> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    name: wire.name ?? "",
+    role: (wire.role || "read") as AccessRole,
+    stacks: decodeList(wire.stacks),
+    grants: decodeList(wire.grants),
+    expiresMs: wire.expiresMs ?? 0,
+  };
+  return value;
+}
+
+/** A stack that belongs to a team. It lasts while an Access names it or an object has its owner. */
+export interface OwnedStack {
+  /** the stack's name */
+  readonly id: string;
+  readonly meta: Meta;
+  /** random, so that a later stack of that name has another one */
+  readonly owner: string;
+}
+
+export function encodeOwnedStack(value: OwnedStack): skep.v1.OwnedStack.$Properties {
+  const wire: skep.v1.OwnedStack.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    owner: value.owner,
+  };
+  return wire;
+}
+
+export function decodeOwnedStack(wire: skep.v1.OwnedStack.$Properties): OwnedStack {
+  const value: Draft<OwnedStack> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    owner: wire.owner ?? "",
+  };
+  return value;
+}
+
+/** A local volume of a team's stack. It outlives the stack, as the data do. */
+export interface OwnedVolume {
+  /** the volume's name */
+  readonly id: string;
+  readonly meta: Meta;
+  /** OwnedStack.owner */
+  readonly owner: string;
+}
+
+export function encodeOwnedVolume(value: OwnedVolume): skep.v1.OwnedVolume.$Properties {
+  const wire: skep.v1.OwnedVolume.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    owner: value.owner,
+  };
+  return wire;
+}
+
+export function decodeOwnedVolume(wire: skep.v1.OwnedVolume.$Properties): OwnedVolume {
+  const value: Draft<OwnedVolume> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    owner: wire.owner ?? "",
+  };
+  return value;
+}
+
+/** One change by a client, one refusal, or one command in a task. See manager/features/audit. */
+export interface AuditRecord {
+  /** ids sort by time */
+  readonly id: string;
+  readonly meta: Meta;
+  readonly who: string;
+  readonly from: string;
+  readonly action: string;
+  readonly subject?: string;
+  readonly changes: readonly AuditChange[];
+  readonly refusal?: string;
+  readonly stacks: readonly string[];
+  /** OwnedStack.owner of those stacks that a team had */
+  readonly owners: readonly string[];
+  /** earlier records of this caller that the rate limit has dropped */
+  readonly omitted?: number;
+  /** long before the write, if that had to wait for a quorum */
+  readonly atMs: Instant;
+}
+
+export function encodeAuditRecord(value: AuditRecord): skep.v1.AuditRecord.$Properties {
+  const wire: skep.v1.AuditRecord.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    who: value.who,
+    from: value.from,
+    action: value.action,
+    atMs: value.atMs,
+  };
+  if (value.subject !== undefined) wire.subject = value.subject;
+  if (value.changes.length > 0) wire.changes = value.changes.map(encodeAuditChange);
+  if (value.refusal !== undefined) wire.refusal = value.refusal;
+  if (value.stacks.length > 0) wire.stacks = value.stacks.slice();
+  if (value.owners.length > 0) wire.owners = value.owners.slice();
+  if (value.omitted !== undefined) wire.omitted = value.omitted;
+  return wire;
+}
+
+export function decodeAuditRecord(wire: skep.v1.AuditRecord.$Properties): AuditRecord {
+  const value: Draft<AuditRecord> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    who: intern(wire.who ?? ""),
+    from: intern(wire.from ?? ""),
+    action: intern(wire.action ?? ""),
+    changes: decodeList(wire.changes, decodeAuditChange),
+    stacks: decodeList(wire.stacks),
+    owners: decodeList(wire.owners),
+    atMs: wire.atMs ?? 0,
+  };
+  if (wire.subject) value.subject = wire.subject;
+  if (wire.refusal) value.refusal = wire.refusal;
+  if (wire.omitted) value.omitted = wire.omitted;
   return value;
 }
 
@@ -2842,6 +3011,34 @@ export function decodeDrillOutcome(wire: skep.v1.DrillOutcome.$Properties): Dril
   };
   if (wire.error) value.error = wire.error;
   if (wire.report) value.report = wire.report;
+  return value;
+}
+
+export interface AuditChange {
+  readonly verb: string;
+  readonly kind: string;
+  readonly name: string;
+  /** their names, never their values */
+  readonly fields: readonly string[];
+}
+
+export function encodeAuditChange(value: AuditChange): skep.v1.AuditChange.$Properties {
+  const wire: skep.v1.AuditChange.$Properties = {
+    verb: value.verb,
+    kind: value.kind,
+    name: value.name,
+  };
+  if (value.fields.length > 0) wire.fields = value.fields.slice();
+  return wire;
+}
+
+export function decodeAuditChange(wire: skep.v1.AuditChange.$Properties): AuditChange {
+  const value: Draft<AuditChange> = {
+    verb: intern(wire.verb ?? ""),
+    kind: intern(wire.kind ?? ""),
+    name: wire.name ?? "",
+    fields: decodeList(wire.fields),
+  };
   return value;
 }
 

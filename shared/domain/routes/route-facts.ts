@@ -1,5 +1,5 @@
 /** Defines what a route declares beside its handler, and the table's row that results. */
-import type { UiRole } from "../objects.ts";
+import type { AccessRole, UiRole } from "../objects.ts";
 
 export interface RoutePattern {
   /** `*` matches every method. */
@@ -13,6 +13,8 @@ export interface RoutePattern {
 
 /** Run `npm run generate` after a change of these facts. */
 export interface RouteFacts extends RoutePattern {
+  /** The least role that may call the route. Below `admin`, the caller gets its own stacks only. */
+  readonly access: AccessRole;
   /** The least role that may call the route from the web page. Without it, the page may not. */
   readonly page?: UiRole;
   /**

@@ -12,12 +12,14 @@ export const BACKUP_DRILLS: ManagerFeature = {
     {
       method: "POST",
       path: DRILL_PATH,
+      access: "admin",
       handler: asking("change-drill"),
       about: "Starts, cancels or schedules a drill of the backups (`skep backup drill`).",
     },
     {
       method: "GET",
       path: DRILL_PATH,
+      access: "admin",
       handler: asking("show-drill"),
       about: "Shows the schedule of the drills, the one under way and the last one.",
     },

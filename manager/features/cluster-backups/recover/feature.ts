@@ -12,12 +12,14 @@ export const RECOVERY: ManagerFeature = {
     {
       method: "POST",
       path: `${RECOVERY_PATH}/nodes`,
+      access: "admin",
       handler: asking("replace-nodes"),
       about: "Declares nodes lost, and lets another one stand in for them (`skep recover`).",
     },
     {
       method: "POST",
       path: `${RECOVERY_PATH}/volume`,
+      access: "admin",
       handler: asking("recover-volume"),
       about:
         "Brings a lost node's volume or folder back, unless a node has newer data (`skep recover`).",

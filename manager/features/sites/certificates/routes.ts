@@ -48,24 +48,28 @@ export const CERTIFICATE_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/http/acme",
+    access: "admin",
     handler: showAccount,
     about: "Shows the ACME account (`skep http acme`).",
   },
   {
     method: "POST",
     path: "/skep/v1/http/acme",
+    access: "admin",
     handler: acting("name-acme-account"),
     about: "Names or changes the ACME account, and retries failed orders (`skep http acme`).",
   },
   {
     method: "DELETE",
     path: "/skep/v1/http/acme",
+    access: "admin",
     handler: acting("forget-acme-account"),
     about: "Forgets the ACME account (`skep http acme --off`).",
   },
   {
     method: "POST",
     path: "/skep/v1/http/ca",
+    access: "admin",
     handler: ensureCa,
     about:
       "Shows the root certificate of local names, and makes it if there is none (`skep http ca`).",

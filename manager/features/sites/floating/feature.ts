@@ -10,6 +10,7 @@ export const FLOATING_ADDRESSES: ManagerFeature = {
     {
       method: "GET",
       path: "/skep/v1/http/addresses",
+      access: "read",
       handler: asking("list-floating-addresses"),
       page: "read-only",
       about: "Lists the floating addresses and the edges that hold them (`skep http address ls`).",
@@ -17,12 +18,14 @@ export const FLOATING_ADDRESSES: ManagerFeature = {
     {
       method: "POST",
       path: "/skep/v1/http/addresses",
+      access: "admin",
       handler: acting("add-floating-address"),
       about: "Adds a floating address, or replaces its settings (`skep http address add`).",
     },
     {
       method: "DELETE",
       path: "/skep/v1/http/addresses/:id",
+      access: "admin",
       handler: asking("remove-floating-address"),
       about: "Removes a floating address (`skep http address rm`).",
     },

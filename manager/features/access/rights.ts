@@ -1,0 +1,59 @@
+/** Finds what a caller may do, from its record in the cluster's state. */
+import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
+import { ACCESS_ROLES, type AccessRole } from "../../../shared/domain/objects.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { ReadTx } from "../../store/types.ts";
+
+/** Among the stacks of the role `read`, it stands for all objects, also those of no team. */
+export const ALL_STACKS = "*";
+
+/** The rights of a limited caller, which is any but an admin. */
+export interface Rights {
+  readonly name: string;
+  readonly role: Exclude<AccessRole, "admin">;
+  /** The stacks that its record names. An admin may not have handed over all of them yet. */
+  readonly stacks: readonly string[];
+  /** The names of the stacks that it has, by the `owner` of their objects. */
+  readonly owners: ReadonlyMap<string, string>;
+  readonly seesAll: boolean;
+  readonly grants: readonly string[];
+}
+
+/**
+ * Returns undefined for an admin.
+ * @throws UNAUTHENTICATED if the caller's record has expired or is gone
+ */
+export function rightsOf(
+  tx: Pick<ReadTx, "get">,
+  caller: ApiCaller | undefined,
+  now: Instant,
+): Rights | undefined {
+  if (caller?.accessId === undefined) return undefined;
+  const access = tx.get("access", caller.accessId);
+  if (access === undefined || access.expiresMs <= now) {
+    const why = access === undefined ? "was removed" : "has expired";
+    throw new ClusterError("UNAUTHENTICATED", `the login ${caller.name} ${why}`);
+  }
+  const { name, role, stacks, grants } = access;
+  if (role === "admin") return undefined;
+  const owned = stacks.flatMap((stack) => tx.get("ownedStack", stack) ?? []);
+  const owners = new Map(owned.map(({ id, owner }) => [owner, id]));
+  const seesAll = role === "read" && stacks.includes(ALL_STACKS);
+  return { name, role, stacks, owners, seesAll, grants };
+}
+
+/** @throws PERMISSION_DENIED */
+export function requireRole({ name, role }: Rights, least: AccessRole, what: string): void {
+  const needed = ACCESS_ROLES.indexOf(least);
+  if (needed >= 0 && ACCESS_ROLES.indexOf(role) >= needed) return;
+  throw new ClusterError(
+    "PERMISSION_DENIED",
+    `${what}: ${name} has the role ${role}, expected ${least}`,
+  );
+}
+
+/** True if the caller may see what has this owner. */
+export function sees({ seesAll, owners }: Rights, owner: string | undefined): boolean {
+  return seesAll || (owner !== undefined && owners.has(owner));
+}
