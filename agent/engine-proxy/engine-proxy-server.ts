@@ -17,6 +17,7 @@ import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
 import { liveSocketOf } from "../../shared/features/live/live-socket.ts";
 import { abortWith } from "../../shared/node/abort-with.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
+import { writeSocketOf } from "../../shared/node/write-channel.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { containerCallOf } from "../engine/container-calls.ts";
 import { endToEnd, forward } from "../http/forward-driver.ts";
@@ -50,6 +51,7 @@ import { writeService } from "./adapters/image-calls.ts";
 import { forwardContainerCreate, mergeEvents, mergeNetworks } from "./adapters/joint-calls.ts";
 import { toLiveState } from "./adapters/live-state.ts";
 import { managerToStart } from "./adapters/manager-wait.ts";
+import { ManagerWrites } from "./adapters/manager-writes.ts";
 import { ownerOfNetwork, refuseTakenName } from "./adapters/network-owner.ts";
 import { pruneNetworks } from "./adapters/network-prune.ts";
 import { answerNodeRoute } from "./adapters/node-routes.ts";
@@ -109,6 +111,7 @@ export function createEngineProxy(options: EngineProxyOptions): EngineProxy {
     reachesTasks: true,
     namesClients: false,
     manager: onManager((path) => path, "the swarm's manager", { keepsIdle: true }),
+    writes: new ManagerWrites(writeSocketOf(options.life.apiSocket), closing.signal),
     live: onManager(liveSocketOf, "the manager's live state"),
   };
   const servers = new Set<Server>();
@@ -167,17 +170,23 @@ async function handle(
   response: ServerResponse,
   narrow: Narrow,
 ): Promise<void> {
-  const end = new AbortController();
-  response.once("close", () => end.abort(DISCONNECTED));
-  abortWith(end, [parts.closed]);
-  const { signal } = end;
+  let signal: AbortSignal | undefined;
   try {
     await narrow(incoming);
     const target = admit(parts, incoming);
     const query = new URLSearchParams(target.query);
-    await answer(parts, { incoming, response, target, query, signal });
+    await answer(parts, {
+      incoming,
+      response,
+      target,
+      query,
+      get signal() {
+        signal ??= endOf(response, parts.closed);
+        return signal;
+      },
+    });
   } catch (error) {
-    if (signal.reason === DISCONNECTED) return;
+    if (response.closed) return;
     if (response.headersSent) throw error;
     const { status, message } = describeFailure(error);
     if (status === 500) parts.logger.error({ error: message, url: incoming.url }, "request failed");
@@ -185,12 +194,20 @@ async function handle(
   }
 }
 
+function endOf(response: ServerResponse, closed: AbortSignal): AbortSignal {
+  const end = new AbortController();
+  if (response.closed) end.abort(DISCONNECTED);
+  response.once("close", () => end.abort(DISCONNECTED));
+  abortWith(end, [closed]);
+  return end.signal;
+}
+
 async function answer(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { incoming, target, query } = exchange;
   const destination = destinationOf(incoming.method ?? "GET", target.path, query);
   if (await forwardMalformed(parts, exchange)) return;
   if (destination !== "node" && destination !== "engine") {
-    await managerToStart(parts.life, exchange.signal);
+    await managerToStart(parts.life, exchange);
   }
   switch (destination) {
     case "node":
@@ -235,7 +252,7 @@ async function answer(parts: ProxyParts, exchange: Exchange): Promise<void> {
  * @returns whether it did
  */
 async function forwardMalformed(parts: ProxyParts, exchange: Exchange): Promise<boolean> {
-  const { incoming, response, target, signal } = exchange;
+  const { incoming, response, target } = exchange;
   const isShared = incoming.method === "POST" && isRoutedByBody(target.path);
   if (!isShared || parts.engineUpstream === undefined) return false;
   const body = await readBody(incoming);
@@ -243,6 +260,7 @@ async function forwardMalformed(parts: ProxyParts, exchange: Exchange): Promise<
   if (parsed?.document !== undefined) return false;
   const { engine, ping } = await engineOf(parts);
   announce(response, parts, ping);
+  const { signal } = exchange;
   await forward(incoming, response, engine, engineTarget(exchange, ping), { body, signal });
   return true;
 }

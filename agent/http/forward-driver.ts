@@ -22,11 +22,13 @@ const HOP_BY_HOP: ReadonlySet<string> = new Set([
  * not split them at commas.
  */
 export function endToEnd({ headersDistinct }: IncomingMessage): OutgoingHttpHeaders {
-  const options = (headersDistinct["connection"] ?? []).join(",").toLowerCase().split(",");
-  const dropped = new Set([...HOP_BY_HOP, ...options.map((option) => option.trim())]);
+  const options = headersDistinct["connection"]?.join(",").toLowerCase().split(",");
+  const named = options?.map((option) => option.trim()) ?? [];
   const kept: OutgoingHttpHeaders = {};
-  for (const [name, values = []] of Object.entries(headersDistinct)) {
-    if (!dropped.has(name)) kept[name] = values.length === 1 ? values[0] : values;
+  for (const name in headersDistinct) {
+    if (HOP_BY_HOP.has(name) || named.includes(name)) continue;
+    const values = headersDistinct[name];
+    kept[name] = values?.length === 1 ? values[0] : values;
   }
   return kept;
 }
@@ -46,7 +48,7 @@ const MAX_WHOLE_BYTES = 1024 * 1024;
  * Reads a small body, to send it in one write with the head. When Node pipes a body, it ends with
  * an empty write: if the server has closed by then, that fails with EPIPE and the answer is lost.
  */
-async function wholeBody(incoming: IncomingMessage): Promise<Uint8Array | undefined> {
+export async function wholeBody(incoming: IncomingMessage): Promise<Uint8Array | undefined> {
   const length = Number(incoming.headers["content-length"] ?? Number.NaN);
   if (!isRead(incoming) && !(length > 0 && length <= MAX_WHOLE_BYTES)) return undefined;
   return readBody(incoming);

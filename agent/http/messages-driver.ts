@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerOptions, ServerResponse } from "node:http";
 import { finished } from "node:stream/promises";
 import { parseJson } from "../../shared/util/document.ts";
-import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 
 export const HTTP_LIMITS: ServerOptions = {
   headersTimeout: 30_000,
@@ -48,27 +48,34 @@ export function isRead(incoming: IncomingMessage): boolean {
   return read.has(incoming);
 }
 
-async function receiveBody(incoming: IncomingMessage): Promise<Uint8Array> {
-  const parts: Buffer[] = [];
-  let size = 0;
-  const stop = (): unknown => incoming.destroy(new Error(`incomplete after ${BODY_TIMEOUT_MS} ms`));
-  const limit = setTimeout(stop, BODY_TIMEOUT_MS).unref();
-  try {
-    for await (const part of incoming.iterator({ destroyOnReturn: false })) {
+/** Uses events, because an iterator costs more than the rest of a small request. */
+function receiveBody(incoming: IncomingMessage): Promise<Uint8Array> {
+  return new Promise((resolve, reject) => {
+    const parts: Buffer[] = [];
+    let size = 0;
+    const stop = (): unknown =>
+      incoming.destroy(new Error(`incomplete after ${BODY_TIMEOUT_MS} ms`));
+    const limit = setTimeout(stop, BODY_TIMEOUT_MS).unref();
+    const refuse = (why: string): void => {
+      clearTimeout(limit);
+      incoming.off("data", add).pause();
+      reject(new ClusterError("INVALID_ARGUMENT", `body: ${why}`));
+    };
+    const add = (part: Buffer): void => {
       size += part.length;
-      if (size > MAX_DOCUMENT_BYTES) {
-        const expected = `expected at most ${MAX_DOCUMENT_BYTES} bytes`;
-        throw new ClusterError("INVALID_ARGUMENT", `body: ${expected}`);
-      }
-      parts.push(part);
-    }
-  } catch (error) {
-    if (error instanceof ClusterError) throw error;
-    throw new ClusterError("INVALID_ARGUMENT", `body: interrupted: ${messageOf(error)}`);
-  } finally {
-    clearTimeout(limit);
-  }
-  return Buffer.concat(parts);
+      if (size <= MAX_DOCUMENT_BYTES) parts.push(part);
+      else refuse(`expected at most ${MAX_DOCUMENT_BYTES} bytes`);
+    };
+    const onClose = (): void => refuse(`interrupted: ${incoming.errored?.message ?? "aborted"}`);
+    const onEnd = (): void => {
+      clearTimeout(limit);
+      incoming.off("close", onClose);
+      resolve(Buffer.concat(parts));
+    };
+    if (incoming.readableEnded) onEnd();
+    else if (incoming.destroyed) onClose();
+    else incoming.on("close", onClose).on("end", onEnd).on("data", add).resume();
+  });
 }
 
 export function sendJson(response: ServerResponse, value: unknown, status = 200): void {

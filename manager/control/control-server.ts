@@ -4,7 +4,7 @@ import type { Method } from "../../proto/method.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { waitFor } from "../../shared/node/wait-for.ts";
-import { withTimeout } from "../../shared/node/with-timeout.ts";
+import { bounded as within, withTimeout } from "../../shared/node/with-timeout.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { labelsOf } from "../api/feature.ts";
@@ -136,25 +136,27 @@ export class Control implements LeaderRequests {
    * Runs a request on the leader. After ABORTED, which means that nothing was done, it asks the
    * next leader. Other errors go to the caller, because a request must not run twice.
    */
-  async #lead<Request extends object, Response extends object>(
+  #lead<Request extends object, Response extends object>(
     method: Method<Request, Response>,
     request: Request,
     signal: AbortSignal,
     here: (signal: AbortSignal) => Promise<DecodedRequest<Response>>,
   ): Promise<DecodedRequest<Response>> {
-    const bounded = withTimeout(signal, REQUEST_TIMEOUT_MS);
-    while (true) {
-      try {
-        const leader = await this.#findLeader(bounded);
-        if (leader === "here") return await here(bounded);
-        const response = await this.#forward(leader, method, request, bounded);
-        return response as DecodedRequest<Response>;
-      } catch (error) {
-        if (!(error instanceof ClusterError) || error.code !== "ABORTED") throw error;
-        await sleep(systemClock, ASK_AGAIN_MS, bounded);
-        if (bounded.aborted) throw new ClusterError("UNAVAILABLE", error.message, { cause: error });
+    return within(systemClock, REQUEST_TIMEOUT_MS, signal, async (bounded) => {
+      while (true) {
+        try {
+          const leader = await this.#findLeader(bounded);
+          if (leader === "here") return await here(bounded);
+          const response = await this.#forward(leader, method, request, bounded);
+          return response as DecodedRequest<Response>;
+        } catch (error) {
+          if (!(error instanceof ClusterError) || error.code !== "ABORTED") throw error;
+          await sleep(systemClock, ASK_AGAIN_MS, bounded);
+          if (bounded.aborted)
+            throw new ClusterError("UNAVAILABLE", error.message, { cause: error });
+        }
       }
-    }
+    });
   }
 
   async #forward<Request extends object, Response extends object>(

@@ -3,23 +3,27 @@ import type { IncomingMessage, RequestListener, ServerResponse } from "node:http
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { formatApiVersion, MAX_API_VERSION, requireJson } from "../../shared/domain/docker-api.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { GatewayPorts } from "../api/ports.ts";
-import { refusalOf } from "../api/refusal.ts";
 import type { ApiAnswer } from "../api/route.ts";
-import { createRouter } from "./router.ts";
+import {
+  DISCONNECTED,
+  headerIn,
+  refusalFor,
+  replyHeaders,
+  replyOf,
+  requireJsonIn,
+} from "./reply.ts";
+import { createRouter, type Router } from "./router.ts";
 
 /** A config of 1000 KiB in base64, and its labels. */
 export const MAX_BODY_BYTES: number = 4 * 1024 * 1024;
 const BODY_TIMEOUT_MS = 30_000;
-/** One error ends all requests, because a stack trace for each costs more than its routing. */
-const DISCONNECTED = new ClusterError("CANCELLED", "the client disconnected");
 
-type Router = ReturnType<typeof createRouter>;
-
-export function createGateway(ports: GatewayPorts): RequestListener {
-  const find = createRouter(ports);
+export function createGateway(
+  ports: GatewayPorts,
+  find: Router = createRouter(ports),
+): RequestListener {
   return (request, response) => {
     serve(find, ports, request, response).catch((error: unknown) => {
       // The answer has begun, so only the connection can end.
@@ -40,19 +44,11 @@ async function serve(
 ): Promise<void> {
   const gone = new AbortController();
   response.once("close", () => gone.abort(DISCONNECTED));
-  response.setHeader("Api-Version", formatApiVersion(MAX_API_VERSION));
-  response.setHeader("Server", "Skep (linux)");
-  response.setHeader("Ostype", "linux");
-  response.setHeader("Docker-Experimental", "false");
   let answer: ApiAnswer;
   try {
     answer = await answerTo(find, request, gone.signal);
   } catch (error) {
-    const refusal = refusalOf(error);
-    if (refusal.fault) {
-      ports.logger.error({ error: messageOf(error), url: request.url }, "a request failed");
-    }
-    answer = { kind: "json", status: refusal.status, value: { message: refusal.message } };
+    answer = refusalFor(error, request.url ?? "/", ports.logger);
     // Skips the rest of a refused body.
     if (!request.complete) response.setHeader("Connection", "close");
   }
@@ -66,11 +62,8 @@ async function answerTo(
 ): Promise<ApiAnswer> {
   const answer = find(request.method ?? "GET", request.url ?? "/");
   const body = await readBody(request);
-  if (body.length > 0) requireJson(request.headers["content-type"]);
-  const header = (name: string): string | undefined => {
-    const value = request.headers[name];
-    return Array.isArray(value) ? value[0] : value;
-  };
+  const header = headerIn(request.headers);
+  requireJsonIn(body, header);
   return answer({ header, body, signal });
 }
 
@@ -109,17 +102,10 @@ async function send(
   if (response.destroyed) return;
   switch (answer.kind) {
     case "empty":
-      response.writeHead(answer.status).end();
-      return;
     case "text":
     case "json": {
-      const text = answer.kind === "text" ? answer.text : `${JSON.stringify(answer.value)}\n`;
-      const type = answer.kind === "text" ? "text/plain; charset=utf-8" : "application/json";
-      response.writeHead(answer.status, {
-        "Content-Type": type,
-        "Content-Length": Buffer.byteLength(text),
-      });
-      response.end(request.method === "HEAD" ? undefined : text);
+      const { status, headers, text } = replyOf(answer);
+      response.writeHead(status, headers).end(request.method === "HEAD" ? undefined : text);
       return;
     }
     case "list": {
@@ -127,7 +113,7 @@ async function send(
       return send({ kind: "stream", contentType, chunks }, request, response, signal);
     }
     case "stream":
-      response.writeHead(200, { "Content-Type": answer.contentType });
+      response.writeHead(200, replyHeaders(answer.contentType));
       // Tells the client that it is subscribed.
       response.flushHeaders();
       await pipeline(Readable.from(answer.chunks, { objectMode: true }), response).catch(

@@ -43,8 +43,10 @@ export function routesOf(features: readonly ManagerFeature[]): readonly Route[] 
 
 type Answerer = (call: Pick<ApiRequest, "header" | "body" | "signal">) => Promise<ApiAnswer>;
 
-/** The returned function throws for an unknown page, before the request's body is read. */
-export function createRouter(ports: GatewayPorts): (method: string, url: string) => Answerer {
+/** Throws for an unknown page, before the request's body is read. */
+export type Router = (method: string, url: string) => Answerer;
+
+export function createRouter(ports: GatewayPorts): Router {
   const router = findMyWay({ ignoreTrailingSlash: true, maxParamLength: 512 });
   const handlers = new Map<unknown, Handler>();
   for (const route of routesOf(ports.features)) {

@@ -1,9 +1,11 @@
 /** Offers a manager's services: over gRPC to other nodes, and over HTTP to the skepd beside it. */
 import { rm } from "node:fs/promises";
 import { createServer } from "node:http";
+import { createServer as createSocketServer, type Socket } from "node:net";
 import { GrpcServer } from "../../shared/node/grpc/server.ts";
 import { issuerFacts } from "../../shared/node/pki.ts";
 import { listenOnSocket } from "../../shared/node/unix-socket.ts";
+import { writeSocketOf } from "../../shared/node/write-channel.ts";
 import type { GatewayPorts, IssuerInfo } from "../api/ports.ts";
 import { accessRules } from "../ca/authorization.ts";
 import { authorizationFacts, registerNodeCa } from "../ca/ca-server.ts";
@@ -12,6 +14,8 @@ import { serveAttachments } from "../control/adapters/attachment-server.ts";
 import { serveControl } from "../control/adapters/remote-control-server.ts";
 import { ReadApi } from "../features/api-sockets/read-api-server.ts";
 import { createGateway } from "../gateway/gateway-server.ts";
+import { createRouter, type Router } from "../gateway/router.ts";
+import { serveWrites } from "../gateway/write-channel-server.ts";
 import { serveJoin } from "../raft/peers/adapters/join-server.ts";
 import { checkMayManage } from "../store/managers-level.ts";
 import { createStreamGateway } from "../task-streams/stream-gateway-server.ts";
@@ -39,7 +43,9 @@ export async function serveApis(
     now: () => base.clock.now(),
   };
   port.serve(createGrpcServer(base, services, ports));
-  await serveHttp(base, services, ports);
+  const router = createRouter(ports);
+  await serveHttp(base, services, ports, router);
+  await serveWriteChannel(base, ports, router);
 }
 
 function createGrpcServer(
@@ -74,14 +80,34 @@ async function serveHttp(
   { start: { apiSocket }, onStop }: ManagerBase,
   { common, taskStreams }: ManagerServices,
   ports: GatewayPorts,
+  router: Router,
 ): Promise<void> {
   await rm(apiSocket, { force: true });
   // skepd reuses its connections, and can't repeat a write that meets a closing one.
-  const server = createServer({ keepAliveTimeout: 0 }, createGateway(ports));
+  const server = createServer({ keepAliveTimeout: 0 }, createGateway(ports, router));
   server.on("upgrade", createStreamGateway({ ...common, taskStreams }));
   await listenOnSocket(server, apiSocket);
   onStop(() => {
     server.closeAllConnections();
+    server.close();
+  });
+}
+
+async function serveWriteChannel(
+  { start, onStop }: ManagerBase,
+  ports: GatewayPorts,
+  router: Router,
+): Promise<void> {
+  const path = writeSocketOf(start.apiSocket);
+  await rm(path, { force: true });
+  const sockets = new Set<Socket>();
+  const server = createSocketServer((socket) => {
+    sockets.add(socket.once("close", () => sockets.delete(socket)));
+    serveWrites(router, ports, socket);
+  });
+  await listenOnSocket(server, path);
+  onStop(() => {
+    for (const socket of sockets) socket.destroy();
     server.close();
   });
 }

@@ -8,6 +8,7 @@
  * | `waitInBackground` | a `Clock` | the caller gets an error, and the work continues |
  */
 
+import { setMaxListeners } from "node:events";
 import type { Clock } from "../util/clock.ts";
 import { messageOf } from "../util/errors.ts";
 import type { Logger } from "../util/logger.ts";
@@ -30,6 +31,7 @@ export async function bounded<T>(
   const bound = new AbortController();
   const forward = (): void => bound.abort(signal.reason);
   if (signal.aborted) forward();
+  setMaxListeners(0, signal);
   signal.addEventListener("abort", forward, { once: true });
   const timer = clock.after(ms, () => bound.abort(new Error(`no answer within ${ms} ms`)));
   try {

@@ -26,6 +26,7 @@ import type { Finding } from "../../network/doctor/finding.ts";
 import type { NodePage } from "../../page/node-page-driver.ts";
 import { buildPruneQuery, loweredTarget } from "../lowering.ts";
 import type { HostInfo } from "../swarm-info.ts";
+import type { ManagerWrites } from "./manager-writes.ts";
 import type { PageGuard } from "./page-guard.ts";
 
 const SETTLE_MS = 3_000;
@@ -80,6 +81,7 @@ export interface Exchange {
   readonly response: ServerResponse;
   readonly target: VersionedPath;
   readonly query: URLSearchParams;
+  /** Is made at its first use, because it would be a quarter of what skepd spends on a write. */
   readonly signal: AbortSignal;
 }
 
@@ -94,7 +96,9 @@ export interface ProxyParts extends EngineProxyOptions {
   readonly engineUpstream: Upstream | undefined;
   /** Throws UNAVAILABLE when no manager answers. */
   readonly manager: () => Upstream;
-  /** Likewise, of the manager's live thread. */
+  /** Takes the small writes for `manager`. */
+  readonly writes: ManagerWrites | undefined;
+  /** Like `manager`, of the manager's live thread. */
   readonly live: () => Upstream;
   readonly closed: AbortSignal;
   readonly refusePages: PageGuard;
@@ -119,12 +123,19 @@ export function clientOf(
 }
 
 /** Keeps the path, since the manager speaks every API version. */
-export function toManager(parts: ProxyParts, exchange: Exchange, body?: Uint8Array): Promise<void> {
-  const { incoming, response, signal } = exchange;
-  return forward(incoming, response, parts.manager(), incoming.url ?? "/", {
+export async function toManager(
+  parts: ProxyParts,
+  exchange: Exchange,
+  body?: Uint8Array,
+): Promise<void> {
+  const { incoming, response } = exchange;
+  const manager = parts.manager();
+  const headers = clientHeader(parts, incoming);
+  if (await parts.writes?.pass(incoming, response, { body, headers })) return;
+  await forward(incoming, response, manager, incoming.url ?? "/", {
     ...(body !== undefined && { body }),
-    headers: clientHeader(parts, incoming),
-    signal,
+    headers,
+    signal: exchange.signal,
   });
 }
 

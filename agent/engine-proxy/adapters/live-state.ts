@@ -15,5 +15,5 @@ export async function toLiveState(parts: ProxyParts, exchange: Exchange): Promis
   const end = withTimeout(exchange.signal, START_MS);
   const socket = liveSocketOf(parts.life.apiSocket);
   while (!existsSync(socket) && !end.aborted) await sleep(systemClock, LOOK_MS, end);
-  await toManager({ ...parts, manager: parts.live }, exchange);
+  await toManager({ ...parts, manager: parts.live, writes: undefined }, exchange);
 }

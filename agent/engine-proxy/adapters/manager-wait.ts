@@ -11,10 +11,10 @@ const MANAGER_START_MS = 20_000;
 /** Resolves also when the manager failed or took too long. */
 export async function managerToStart(
   life: Pick<NodeLife, "status" | "onChange">,
-  signal: AbortSignal,
+  request: { readonly signal: AbortSignal },
 ): Promise<void> {
   if (!isStarting(life.status())) return;
-  const end = withTimeout(signal, MANAGER_START_MS);
+  const end = withTimeout(request.signal, MANAGER_START_MS);
   if (end.aborted) return;
   await new Promise<void>((resolve) => {
     const finish = (): void => {

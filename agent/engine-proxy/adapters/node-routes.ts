@@ -92,7 +92,7 @@ export async function answerNodeRoute(parts: ProxyParts, exchange: Exchange): Pr
   const { incoming, target, signal } = exchange;
   const route = findNodeRoute(incoming.method ?? "GET", withoutTrailingSlashes(target.path));
   if (route === undefined) throw new ClusterError("NOT_FOUND", "page not found");
-  if (route.waitsForManager === true) await managerToStart(parts.life, signal);
+  if (route.waitsForManager === true) await managerToStart(parts.life, { signal });
   return route.handler(parts, exchange);
 }
 

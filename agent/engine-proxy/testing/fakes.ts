@@ -1,7 +1,7 @@
 /** A fake engine and node for the proxy's tests. */
 import { mkdtempSync, rmSync } from "node:fs";
-import { createServer, type IncomingMessage, type RequestListener, type Server } from "node:http";
-import { connect } from "node:net";
+import { createServer, type IncomingMessage, type RequestListener } from "node:http";
+import { connect, createServer as createSocketServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
@@ -21,6 +21,8 @@ export interface ProxyForTest {
   readonly connections: number;
   /** Starts the manager's live thread. */
   startLive(live: RequestListener): Promise<unknown>;
+  /** Starts the manager's end of the channel for writes. Until then, writes go over HTTP. */
+  startWrites(serve: (socket: Socket) => void): Promise<unknown>;
   close(): Promise<void>;
 }
 
@@ -135,6 +137,7 @@ export async function proxyForTest(options: ProxyForTestOptions): Promise<ProxyF
       return sockets.size;
     },
     startLive: (live) => listen("manager.live", createServer(live)),
+    startWrites: (serve) => listen("manager.post", createSocketServer(serve)),
     get status() {
       return state.status;
     },

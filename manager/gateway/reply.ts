@@ -1,0 +1,60 @@
+/** What the gateway's two servers do alike with a request and its answer. */
+import { formatApiVersion, MAX_API_VERSION, requireJson } from "../../shared/domain/docker-api.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { Logger } from "../../shared/util/logger.ts";
+import { refusalOf } from "../api/refusal.ts";
+import type { ApiAnswer, ApiRequest } from "../api/route.ts";
+
+/** One error ends all requests, because a stack trace for each costs more than its routing. */
+export const DISCONNECTED: ClusterError = new ClusterError("CANCELLED", "the client disconnected");
+
+const API_VERSION = formatApiVersion(MAX_API_VERSION);
+
+type WholeAnswer = Exclude<ApiAnswer, { readonly kind: "list" | "stream" }>;
+type ReplyHeaders = Record<string, string | number>;
+
+export interface Reply {
+  readonly status: number;
+  readonly headers: ReplyHeaders;
+  readonly text: string;
+}
+
+export function headerIn(
+  headers: Readonly<Record<string, string | number | readonly string[] | undefined>>,
+): ApiRequest["header"] {
+  return (name) => {
+    const value = headers[name];
+    return typeof value === "object" ? value[0] : value?.toString();
+  };
+}
+
+export function requireJsonIn(body: Uint8Array, header: ApiRequest["header"]): void {
+  if (body.length > 0) requireJson(header("content-type"));
+}
+
+/** Logs an error that is the manager's fault. */
+export function refusalFor(error: unknown, url: string, logger: Logger): WholeAnswer {
+  const { status, message, fault } = refusalOf(error);
+  if (fault) logger.error({ error: messageOf(error), url }, "a request failed");
+  return { kind: "json", status, value: { message } };
+}
+
+export function replyHeaders(contentType?: string): ReplyHeaders {
+  const headers: ReplyHeaders = {
+    "Api-Version": API_VERSION,
+    Server: "Skep (linux)",
+    Ostype: "linux",
+    "Docker-Experimental": "false",
+  };
+  if (contentType !== undefined) headers["Content-Type"] = contentType;
+  return headers;
+}
+
+export function replyOf(answer: WholeAnswer): Reply {
+  const { kind, status } = answer;
+  if (kind === "empty") return { status, headers: replyHeaders(), text: "" };
+  const text = kind === "text" ? answer.text : `${JSON.stringify(answer.value)}\n`;
+  const headers = replyHeaders(kind === "text" ? "text/plain; charset=utf-8" : "application/json");
+  headers["Content-Length"] = Buffer.byteLength(text);
+  return { status, headers, text };
+}
