@@ -34,7 +34,8 @@ const files = readdirSync(here)
 function writeMessages() {
   const pbjs = createRequire(import.meta.url).resolve("protobufjs-cli/bin/pbjs");
   const flags = ["-t", "static-module", "-w", "esm", "--dts", "--force-number"];
-  const trims = ["--no-delimited", "--no-convert", "--no-service"];
+  const unused = ["delimited", "convert", "service", "verify", "create", "typeurl"];
+  const trims = unused.map((part) => `--no-${part}`);
   execFileSync(
     process.execPath,
     [pbjs, ...flags, ...trims, "-p", here, "-o", join(out, "skep.js"), ...files],

@@ -26,16 +26,9 @@ export namespace skep {
 
             nodeId: string;
 
-            static create(properties: skep.v1.AttachNetworkRequest.$Shape): skep.v1.AttachNetworkRequest & skep.v1.AttachNetworkRequest.$Shape;
-            static create(properties?: skep.v1.AttachNetworkRequest.$Properties): skep.v1.AttachNetworkRequest;
-
             static encode(message: skep.v1.AttachNetworkRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AttachNetworkRequest & skep.v1.AttachNetworkRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AttachNetworkRequest {
@@ -73,16 +66,9 @@ export namespace skep {
 
             attachment?: (skep.v1.NetworkAttachment.$Properties|null);
 
-            static create(properties: skep.v1.AttachNetworkResponse.$Shape): skep.v1.AttachNetworkResponse & skep.v1.AttachNetworkResponse.$Shape;
-            static create(properties?: skep.v1.AttachNetworkResponse.$Properties): skep.v1.AttachNetworkResponse;
-
             static encode(message: skep.v1.AttachNetworkResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AttachNetworkResponse & skep.v1.AttachNetworkResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AttachNetworkResponse {
@@ -112,16 +98,9 @@ export namespace skep {
 
             nodeId: string;
 
-            static create(properties: skep.v1.DetachNetworkRequest.$Shape): skep.v1.DetachNetworkRequest & skep.v1.DetachNetworkRequest.$Shape;
-            static create(properties?: skep.v1.DetachNetworkRequest.$Properties): skep.v1.DetachNetworkRequest;
-
             static encode(message: skep.v1.DetachNetworkRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DetachNetworkRequest & skep.v1.DetachNetworkRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace DetachNetworkRequest {
@@ -147,16 +126,9 @@ export namespace skep {
 
             $unknowns?: Uint8Array[];
 
-            static create(properties: skep.v1.DetachNetworkResponse.$Shape): skep.v1.DetachNetworkResponse & skep.v1.DetachNetworkResponse.$Shape;
-            static create(properties?: skep.v1.DetachNetworkResponse.$Properties): skep.v1.DetachNetworkResponse;
-
             static encode(message: skep.v1.DetachNetworkResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DetachNetworkResponse & skep.v1.DetachNetworkResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace DetachNetworkResponse {
@@ -184,16 +156,9 @@ export namespace skep {
 
             aliases: string[];
 
-            static create(properties: skep.v1.NameAttachmentRequest.$Shape): skep.v1.NameAttachmentRequest & skep.v1.NameAttachmentRequest.$Shape;
-            static create(properties?: skep.v1.NameAttachmentRequest.$Properties): skep.v1.NameAttachmentRequest;
-
             static encode(message: skep.v1.NameAttachmentRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NameAttachmentRequest & skep.v1.NameAttachmentRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace NameAttachmentRequest {
@@ -221,16 +186,9 @@ export namespace skep {
 
             $unknowns?: Uint8Array[];
 
-            static create(properties: skep.v1.NameAttachmentResponse.$Shape): skep.v1.NameAttachmentResponse & skep.v1.NameAttachmentResponse.$Shape;
-            static create(properties?: skep.v1.NameAttachmentResponse.$Properties): skep.v1.NameAttachmentResponse;
-
             static encode(message: skep.v1.NameAttachmentResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NameAttachmentResponse & skep.v1.NameAttachmentResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace NameAttachmentResponse {
@@ -258,16 +216,9 @@ export namespace skep {
 
             updatedMs: number;
 
-            static create(properties: skep.v1.Meta.$Shape): skep.v1.Meta & skep.v1.Meta.$Shape;
-            static create(properties?: skep.v1.Meta.$Properties): skep.v1.Meta;
-
             static encode(message: skep.v1.Meta.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Meta & skep.v1.Meta.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Meta {
@@ -301,16 +252,9 @@ export namespace skep {
 
             count: number;
 
-            static create(properties: skep.v1.GenericResource.$Shape): skep.v1.GenericResource & skep.v1.GenericResource.$Shape;
-            static create(properties?: skep.v1.GenericResource.$Properties): skep.v1.GenericResource;
-
             static encode(message: skep.v1.GenericResource.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.GenericResource & skep.v1.GenericResource.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace GenericResource {
@@ -344,16 +288,9 @@ export namespace skep {
 
             generic: skep.v1.GenericResource.$Properties[];
 
-            static create(properties: skep.v1.Resources.$Shape): skep.v1.Resources & skep.v1.Resources.$Shape;
-            static create(properties?: skep.v1.Resources.$Properties): skep.v1.Resources;
-
             static encode(message: skep.v1.Resources.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Resources & skep.v1.Resources.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Resources {
@@ -385,16 +322,9 @@ export namespace skep {
 
             name: string;
 
-            static create(properties: skep.v1.Plugin.$Shape): skep.v1.Plugin & skep.v1.Plugin.$Shape;
-            static create(properties?: skep.v1.Plugin.$Properties): skep.v1.Plugin;
-
             static encode(message: skep.v1.Plugin.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Plugin & skep.v1.Plugin.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Plugin {
@@ -432,16 +362,9 @@ export namespace skep {
 
             runtimes: string[];
 
-            static create(properties: skep.v1.NodeDevices.$Shape): skep.v1.NodeDevices & skep.v1.NodeDevices.$Shape;
-            static create(properties?: skep.v1.NodeDevices.$Properties): skep.v1.NodeDevices;
-
             static encode(message: skep.v1.NodeDevices.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NodeDevices & skep.v1.NodeDevices.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace NodeDevices {
@@ -519,16 +442,9 @@ export namespace skep {
 
             devices?: (skep.v1.NodeDevices.$Properties|null);
 
-            static create(properties: skep.v1.NodeDescription.$Shape): skep.v1.NodeDescription & skep.v1.NodeDescription.$Shape;
-            static create(properties?: skep.v1.NodeDescription.$Properties): skep.v1.NodeDescription;
-
             static encode(message: skep.v1.NodeDescription.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NodeDescription & skep.v1.NodeDescription.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace NodeDescription {
@@ -602,16 +518,9 @@ export namespace skep {
 
             dataAddr: string;
 
-            static create(properties: skep.v1.NodeStatus.$Shape): skep.v1.NodeStatus & skep.v1.NodeStatus.$Shape;
-            static create(properties?: skep.v1.NodeStatus.$Properties): skep.v1.NodeStatus;
-
             static encode(message: skep.v1.NodeStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NodeStatus & skep.v1.NodeStatus.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace NodeStatus {
@@ -645,16 +554,9 @@ export namespace skep {
 
             addr: string;
 
-            static create(properties: skep.v1.ManagerStatus.$Shape): skep.v1.ManagerStatus & skep.v1.ManagerStatus.$Shape;
-            static create(properties?: skep.v1.ManagerStatus.$Properties): skep.v1.ManagerStatus;
-
             static encode(message: skep.v1.ManagerStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ManagerStatus & skep.v1.ManagerStatus.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ManagerStatus {
@@ -708,16 +610,9 @@ export namespace skep {
 
             heardRestoreMs: number;
 
-            static create(properties: skep.v1.Node.$Shape): skep.v1.Node & skep.v1.Node.$Shape;
-            static create(properties?: skep.v1.Node.$Properties): skep.v1.Node;
-
             static encode(message: skep.v1.Node.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Node & skep.v1.Node.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Node {
@@ -775,16 +670,9 @@ export namespace skep {
 
             message: string;
 
-            static create(properties: skep.v1.UpdateStatus.$Shape): skep.v1.UpdateStatus & skep.v1.UpdateStatus.$Shape;
-            static create(properties?: skep.v1.UpdateStatus.$Properties): skep.v1.UpdateStatus;
-
             static encode(message: skep.v1.UpdateStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UpdateStatus & skep.v1.UpdateStatus.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace UpdateStatus {
@@ -824,16 +712,9 @@ export namespace skep {
 
             publishMode: string;
 
-            static create(properties: skep.v1.PortConfig.$Shape): skep.v1.PortConfig & skep.v1.PortConfig.$Shape;
-            static create(properties?: skep.v1.PortConfig.$Properties): skep.v1.PortConfig;
-
             static encode(message: skep.v1.PortConfig.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PortConfig & skep.v1.PortConfig.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace PortConfig {
@@ -869,16 +750,9 @@ export namespace skep {
 
             addr: string;
 
-            static create(properties: skep.v1.VirtualIp.$Shape): skep.v1.VirtualIp & skep.v1.VirtualIp.$Shape;
-            static create(properties?: skep.v1.VirtualIp.$Properties): skep.v1.VirtualIp;
-
             static encode(message: skep.v1.VirtualIp.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VirtualIp & skep.v1.VirtualIp.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace VirtualIp {
@@ -910,16 +784,9 @@ export namespace skep {
 
             virtualIps: skep.v1.VirtualIp.$Properties[];
 
-            static create(properties: skep.v1.Endpoint.$Shape): skep.v1.Endpoint & skep.v1.Endpoint.$Shape;
-            static create(properties?: skep.v1.Endpoint.$Properties): skep.v1.Endpoint;
-
             static encode(message: skep.v1.Endpoint.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Endpoint & skep.v1.Endpoint.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Endpoint {
@@ -955,16 +822,9 @@ export namespace skep {
 
             result: string;
 
-            static create(properties: skep.v1.JobRun.$Shape): skep.v1.JobRun & skep.v1.JobRun.$Shape;
-            static create(properties?: skep.v1.JobRun.$Properties): skep.v1.JobRun;
-
             static encode(message: skep.v1.JobRun.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.JobRun & skep.v1.JobRun.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace JobRun {
@@ -1004,16 +864,9 @@ export namespace skep {
 
             runs: skep.v1.JobRun.$Properties[];
 
-            static create(properties: skep.v1.JobSchedule.$Shape): skep.v1.JobSchedule & skep.v1.JobSchedule.$Shape;
-            static create(properties?: skep.v1.JobSchedule.$Properties): skep.v1.JobSchedule;
-
             static encode(message: skep.v1.JobSchedule.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.JobSchedule & skep.v1.JobSchedule.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace JobSchedule {
@@ -1097,16 +950,9 @@ export namespace skep {
 
             owner: string;
 
-            static create(properties: skep.v1.Service.$Shape): skep.v1.Service & skep.v1.Service.$Shape;
-            static create(properties?: skep.v1.Service.$Properties): skep.v1.Service;
-
             static encode(message: skep.v1.Service.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Service & skep.v1.Service.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Service {
@@ -1194,16 +1040,9 @@ export namespace skep {
 
             skepDigest: string;
 
-            static create(properties: skep.v1.Migration.$Shape): skep.v1.Migration & skep.v1.Migration.$Shape;
-            static create(properties?: skep.v1.Migration.$Properties): skep.v1.Migration;
-
             static encode(message: skep.v1.Migration.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Migration & skep.v1.Migration.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Migration {
@@ -1245,16 +1084,9 @@ export namespace skep {
 
             volumes: skep.v1.KeptVolume.$Properties[];
 
-            static create(properties: skep.v1.MigrationPlace.$Shape): skep.v1.MigrationPlace & skep.v1.MigrationPlace.$Shape;
-            static create(properties?: skep.v1.MigrationPlace.$Properties): skep.v1.MigrationPlace;
-
             static encode(message: skep.v1.MigrationPlace.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MigrationPlace & skep.v1.MigrationPlace.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace MigrationPlace {
@@ -1286,16 +1118,9 @@ export namespace skep {
 
             name: string;
 
-            static create(properties: skep.v1.KeptVolume.$Shape): skep.v1.KeptVolume & skep.v1.KeptVolume.$Shape;
-            static create(properties?: skep.v1.KeptVolume.$Properties): skep.v1.KeptVolume;
-
             static encode(message: skep.v1.KeptVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.KeptVolume & skep.v1.KeptVolume.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace KeptVolume {
@@ -1335,16 +1160,9 @@ export namespace skep {
 
             settledIndex: number;
 
-            static create(properties: skep.v1.Hold.$Shape): skep.v1.Hold & skep.v1.Hold.$Shape;
-            static create(properties?: skep.v1.Hold.$Properties): skep.v1.Hold;
-
             static encode(message: skep.v1.Hold.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Hold & skep.v1.Hold.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Hold {
@@ -1388,16 +1206,9 @@ export namespace skep {
 
             reason: string;
 
-            static create(properties: skep.v1.Scale.$Shape): skep.v1.Scale & skep.v1.Scale.$Shape;
-            static create(properties?: skep.v1.Scale.$Properties): skep.v1.Scale;
-
             static encode(message: skep.v1.Scale.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Scale & skep.v1.Scale.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Scale {
@@ -1437,16 +1248,9 @@ export namespace skep {
 
             chosen?: (skep.v1.ChosenMoves.$Properties|null);
 
-            static create(properties: skep.v1.Rebalance.$Shape): skep.v1.Rebalance & skep.v1.Rebalance.$Shape;
-            static create(properties?: skep.v1.Rebalance.$Properties): skep.v1.Rebalance;
-
             static encode(message: skep.v1.Rebalance.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Rebalance & skep.v1.Rebalance.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Rebalance {
@@ -1480,16 +1284,9 @@ export namespace skep {
 
             moves: skep.v1.ChosenMove.$Properties[];
 
-            static create(properties: skep.v1.ChosenMoves.$Shape): skep.v1.ChosenMoves & skep.v1.ChosenMoves.$Shape;
-            static create(properties?: skep.v1.ChosenMoves.$Properties): skep.v1.ChosenMoves;
-
             static encode(message: skep.v1.ChosenMoves.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ChosenMoves & skep.v1.ChosenMoves.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ChosenMoves {
@@ -1517,16 +1314,9 @@ export namespace skep {
 
             nodeId: string;
 
-            static create(properties: skep.v1.ChosenMove.$Shape): skep.v1.ChosenMove & skep.v1.ChosenMove.$Shape;
-            static create(properties?: skep.v1.ChosenMove.$Properties): skep.v1.ChosenMove;
-
             static encode(message: skep.v1.ChosenMove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ChosenMove & skep.v1.ChosenMove.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ChosenMove {
@@ -1556,16 +1346,9 @@ export namespace skep {
 
             healthySinceMs: number;
 
-            static create(properties: skep.v1.Canary.$Shape): skep.v1.Canary & skep.v1.Canary.$Shape;
-            static create(properties?: skep.v1.Canary.$Properties): skep.v1.Canary;
-
             static encode(message: skep.v1.Canary.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Canary & skep.v1.Canary.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Canary {
@@ -1605,16 +1388,9 @@ export namespace skep {
 
             client: string;
 
-            static create(properties: skep.v1.SpecRevision.$Shape): skep.v1.SpecRevision & skep.v1.SpecRevision.$Shape;
-            static create(properties?: skep.v1.SpecRevision.$Properties): skep.v1.SpecRevision;
-
             static encode(message: skep.v1.SpecRevision.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SpecRevision & skep.v1.SpecRevision.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace SpecRevision {
@@ -1656,16 +1432,9 @@ export namespace skep {
 
             exitCode: number;
 
-            static create(properties: skep.v1.ContainerStatus.$Shape): skep.v1.ContainerStatus & skep.v1.ContainerStatus.$Shape;
-            static create(properties?: skep.v1.ContainerStatus.$Properties): skep.v1.ContainerStatus;
-
             static encode(message: skep.v1.ContainerStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ContainerStatus & skep.v1.ContainerStatus.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ContainerStatus {
@@ -1709,16 +1478,9 @@ export namespace skep {
 
             volumes: skep.v1.FoundVolume.$Properties[];
 
-            static create(properties: skep.v1.TaskStatus.$Shape): skep.v1.TaskStatus & skep.v1.TaskStatus.$Shape;
-            static create(properties?: skep.v1.TaskStatus.$Properties): skep.v1.TaskStatus;
-
             static encode(message: skep.v1.TaskStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskStatus & skep.v1.TaskStatus.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TaskStatus {
@@ -1766,16 +1528,9 @@ export namespace skep {
 
             advice: string;
 
-            static create(properties: skep.v1.VolumeCheck.$Shape): skep.v1.VolumeCheck & skep.v1.VolumeCheck.$Shape;
-            static create(properties?: skep.v1.VolumeCheck.$Properties): skep.v1.VolumeCheck;
-
             static encode(message: skep.v1.VolumeCheck.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeCheck & skep.v1.VolumeCheck.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace VolumeCheck {
@@ -1815,16 +1570,9 @@ export namespace skep {
 
             isBound: boolean;
 
-            static create(properties: skep.v1.FoundVolume.$Shape): skep.v1.FoundVolume & skep.v1.FoundVolume.$Shape;
-            static create(properties?: skep.v1.FoundVolume.$Properties): skep.v1.FoundVolume;
-
             static encode(message: skep.v1.FoundVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FoundVolume & skep.v1.FoundVolume.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace FoundVolume {
@@ -1860,16 +1608,9 @@ export namespace skep {
 
             aliases: string[];
 
-            static create(properties: skep.v1.NetworkAttachment.$Shape): skep.v1.NetworkAttachment & skep.v1.NetworkAttachment.$Shape;
-            static create(properties?: skep.v1.NetworkAttachment.$Properties): skep.v1.NetworkAttachment;
-
             static encode(message: skep.v1.NetworkAttachment.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkAttachment & skep.v1.NetworkAttachment.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace NetworkAttachment {
@@ -1937,16 +1678,9 @@ export namespace skep {
 
             runsAgain: boolean;
 
-            static create(properties: skep.v1.Task.$Shape): skep.v1.Task & skep.v1.Task.$Shape;
-            static create(properties?: skep.v1.Task.$Properties): skep.v1.Task;
-
             static encode(message: skep.v1.Task.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Task & skep.v1.Task.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Task {
@@ -2022,16 +1756,9 @@ export namespace skep {
 
             owner: string;
 
-            static create(properties: skep.v1.Network.$Shape): skep.v1.Network & skep.v1.Network.$Shape;
-            static create(properties?: skep.v1.Network.$Properties): skep.v1.Network;
-
             static encode(message: skep.v1.Network.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Network & skep.v1.Network.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Network {
@@ -2083,16 +1810,9 @@ export namespace skep {
 
             owner: string;
 
-            static create(properties: skep.v1.Secret.$Shape): skep.v1.Secret & skep.v1.Secret.$Shape;
-            static create(properties?: skep.v1.Secret.$Properties): skep.v1.Secret;
-
             static encode(message: skep.v1.Secret.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Secret & skep.v1.Secret.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Secret {
@@ -2146,16 +1866,9 @@ export namespace skep {
 
             owner: string;
 
-            static create(properties: skep.v1.Config.$Shape): skep.v1.Config & skep.v1.Config.$Shape;
-            static create(properties?: skep.v1.Config.$Properties): skep.v1.Config;
-
             static encode(message: skep.v1.Config.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Config & skep.v1.Config.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Config {
@@ -2201,16 +1914,9 @@ export namespace skep {
 
             stateJson: Uint8Array;
 
-            static create(properties: skep.v1.Volume.$Shape): skep.v1.Volume & skep.v1.Volume.$Shape;
-            static create(properties?: skep.v1.Volume.$Properties): skep.v1.Volume;
-
             static encode(message: skep.v1.Volume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Volume & skep.v1.Volume.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Volume {
@@ -2268,16 +1974,9 @@ export namespace skep {
 
             isBound: boolean;
 
-            static create(properties: skep.v1.VolumeHome.$Shape): skep.v1.VolumeHome & skep.v1.VolumeHome.$Shape;
-            static create(properties?: skep.v1.VolumeHome.$Properties): skep.v1.VolumeHome;
-
             static encode(message: skep.v1.VolumeHome.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeHome & skep.v1.VolumeHome.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace VolumeHome {
@@ -2337,16 +2036,9 @@ export namespace skep {
 
             isBound: boolean;
 
-            static create(properties: skep.v1.VolumePlace.$Shape): skep.v1.VolumePlace & skep.v1.VolumePlace.$Shape;
-            static create(properties?: skep.v1.VolumePlace.$Properties): skep.v1.VolumePlace;
-
             static encode(message: skep.v1.VolumePlace.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumePlace & skep.v1.VolumePlace.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace VolumePlace {
@@ -2416,16 +2108,9 @@ export namespace skep {
 
             swarmService: string;
 
-            static create(properties: skep.v1.VolumeCopy.$Shape): skep.v1.VolumeCopy & skep.v1.VolumeCopy.$Shape;
-            static create(properties?: skep.v1.VolumeCopy.$Properties): skep.v1.VolumeCopy;
-
             static encode(message: skep.v1.VolumeCopy.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeCopy & skep.v1.VolumeCopy.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace VolumeCopy {
@@ -2491,16 +2176,9 @@ export namespace skep {
 
             usedSinceMs: number;
 
-            static create(properties: skep.v1.CopyHolder.$Shape): skep.v1.CopyHolder & skep.v1.CopyHolder.$Shape;
-            static create(properties?: skep.v1.CopyHolder.$Properties): skep.v1.CopyHolder;
-
             static encode(message: skep.v1.CopyHolder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CopyHolder & skep.v1.CopyHolder.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace CopyHolder {
@@ -2534,16 +2212,9 @@ export namespace skep {
 
             lastWriteMs: number;
 
-            static create(properties: skep.v1.CopySize.$Shape): skep.v1.CopySize & skep.v1.CopySize.$Shape;
-            static create(properties?: skep.v1.CopySize.$Properties): skep.v1.CopySize;
-
             static encode(message: skep.v1.CopySize.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CopySize & skep.v1.CopySize.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace CopySize {
@@ -2609,16 +2280,9 @@ export namespace skep {
 
             hasRecordedCopies: boolean;
 
-            static create(properties: skep.v1.VolumeMove.$Shape): skep.v1.VolumeMove & skep.v1.VolumeMove.$Shape;
-            static create(properties?: skep.v1.VolumeMove.$Properties): skep.v1.VolumeMove;
-
             static encode(message: skep.v1.VolumeMove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeMove & skep.v1.VolumeMove.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace VolumeMove {
@@ -2692,16 +2356,9 @@ export namespace skep {
 
             newIdentity: string;
 
-            static create(properties: skep.v1.MovedVolume.$Shape): skep.v1.MovedVolume & skep.v1.MovedVolume.$Shape;
-            static create(properties?: skep.v1.MovedVolume.$Properties): skep.v1.MovedVolume;
-
             static encode(message: skep.v1.MovedVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MovedVolume & skep.v1.MovedVolume.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace MovedVolume {
@@ -2741,16 +2398,9 @@ export namespace skep {
 
             identity: string;
 
-            static create(properties: skep.v1.ChosenCopy.$Shape): skep.v1.ChosenCopy & skep.v1.ChosenCopy.$Shape;
-            static create(properties?: skep.v1.ChosenCopy.$Properties): skep.v1.ChosenCopy;
-
             static encode(message: skep.v1.ChosenCopy.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ChosenCopy & skep.v1.ChosenCopy.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ChosenCopy {
@@ -2784,16 +2434,9 @@ export namespace skep {
 
             bytes: number;
 
-            static create(properties: skep.v1.MoveSnapshot.$Shape): skep.v1.MoveSnapshot & skep.v1.MoveSnapshot.$Shape;
-            static create(properties?: skep.v1.MoveSnapshot.$Properties): skep.v1.MoveSnapshot;
-
             static encode(message: skep.v1.MoveSnapshot.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MoveSnapshot & skep.v1.MoveSnapshot.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace MoveSnapshot {
@@ -2835,16 +2478,9 @@ export namespace skep {
 
             ca: string;
 
-            static create(properties: skep.v1.BackupSecrets.$Shape): skep.v1.BackupSecrets & skep.v1.BackupSecrets.$Shape;
-            static create(properties?: skep.v1.BackupSecrets.$Properties): skep.v1.BackupSecrets;
-
             static encode(message: skep.v1.BackupSecrets.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupSecrets & skep.v1.BackupSecrets.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace BackupSecrets {
@@ -2884,16 +2520,9 @@ export namespace skep {
 
             name: string;
 
-            static create(properties: skep.v1.LastingVolume.$Shape): skep.v1.LastingVolume & skep.v1.LastingVolume.$Shape;
-            static create(properties?: skep.v1.LastingVolume.$Properties): skep.v1.LastingVolume;
-
             static encode(message: skep.v1.LastingVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LastingVolume & skep.v1.LastingVolume.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace LastingVolume {
@@ -2945,16 +2574,9 @@ export namespace skep {
 
             listed?: (skep.v1.ListedBackup.$Properties|null);
 
-            static create(properties: skep.v1.VolumeBackup.$Shape): skep.v1.VolumeBackup & skep.v1.VolumeBackup.$Shape;
-            static create(properties?: skep.v1.VolumeBackup.$Properties): skep.v1.VolumeBackup;
-
             static encode(message: skep.v1.VolumeBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeBackup & skep.v1.VolumeBackup.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace VolumeBackup {
@@ -3008,16 +2630,9 @@ export namespace skep {
 
             precedesDrop: boolean;
 
-            static create(properties: skep.v1.ListedBackup.$Shape): skep.v1.ListedBackup & skep.v1.ListedBackup.$Shape;
-            static create(properties?: skep.v1.ListedBackup.$Properties): skep.v1.ListedBackup;
-
             static encode(message: skep.v1.ListedBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ListedBackup & skep.v1.ListedBackup.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ListedBackup {
@@ -3061,16 +2676,9 @@ export namespace skep {
 
             endedMs: number;
 
-            static create(properties: skep.v1.BackupRepository.$Shape): skep.v1.BackupRepository & skep.v1.BackupRepository.$Shape;
-            static create(properties?: skep.v1.BackupRepository.$Properties): skep.v1.BackupRepository;
-
             static encode(message: skep.v1.BackupRepository.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupRepository & skep.v1.BackupRepository.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace BackupRepository {
@@ -3110,16 +2718,9 @@ export namespace skep {
 
             sinceMs: number;
 
-            static create(properties: skep.v1.BackupLapse.$Shape): skep.v1.BackupLapse & skep.v1.BackupLapse.$Shape;
-            static create(properties?: skep.v1.BackupLapse.$Properties): skep.v1.BackupLapse;
-
             static encode(message: skep.v1.BackupLapse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupLapse & skep.v1.BackupLapse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace BackupLapse {
@@ -3159,16 +2760,9 @@ export namespace skep {
 
             toBytes: number;
 
-            static create(properties: skep.v1.SizeDrop.$Shape): skep.v1.SizeDrop & skep.v1.SizeDrop.$Shape;
-            static create(properties?: skep.v1.SizeDrop.$Properties): skep.v1.SizeDrop;
-
             static encode(message: skep.v1.SizeDrop.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SizeDrop & skep.v1.SizeDrop.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace SizeDrop {
@@ -3216,16 +2810,9 @@ export namespace skep {
 
             makesRepository: boolean;
 
-            static create(properties: skep.v1.BackupRun.$Shape): skep.v1.BackupRun & skep.v1.BackupRun.$Shape;
-            static create(properties?: skep.v1.BackupRun.$Properties): skep.v1.BackupRun;
-
             static encode(message: skep.v1.BackupRun.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupRun & skep.v1.BackupRun.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace BackupRun {
@@ -3271,16 +2858,9 @@ export namespace skep {
 
             retryMs: number;
 
-            static create(properties: skep.v1.BackupOutcome.$Shape): skep.v1.BackupOutcome & skep.v1.BackupOutcome.$Shape;
-            static create(properties?: skep.v1.BackupOutcome.$Properties): skep.v1.BackupOutcome;
-
             static encode(message: skep.v1.BackupOutcome.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupOutcome & skep.v1.BackupOutcome.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace BackupOutcome {
@@ -3328,16 +2908,9 @@ export namespace skep {
 
             place: string;
 
-            static create(properties: skep.v1.GoodBackup.$Shape): skep.v1.GoodBackup & skep.v1.GoodBackup.$Shape;
-            static create(properties?: skep.v1.GoodBackup.$Properties): skep.v1.GoodBackup;
-
             static encode(message: skep.v1.GoodBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.GoodBackup & skep.v1.GoodBackup.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace GoodBackup {
@@ -3397,16 +2970,9 @@ export namespace skep {
 
             savedVolumes: string;
 
-            static create(properties: skep.v1.ClusterBackup.$Shape): skep.v1.ClusterBackup & skep.v1.ClusterBackup.$Shape;
-            static create(properties?: skep.v1.ClusterBackup.$Properties): skep.v1.ClusterBackup;
-
             static encode(message: skep.v1.ClusterBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterBackup & skep.v1.ClusterBackup.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ClusterBackup {
@@ -3476,16 +3042,9 @@ export namespace skep {
 
             goesBackTo: number;
 
-            static create(properties: skep.v1.StackVersion.$Shape): skep.v1.StackVersion & skep.v1.StackVersion.$Shape;
-            static create(properties?: skep.v1.StackVersion.$Properties): skep.v1.StackVersion;
-
             static encode(message: skep.v1.StackVersion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackVersion & skep.v1.StackVersion.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StackVersion {
@@ -3535,16 +3094,9 @@ export namespace skep {
 
             registryAuth: Uint8Array;
 
-            static create(properties: skep.v1.StackService.$Shape): skep.v1.StackService & skep.v1.StackService.$Shape;
-            static create(properties?: skep.v1.StackService.$Properties): skep.v1.StackService;
-
             static encode(message: skep.v1.StackService.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackService & skep.v1.StackService.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StackService {
@@ -3576,16 +3128,9 @@ export namespace skep {
 
             name: string;
 
-            static create(properties: skep.v1.StackFile.$Shape): skep.v1.StackFile & skep.v1.StackFile.$Shape;
-            static create(properties?: skep.v1.StackFile.$Properties): skep.v1.StackFile;
-
             static encode(message: skep.v1.StackFile.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackFile & skep.v1.StackFile.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StackFile {
@@ -3617,16 +3162,9 @@ export namespace skep {
 
             specJson: Uint8Array;
 
-            static create(properties: skep.v1.StackNetwork.$Shape): skep.v1.StackNetwork & skep.v1.StackNetwork.$Shape;
-            static create(properties?: skep.v1.StackNetwork.$Properties): skep.v1.StackNetwork;
-
             static encode(message: skep.v1.StackNetwork.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackNetwork & skep.v1.StackNetwork.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StackNetwork {
@@ -3664,16 +3202,9 @@ export namespace skep {
 
             uses: skep.v1.AcmeUse.$Properties[];
 
-            static create(properties: skep.v1.HostCertificate.$Shape): skep.v1.HostCertificate & skep.v1.HostCertificate.$Shape;
-            static create(properties?: skep.v1.HostCertificate.$Properties): skep.v1.HostCertificate;
-
             static encode(message: skep.v1.HostCertificate.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HostCertificate & skep.v1.HostCertificate.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace HostCertificate {
@@ -3723,16 +3254,9 @@ export namespace skep {
 
             renewAtMs: number;
 
-            static create(properties: skep.v1.IssuedCertificate.$Shape): skep.v1.IssuedCertificate & skep.v1.IssuedCertificate.$Shape;
-            static create(properties?: skep.v1.IssuedCertificate.$Properties): skep.v1.IssuedCertificate;
-
             static encode(message: skep.v1.IssuedCertificate.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IssuedCertificate & skep.v1.IssuedCertificate.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace IssuedCertificate {
@@ -3780,16 +3304,9 @@ export namespace skep {
 
             placedMs: number;
 
-            static create(properties: skep.v1.AcmeOrder.$Shape): skep.v1.AcmeOrder & skep.v1.AcmeOrder.$Shape;
-            static create(properties?: skep.v1.AcmeOrder.$Properties): skep.v1.AcmeOrder;
-
             static encode(message: skep.v1.AcmeOrder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AcmeOrder & skep.v1.AcmeOrder.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AcmeOrder {
@@ -3835,16 +3352,9 @@ export namespace skep {
 
             namedMs: number;
 
-            static create(properties: skep.v1.AcmeFailure.$Shape): skep.v1.AcmeFailure & skep.v1.AcmeFailure.$Shape;
-            static create(properties?: skep.v1.AcmeFailure.$Properties): skep.v1.AcmeFailure;
-
             static encode(message: skep.v1.AcmeFailure.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AcmeFailure & skep.v1.AcmeFailure.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AcmeFailure {
@@ -3886,16 +3396,9 @@ export namespace skep {
 
             atMs: number;
 
-            static create(properties: skep.v1.AcmeUse.$Shape): skep.v1.AcmeUse & skep.v1.AcmeUse.$Shape;
-            static create(properties?: skep.v1.AcmeUse.$Properties): skep.v1.AcmeUse;
-
             static encode(message: skep.v1.AcmeUse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AcmeUse & skep.v1.AcmeUse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AcmeUse {
@@ -3943,16 +3446,9 @@ export namespace skep {
 
             failure?: (skep.v1.AcmeFailure.$Properties|null);
 
-            static create(properties: skep.v1.AcmeAccount.$Shape): skep.v1.AcmeAccount & skep.v1.AcmeAccount.$Shape;
-            static create(properties?: skep.v1.AcmeAccount.$Properties): skep.v1.AcmeAccount;
-
             static encode(message: skep.v1.AcmeAccount.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AcmeAccount & skep.v1.AcmeAccount.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AcmeAccount {
@@ -3998,16 +3494,9 @@ export namespace skep {
 
             hmacKey: string;
 
-            static create(properties: skep.v1.AcmeBinding.$Shape): skep.v1.AcmeBinding & skep.v1.AcmeBinding.$Shape;
-            static create(properties?: skep.v1.AcmeBinding.$Properties): skep.v1.AcmeBinding;
-
             static encode(message: skep.v1.AcmeBinding.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AcmeBinding & skep.v1.AcmeBinding.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AcmeBinding {
@@ -4041,16 +3530,9 @@ export namespace skep {
 
             notAfterMs: number;
 
-            static create(properties: skep.v1.LocalCa.$Shape): skep.v1.LocalCa & skep.v1.LocalCa.$Shape;
-            static create(properties?: skep.v1.LocalCa.$Properties): skep.v1.LocalCa;
-
             static encode(message: skep.v1.LocalCa.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LocalCa & skep.v1.LocalCa.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace LocalCa {
@@ -4086,16 +3568,9 @@ export namespace skep {
 
             lamportTime: number;
 
-            static create(properties: skep.v1.EncryptionKey.$Shape): skep.v1.EncryptionKey & skep.v1.EncryptionKey.$Shape;
-            static create(properties?: skep.v1.EncryptionKey.$Properties): skep.v1.EncryptionKey;
-
             static encode(message: skep.v1.EncryptionKey.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.EncryptionKey & skep.v1.EncryptionKey.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace EncryptionKey {
@@ -4127,16 +3602,9 @@ export namespace skep {
 
             expiresMs: number;
 
-            static create(properties: skep.v1.RemovedNode.$Shape): skep.v1.RemovedNode & skep.v1.RemovedNode.$Shape;
-            static create(properties?: skep.v1.RemovedNode.$Properties): skep.v1.RemovedNode;
-
             static encode(message: skep.v1.RemovedNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RemovedNode & skep.v1.RemovedNode.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RemovedNode {
@@ -4176,16 +3644,9 @@ export namespace skep {
 
             lastForcedRotation: number;
 
-            static create(properties: skep.v1.RootCa.$Shape): skep.v1.RootCa & skep.v1.RootCa.$Shape;
-            static create(properties?: skep.v1.RootCa.$Properties): skep.v1.RootCa;
-
             static encode(message: skep.v1.RootCa.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RootCa & skep.v1.RootCa.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RootCa {
@@ -4233,16 +3694,9 @@ export namespace skep {
 
             expiresMs: number;
 
-            static create(properties: skep.v1.UiToken.$Shape): skep.v1.UiToken & skep.v1.UiToken.$Shape;
-            static create(properties?: skep.v1.UiToken.$Properties): skep.v1.UiToken;
-
             static encode(message: skep.v1.UiToken.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UiToken & skep.v1.UiToken.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace UiToken {
@@ -4326,16 +3780,9 @@ export namespace skep {
 
             auditKeepMs: number;
 
-            static create(properties: skep.v1.Cluster.$Shape): skep.v1.Cluster & skep.v1.Cluster.$Shape;
-            static create(properties?: skep.v1.Cluster.$Properties): skep.v1.Cluster;
-
             static encode(message: skep.v1.Cluster.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Cluster & skep.v1.Cluster.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Cluster {
@@ -4413,16 +3860,9 @@ export namespace skep {
 
             proxyProtocol: boolean;
 
-            static create(properties: skep.v1.HttpTrust.$Shape): skep.v1.HttpTrust & skep.v1.HttpTrust.$Shape;
-            static create(properties?: skep.v1.HttpTrust.$Properties): skep.v1.HttpTrust;
-
             static encode(message: skep.v1.HttpTrust.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HttpTrust & skep.v1.HttpTrust.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace HttpTrust {
@@ -4456,16 +3896,9 @@ export namespace skep {
 
             lostNodes: string[];
 
-            static create(properties: skep.v1.ClusterRestore.$Shape): skep.v1.ClusterRestore & skep.v1.ClusterRestore.$Shape;
-            static create(properties?: skep.v1.ClusterRestore.$Properties): skep.v1.ClusterRestore;
-
             static encode(message: skep.v1.ClusterRestore.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterRestore & skep.v1.ClusterRestore.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ClusterRestore {
@@ -4501,16 +3934,9 @@ export namespace skep {
 
             isHeld: boolean;
 
-            static create(properties: skep.v1.AwaitedVolume.$Shape): skep.v1.AwaitedVolume & skep.v1.AwaitedVolume.$Shape;
-            static create(properties?: skep.v1.AwaitedVolume.$Properties): skep.v1.AwaitedVolume;
-
             static encode(message: skep.v1.AwaitedVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AwaitedVolume & skep.v1.AwaitedVolume.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AwaitedVolume {
@@ -4556,16 +3982,9 @@ export namespace skep {
 
             last?: (skep.v1.DrillOutcome.$Properties|null);
 
-            static create(properties: skep.v1.BackupDrill.$Shape): skep.v1.BackupDrill & skep.v1.BackupDrill.$Shape;
-            static create(properties?: skep.v1.BackupDrill.$Properties): skep.v1.BackupDrill;
-
             static encode(message: skep.v1.BackupDrill.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupDrill & skep.v1.BackupDrill.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace BackupDrill {
@@ -4607,16 +4026,9 @@ export namespace skep {
 
             scratch: string;
 
-            static create(properties: skep.v1.DrillPlace.$Shape): skep.v1.DrillPlace & skep.v1.DrillPlace.$Shape;
-            static create(properties?: skep.v1.DrillPlace.$Properties): skep.v1.DrillPlace;
-
             static encode(message: skep.v1.DrillPlace.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DrillPlace & skep.v1.DrillPlace.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace DrillPlace {
@@ -4650,16 +4062,9 @@ export namespace skep {
 
             startedMs: number;
 
-            static create(properties: skep.v1.DrillRun.$Shape): skep.v1.DrillRun & skep.v1.DrillRun.$Shape;
-            static create(properties?: skep.v1.DrillRun.$Properties): skep.v1.DrillRun;
-
             static encode(message: skep.v1.DrillRun.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DrillRun & skep.v1.DrillRun.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace DrillRun {
@@ -4701,16 +4106,9 @@ export namespace skep {
 
             report: string;
 
-            static create(properties: skep.v1.DrillOutcome.$Shape): skep.v1.DrillOutcome & skep.v1.DrillOutcome.$Shape;
-            static create(properties?: skep.v1.DrillOutcome.$Properties): skep.v1.DrillOutcome;
-
             static encode(message: skep.v1.DrillOutcome.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DrillOutcome & skep.v1.DrillOutcome.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace DrillOutcome {
@@ -4752,16 +4150,9 @@ export namespace skep {
 
             former: skep.v1.FormerManager.$Properties[];
 
-            static create(properties: skep.v1.Succession.$Shape): skep.v1.Succession & skep.v1.Succession.$Shape;
-            static create(properties?: skep.v1.Succession.$Properties): skep.v1.Succession;
-
             static encode(message: skep.v1.Succession.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Succession & skep.v1.Succession.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Succession {
@@ -4795,16 +4186,9 @@ export namespace skep {
 
             addr: string;
 
-            static create(properties: skep.v1.FormerManager.$Shape): skep.v1.FormerManager & skep.v1.FormerManager.$Shape;
-            static create(properties?: skep.v1.FormerManager.$Properties): skep.v1.FormerManager;
-
             static encode(message: skep.v1.FormerManager.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FormerManager & skep.v1.FormerManager.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace FormerManager {
@@ -4840,16 +4224,9 @@ export namespace skep {
 
             byScript: boolean;
 
-            static create(properties: skep.v1.FloatingAddress.$Shape): skep.v1.FloatingAddress & skep.v1.FloatingAddress.$Shape;
-            static create(properties?: skep.v1.FloatingAddress.$Properties): skep.v1.FloatingAddress;
-
             static encode(message: skep.v1.FloatingAddress.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FloatingAddress & skep.v1.FloatingAddress.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace FloatingAddress {
@@ -4895,16 +4272,9 @@ export namespace skep {
 
             expiresMs: number;
 
-            static create(properties: skep.v1.Access.$Shape): skep.v1.Access & skep.v1.Access.$Shape;
-            static create(properties?: skep.v1.Access.$Properties): skep.v1.Access;
-
             static encode(message: skep.v1.Access.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Access & skep.v1.Access.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Access {
@@ -4946,16 +4316,9 @@ export namespace skep {
 
             owner: string;
 
-            static create(properties: skep.v1.OwnedStack.$Shape): skep.v1.OwnedStack & skep.v1.OwnedStack.$Shape;
-            static create(properties?: skep.v1.OwnedStack.$Properties): skep.v1.OwnedStack;
-
             static encode(message: skep.v1.OwnedStack.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OwnedStack & skep.v1.OwnedStack.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace OwnedStack {
@@ -4989,16 +4352,9 @@ export namespace skep {
 
             owner: string;
 
-            static create(properties: skep.v1.OwnedVolume.$Shape): skep.v1.OwnedVolume & skep.v1.OwnedVolume.$Shape;
-            static create(properties?: skep.v1.OwnedVolume.$Properties): skep.v1.OwnedVolume;
-
             static encode(message: skep.v1.OwnedVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OwnedVolume & skep.v1.OwnedVolume.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace OwnedVolume {
@@ -5050,16 +4406,9 @@ export namespace skep {
 
             atMs: number;
 
-            static create(properties: skep.v1.AuditRecord.$Shape): skep.v1.AuditRecord & skep.v1.AuditRecord.$Shape;
-            static create(properties?: skep.v1.AuditRecord.$Properties): skep.v1.AuditRecord;
-
             static encode(message: skep.v1.AuditRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AuditRecord & skep.v1.AuditRecord.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AuditRecord {
@@ -5113,16 +4462,9 @@ export namespace skep {
 
             fields: string[];
 
-            static create(properties: skep.v1.AuditChange.$Shape): skep.v1.AuditChange & skep.v1.AuditChange.$Shape;
-            static create(properties?: skep.v1.AuditChange.$Properties): skep.v1.AuditChange;
-
             static encode(message: skep.v1.AuditChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AuditChange & skep.v1.AuditChange.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AuditChange {
@@ -5174,16 +4516,9 @@ export namespace skep {
 
             outbox?: (skep.v1.Outbox.$Properties|null);
 
-            static create(properties: skep.v1.Receiver.$Shape): skep.v1.Receiver & skep.v1.Receiver.$Shape;
-            static create(properties?: skep.v1.Receiver.$Properties): skep.v1.Receiver;
-
             static encode(message: skep.v1.Receiver.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Receiver & skep.v1.Receiver.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Receiver {
@@ -5247,16 +4582,9 @@ export namespace skep {
 
             failed?: (skep.v1.FailedAttempt.$Properties|null);
 
-            static create(properties: skep.v1.Outbox.$Shape): skep.v1.Outbox & skep.v1.Outbox.$Shape;
-            static create(properties?: skep.v1.Outbox.$Properties): skep.v1.Outbox;
-
             static encode(message: skep.v1.Outbox.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Outbox & skep.v1.Outbox.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Outbox {
@@ -5330,16 +4658,9 @@ export namespace skep {
 
             toldReach: number;
 
-            static create(properties: skep.v1.TrackedProblem.$Shape): skep.v1.TrackedProblem & skep.v1.TrackedProblem.$Shape;
-            static create(properties?: skep.v1.TrackedProblem.$Properties): skep.v1.TrackedProblem;
-
             static encode(message: skep.v1.TrackedProblem.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TrackedProblem & skep.v1.TrackedProblem.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TrackedProblem {
@@ -5407,16 +4728,9 @@ export namespace skep {
 
             changed: string[];
 
-            static create(properties: skep.v1.Deploy.$Shape): skep.v1.Deploy & skep.v1.Deploy.$Shape;
-            static create(properties?: skep.v1.Deploy.$Properties): skep.v1.Deploy;
-
             static encode(message: skep.v1.Deploy.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Deploy & skep.v1.Deploy.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Deploy {
@@ -5458,16 +4772,9 @@ export namespace skep {
 
             newsJson: Uint8Array;
 
-            static create(properties: skep.v1.PendingMessage.$Shape): skep.v1.PendingMessage & skep.v1.PendingMessage.$Shape;
-            static create(properties?: skep.v1.PendingMessage.$Properties): skep.v1.PendingMessage;
-
             static encode(message: skep.v1.PendingMessage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PendingMessage & skep.v1.PendingMessage.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace PendingMessage {
@@ -5499,16 +4806,9 @@ export namespace skep {
 
             reason: string;
 
-            static create(properties: skep.v1.FailedAttempt.$Shape): skep.v1.FailedAttempt & skep.v1.FailedAttempt.$Shape;
-            static create(properties?: skep.v1.FailedAttempt.$Properties): skep.v1.FailedAttempt;
-
             static encode(message: skep.v1.FailedAttempt.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FailedAttempt & skep.v1.FailedAttempt.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace FailedAttempt {
@@ -5586,16 +4886,9 @@ export namespace skep {
 
             object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume"|"backupRepository"|"clusterBackup"|"backupDrill"|"access"|"ownedStack"|"ownedVolume"|"auditRecord");
 
-            static create(properties: skep.v1.StoreObject.$Shape): skep.v1.StoreObject & skep.v1.StoreObject.$Shape;
-            static create(properties?: skep.v1.StoreObject.$Properties): skep.v1.StoreObject;
-
             static encode(message: skep.v1.StoreObject.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StoreObject & skep.v1.StoreObject.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StoreObject {
@@ -5714,16 +5007,9 @@ export namespace skep {
 
             milestonesMs: number[];
 
-            static create(properties: skep.v1.TaskDelta.$Shape): skep.v1.TaskDelta & skep.v1.TaskDelta.$Shape;
-            static create(properties?: skep.v1.TaskDelta.$Properties): skep.v1.TaskDelta;
-
             static encode(message: skep.v1.TaskDelta.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskDelta & skep.v1.TaskDelta.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TaskDelta {
@@ -5765,16 +5051,9 @@ export namespace skep {
 
             id: string;
 
-            static create(properties: skep.v1.Removal.$Shape): skep.v1.Removal & skep.v1.Removal.$Shape;
-            static create(properties?: skep.v1.Removal.$Properties): skep.v1.Removal;
-
             static encode(message: skep.v1.Removal.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Removal & skep.v1.Removal.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Removal {
@@ -5810,16 +5089,9 @@ export namespace skep {
 
             action?: ("create"|"update"|"remove"|"taskDelta");
 
-            static create(properties: skep.v1.StoreAction.$Shape): skep.v1.StoreAction & skep.v1.StoreAction.$Shape;
-            static create(properties?: skep.v1.StoreAction.$Properties): skep.v1.StoreAction;
-
             static encode(message: skep.v1.StoreAction.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StoreAction & skep.v1.StoreAction.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StoreAction {
@@ -5865,16 +5137,9 @@ export namespace skep {
 
             raftId: number;
 
-            static create(properties: skep.v1.StoreBatch.$Shape): skep.v1.StoreBatch & skep.v1.StoreBatch.$Shape;
-            static create(properties?: skep.v1.StoreBatch.$Properties): skep.v1.StoreBatch;
-
             static encode(message: skep.v1.StoreBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StoreBatch & skep.v1.StoreBatch.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StoreBatch {
@@ -5909,16 +5174,9 @@ export namespace skep {
 
             objects: skep.v1.StoreObject.$Properties[];
 
-            static create(properties: skep.v1.StoreSnapshotFrame.$Shape): skep.v1.StoreSnapshotFrame & skep.v1.StoreSnapshotFrame.$Shape;
-            static create(properties?: skep.v1.StoreSnapshotFrame.$Properties): skep.v1.StoreSnapshotFrame;
-
             static encode(message: skep.v1.StoreSnapshotFrame.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StoreSnapshotFrame & skep.v1.StoreSnapshotFrame.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StoreSnapshotFrame {
@@ -5945,16 +5203,9 @@ export namespace skep {
 
             $unknowns?: Uint8Array[];
 
-            static create(properties: skep.v1.GetRootCaRequest.$Shape): skep.v1.GetRootCaRequest & skep.v1.GetRootCaRequest.$Shape;
-            static create(properties?: skep.v1.GetRootCaRequest.$Properties): skep.v1.GetRootCaRequest;
-
             static encode(message: skep.v1.GetRootCaRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.GetRootCaRequest & skep.v1.GetRootCaRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace GetRootCaRequest {
@@ -5978,16 +5229,9 @@ export namespace skep {
 
             certPem: Uint8Array;
 
-            static create(properties: skep.v1.GetRootCaResponse.$Shape): skep.v1.GetRootCaResponse & skep.v1.GetRootCaResponse.$Shape;
-            static create(properties?: skep.v1.GetRootCaResponse.$Properties): skep.v1.GetRootCaResponse;
-
             static encode(message: skep.v1.GetRootCaResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.GetRootCaResponse & skep.v1.GetRootCaResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace GetRootCaResponse {
@@ -6021,16 +5265,9 @@ export namespace skep {
 
             hostname: string;
 
-            static create(properties: skep.v1.IssueNodeCertificateRequest.$Shape): skep.v1.IssueNodeCertificateRequest & skep.v1.IssueNodeCertificateRequest.$Shape;
-            static create(properties?: skep.v1.IssueNodeCertificateRequest.$Properties): skep.v1.IssueNodeCertificateRequest;
-
             static encode(message: skep.v1.IssueNodeCertificateRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IssueNodeCertificateRequest & skep.v1.IssueNodeCertificateRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace IssueNodeCertificateRequest {
@@ -6072,16 +5309,9 @@ export namespace skep {
 
             clusterId: string;
 
-            static create(properties: skep.v1.IssueNodeCertificateResponse.$Shape): skep.v1.IssueNodeCertificateResponse & skep.v1.IssueNodeCertificateResponse.$Shape;
-            static create(properties?: skep.v1.IssueNodeCertificateResponse.$Properties): skep.v1.IssueNodeCertificateResponse;
-
             static encode(message: skep.v1.IssueNodeCertificateResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IssueNodeCertificateResponse & skep.v1.IssueNodeCertificateResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace IssueNodeCertificateResponse {
@@ -6119,16 +5349,9 @@ export namespace skep {
 
             certPem: Uint8Array;
 
-            static create(properties: skep.v1.ReadmitNodeRequest.$Shape): skep.v1.ReadmitNodeRequest & skep.v1.ReadmitNodeRequest.$Shape;
-            static create(properties?: skep.v1.ReadmitNodeRequest.$Properties): skep.v1.ReadmitNodeRequest;
-
             static encode(message: skep.v1.ReadmitNodeRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReadmitNodeRequest & skep.v1.ReadmitNodeRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ReadmitNodeRequest {
@@ -6158,16 +5381,9 @@ export namespace skep {
 
             token: string;
 
-            static create(properties: skep.v1.GetDataPathRequest.$Shape): skep.v1.GetDataPathRequest & skep.v1.GetDataPathRequest.$Shape;
-            static create(properties?: skep.v1.GetDataPathRequest.$Properties): skep.v1.GetDataPathRequest;
-
             static encode(message: skep.v1.GetDataPathRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.GetDataPathRequest & skep.v1.GetDataPathRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace GetDataPathRequest {
@@ -6197,16 +5413,9 @@ export namespace skep {
 
             ingressSubnets: string[];
 
-            static create(properties: skep.v1.GetDataPathResponse.$Shape): skep.v1.GetDataPathResponse & skep.v1.GetDataPathResponse.$Shape;
-            static create(properties?: skep.v1.GetDataPathResponse.$Properties): skep.v1.GetDataPathResponse;
-
             static encode(message: skep.v1.GetDataPathResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.GetDataPathResponse & skep.v1.GetDataPathResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace GetDataPathResponse {
@@ -6234,16 +5443,9 @@ export namespace skep {
 
             $unknowns?: Uint8Array[];
 
-            static create(properties: skep.v1.GetUnlockKeyRequest.$Shape): skep.v1.GetUnlockKeyRequest & skep.v1.GetUnlockKeyRequest.$Shape;
-            static create(properties?: skep.v1.GetUnlockKeyRequest.$Properties): skep.v1.GetUnlockKeyRequest;
-
             static encode(message: skep.v1.GetUnlockKeyRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.GetUnlockKeyRequest & skep.v1.GetUnlockKeyRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace GetUnlockKeyRequest {
@@ -6269,16 +5471,9 @@ export namespace skep {
 
             version: number;
 
-            static create(properties: skep.v1.GetUnlockKeyResponse.$Shape): skep.v1.GetUnlockKeyResponse & skep.v1.GetUnlockKeyResponse.$Shape;
-            static create(properties?: skep.v1.GetUnlockKeyResponse.$Properties): skep.v1.GetUnlockKeyResponse;
-
             static encode(message: skep.v1.GetUnlockKeyResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.GetUnlockKeyResponse & skep.v1.GetUnlockKeyResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace GetUnlockKeyResponse {
@@ -6322,16 +5517,9 @@ export namespace skep {
 
             question?: ("hold"|"hash"|"list"|"describe"|"report"|"backup"|"handOverTo"|"more");
 
-            static create(properties: skep.v1.StateQuestion.$Shape): skep.v1.StateQuestion & skep.v1.StateQuestion.$Shape;
-            static create(properties?: skep.v1.StateQuestion.$Properties): skep.v1.StateQuestion;
-
             static encode(message: skep.v1.StateQuestion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StateQuestion & skep.v1.StateQuestion.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StateQuestion {
@@ -6387,16 +5575,9 @@ export namespace skep {
 
             fresh: boolean;
 
-            static create(properties: skep.v1.HashQuestion.$Shape): skep.v1.HashQuestion & skep.v1.HashQuestion.$Shape;
-            static create(properties?: skep.v1.HashQuestion.$Properties): skep.v1.HashQuestion;
-
             static encode(message: skep.v1.HashQuestion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HashQuestion & skep.v1.HashQuestion.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace HashQuestion {
@@ -6424,16 +5605,9 @@ export namespace skep {
 
             keys: string[];
 
-            static create(properties: skep.v1.StateKeys.$Shape): skep.v1.StateKeys & skep.v1.StateKeys.$Shape;
-            static create(properties?: skep.v1.StateKeys.$Properties): skep.v1.StateKeys;
-
             static encode(message: skep.v1.StateKeys.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StateKeys & skep.v1.StateKeys.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StateKeys {
@@ -6471,16 +5645,9 @@ export namespace skep {
 
             more: boolean;
 
-            static create(properties: skep.v1.StateAnswer.$Shape): skep.v1.StateAnswer & skep.v1.StateAnswer.$Shape;
-            static create(properties?: skep.v1.StateAnswer.$Properties): skep.v1.StateAnswer;
-
             static encode(message: skep.v1.StateAnswer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StateAnswer & skep.v1.StateAnswer.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StateAnswer {
@@ -6520,16 +5687,9 @@ export namespace skep {
 
             hash: string;
 
-            static create(properties: skep.v1.StateDigest.$Shape): skep.v1.StateDigest & skep.v1.StateDigest.$Shape;
-            static create(properties?: skep.v1.StateDigest.$Properties): skep.v1.StateDigest;
-
             static encode(message: skep.v1.StateDigest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StateDigest & skep.v1.StateDigest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StateDigest {
@@ -6563,16 +5723,9 @@ export namespace skep {
 
             fields: skep.v1.StateDigest.$Properties[];
 
-            static create(properties: skep.v1.ObjectFacts.$Shape): skep.v1.ObjectFacts & skep.v1.ObjectFacts.$Shape;
-            static create(properties?: skep.v1.ObjectFacts.$Properties): skep.v1.ObjectFacts;
-
             static encode(message: skep.v1.ObjectFacts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ObjectFacts & skep.v1.ObjectFacts.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ObjectFacts {
@@ -6612,16 +5765,9 @@ export namespace skep {
 
             differences: skep.v1.StateDifference.$Properties[];
 
-            static create(properties: skep.v1.StateReport.$Shape): skep.v1.StateReport & skep.v1.StateReport.$Shape;
-            static create(properties?: skep.v1.StateReport.$Properties): skep.v1.StateReport;
-
             static encode(message: skep.v1.StateReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StateReport & skep.v1.StateReport.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StateReport {
@@ -6657,16 +5803,9 @@ export namespace skep {
 
             reason: string;
 
-            static create(properties: skep.v1.SkippedManager.$Shape): skep.v1.SkippedManager & skep.v1.SkippedManager.$Shape;
-            static create(properties?: skep.v1.SkippedManager.$Properties): skep.v1.SkippedManager;
-
             static encode(message: skep.v1.SkippedManager.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SkippedManager & skep.v1.SkippedManager.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace SkippedManager {
@@ -6702,16 +5841,9 @@ export namespace skep {
 
             variants: skep.v1.ObjectVariant.$Properties[];
 
-            static create(properties: skep.v1.StateDifference.$Shape): skep.v1.StateDifference & skep.v1.StateDifference.$Shape;
-            static create(properties?: skep.v1.StateDifference.$Properties): skep.v1.StateDifference;
-
             static encode(message: skep.v1.StateDifference.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StateDifference & skep.v1.StateDifference.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StateDifference {
@@ -6751,16 +5883,9 @@ export namespace skep {
 
             lacks: string[];
 
-            static create(properties: skep.v1.ObjectVariant.$Shape): skep.v1.ObjectVariant & skep.v1.ObjectVariant.$Shape;
-            static create(properties?: skep.v1.ObjectVariant.$Properties): skep.v1.ObjectVariant;
-
             static encode(message: skep.v1.ObjectVariant.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ObjectVariant & skep.v1.ObjectVariant.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ObjectVariant {
@@ -6794,16 +5919,9 @@ export namespace skep {
 
             backedUp: string[];
 
-            static create(properties: skep.v1.RepairRequest.$Shape): skep.v1.RepairRequest & skep.v1.RepairRequest.$Shape;
-            static create(properties?: skep.v1.RepairRequest.$Properties): skep.v1.RepairRequest;
-
             static encode(message: skep.v1.RepairRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RepairRequest & skep.v1.RepairRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RepairRequest {
@@ -6833,16 +5951,9 @@ export namespace skep {
 
             report?: (skep.v1.StateReport.$Properties|null);
 
-            static create(properties: skep.v1.RepairResponse.$Shape): skep.v1.RepairResponse & skep.v1.RepairResponse.$Shape;
-            static create(properties?: skep.v1.RepairResponse.$Properties): skep.v1.RepairResponse;
-
             static encode(message: skep.v1.RepairResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RepairResponse & skep.v1.RepairResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RepairResponse {
@@ -6878,16 +5989,9 @@ export namespace skep {
 
             caller: string;
 
-            static create(properties: skep.v1.CreateRequest.$Shape): skep.v1.CreateRequest & skep.v1.CreateRequest.$Shape;
-            static create(properties?: skep.v1.CreateRequest.$Properties): skep.v1.CreateRequest;
-
             static encode(message: skep.v1.CreateRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CreateRequest & skep.v1.CreateRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace CreateRequest {
@@ -6923,16 +6027,9 @@ export namespace skep {
 
             warnings: string[];
 
-            static create(properties: skep.v1.CreateResponse.$Shape): skep.v1.CreateResponse & skep.v1.CreateResponse.$Shape;
-            static create(properties?: skep.v1.CreateResponse.$Properties): skep.v1.CreateResponse;
-
             static encode(message: skep.v1.CreateResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CreateResponse & skep.v1.CreateResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace CreateResponse {
@@ -6984,16 +6081,9 @@ export namespace skep {
 
             caller: string;
 
-            static create(properties: skep.v1.UpdateRequest.$Shape): skep.v1.UpdateRequest & skep.v1.UpdateRequest.$Shape;
-            static create(properties?: skep.v1.UpdateRequest.$Properties): skep.v1.UpdateRequest;
-
             static encode(message: skep.v1.UpdateRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UpdateRequest & skep.v1.UpdateRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace UpdateRequest {
@@ -7043,16 +6133,9 @@ export namespace skep {
 
             warnings: string[];
 
-            static create(properties: skep.v1.UpdateResponse.$Shape): skep.v1.UpdateResponse & skep.v1.UpdateResponse.$Shape;
-            static create(properties?: skep.v1.UpdateResponse.$Properties): skep.v1.UpdateResponse;
-
             static encode(message: skep.v1.UpdateResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UpdateResponse & skep.v1.UpdateResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace UpdateResponse {
@@ -7086,16 +6169,9 @@ export namespace skep {
 
             caller: string;
 
-            static create(properties: skep.v1.RemoveRequest.$Shape): skep.v1.RemoveRequest & skep.v1.RemoveRequest.$Shape;
-            static create(properties?: skep.v1.RemoveRequest.$Properties): skep.v1.RemoveRequest;
-
             static encode(message: skep.v1.RemoveRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RemoveRequest & skep.v1.RemoveRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RemoveRequest {
@@ -7127,16 +6203,9 @@ export namespace skep {
 
             $unknowns?: Uint8Array[];
 
-            static create(properties: skep.v1.RemoveResponse.$Shape): skep.v1.RemoveResponse & skep.v1.RemoveResponse.$Shape;
-            static create(properties?: skep.v1.RemoveResponse.$Properties): skep.v1.RemoveResponse;
-
             static encode(message: skep.v1.RemoveResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RemoveResponse & skep.v1.RemoveResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RemoveResponse {
@@ -7164,16 +6233,9 @@ export namespace skep {
 
             taskIds: string[];
 
-            static create(properties: skep.v1.UsageQuery.$Shape): skep.v1.UsageQuery & skep.v1.UsageQuery.$Shape;
-            static create(properties?: skep.v1.UsageQuery.$Properties): skep.v1.UsageQuery;
-
             static encode(message: skep.v1.UsageQuery.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UsageQuery & skep.v1.UsageQuery.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace UsageQuery {
@@ -7209,16 +6271,9 @@ export namespace skep {
 
             points: number;
 
-            static create(properties: skep.v1.LiveUsageQuery.$Shape): skep.v1.LiveUsageQuery & skep.v1.LiveUsageQuery.$Shape;
-            static create(properties?: skep.v1.LiveUsageQuery.$Properties): skep.v1.LiveUsageQuery;
-
             static encode(message: skep.v1.LiveUsageQuery.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LiveUsageQuery & skep.v1.LiveUsageQuery.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace LiveUsageQuery {
@@ -7250,16 +6305,9 @@ export namespace skep {
 
             json: Uint8Array;
 
-            static create(properties: skep.v1.UsageAnswer.$Shape): skep.v1.UsageAnswer & skep.v1.UsageAnswer.$Shape;
-            static create(properties?: skep.v1.UsageAnswer.$Properties): skep.v1.UsageAnswer;
-
             static encode(message: skep.v1.UsageAnswer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UsageAnswer & skep.v1.UsageAnswer.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace UsageAnswer {
@@ -7285,16 +6333,9 @@ export namespace skep {
 
             nodeId: string;
 
-            static create(properties: skep.v1.LeaveRequest.$Shape): skep.v1.LeaveRequest & skep.v1.LeaveRequest.$Shape;
-            static create(properties?: skep.v1.LeaveRequest.$Properties): skep.v1.LeaveRequest;
-
             static encode(message: skep.v1.LeaveRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LeaveRequest & skep.v1.LeaveRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace LeaveRequest {
@@ -7318,16 +6359,9 @@ export namespace skep {
 
             $unknowns?: Uint8Array[];
 
-            static create(properties: skep.v1.LeaveResponse.$Shape): skep.v1.LeaveResponse & skep.v1.LeaveResponse.$Shape;
-            static create(properties?: skep.v1.LeaveResponse.$Properties): skep.v1.LeaveResponse;
-
             static encode(message: skep.v1.LeaveResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LeaveResponse & skep.v1.LeaveResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace LeaveResponse {
@@ -7355,16 +6389,9 @@ export namespace skep {
 
             nodeId: string;
 
-            static create(properties: skep.v1.ReachTaskRequest.$Shape): skep.v1.ReachTaskRequest & skep.v1.ReachTaskRequest.$Shape;
-            static create(properties?: skep.v1.ReachTaskRequest.$Properties): skep.v1.ReachTaskRequest;
-
             static encode(message: skep.v1.ReachTaskRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReachTaskRequest & skep.v1.ReachTaskRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ReachTaskRequest {
@@ -7392,16 +6419,9 @@ export namespace skep {
 
             $unknowns?: Uint8Array[];
 
-            static create(properties: skep.v1.ReachTaskResponse.$Shape): skep.v1.ReachTaskResponse & skep.v1.ReachTaskResponse.$Shape;
-            static create(properties?: skep.v1.ReachTaskResponse.$Properties): skep.v1.ReachTaskResponse;
-
             static encode(message: skep.v1.ReachTaskResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReachTaskResponse & skep.v1.ReachTaskResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ReachTaskResponse {
@@ -7433,16 +6453,9 @@ export namespace skep {
 
             caller: string;
 
-            static create(properties: skep.v1.ServiceActionRequest.$Shape): skep.v1.ServiceActionRequest & skep.v1.ServiceActionRequest.$Shape;
-            static create(properties?: skep.v1.ServiceActionRequest.$Properties): skep.v1.ServiceActionRequest;
-
             static encode(message: skep.v1.ServiceActionRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceActionRequest & skep.v1.ServiceActionRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ServiceActionRequest {
@@ -7476,16 +6489,9 @@ export namespace skep {
 
             warnings: string[];
 
-            static create(properties: skep.v1.ServiceActionResponse.$Shape): skep.v1.ServiceActionResponse & skep.v1.ServiceActionResponse.$Shape;
-            static create(properties?: skep.v1.ServiceActionResponse.$Properties): skep.v1.ServiceActionResponse;
-
             static encode(message: skep.v1.ServiceActionResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceActionResponse & skep.v1.ServiceActionResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ServiceActionResponse {
@@ -7519,16 +6525,9 @@ export namespace skep {
 
             caller: string;
 
-            static create(properties: skep.v1.ClusterActionRequest.$Shape): skep.v1.ClusterActionRequest & skep.v1.ClusterActionRequest.$Shape;
-            static create(properties?: skep.v1.ClusterActionRequest.$Properties): skep.v1.ClusterActionRequest;
-
             static encode(message: skep.v1.ClusterActionRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterActionRequest & skep.v1.ClusterActionRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ClusterActionRequest {
@@ -7564,16 +6563,9 @@ export namespace skep {
 
             answerJson: Uint8Array;
 
-            static create(properties: skep.v1.ClusterActionResponse.$Shape): skep.v1.ClusterActionResponse & skep.v1.ClusterActionResponse.$Shape;
-            static create(properties?: skep.v1.ClusterActionResponse.$Properties): skep.v1.ClusterActionResponse;
-
             static encode(message: skep.v1.ClusterActionResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterActionResponse & skep.v1.ClusterActionResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ClusterActionResponse {
@@ -7603,16 +6595,9 @@ export namespace skep {
 
             totalBytes: number;
 
-            static create(properties: skep.v1.ManagerMemory.$Shape): skep.v1.ManagerMemory & skep.v1.ManagerMemory.$Shape;
-            static create(properties?: skep.v1.ManagerMemory.$Properties): skep.v1.ManagerMemory;
-
             static encode(message: skep.v1.ManagerMemory.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ManagerMemory & skep.v1.ManagerMemory.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ManagerMemory {
@@ -7660,16 +6645,9 @@ export namespace skep {
 
             message?: ("hello"|"heartbeat"|"statuses"|"usage"|"description"|"health"|"assignmentsAck"|"networkAck"|"stopping"|"reports");
 
-            static create(properties: skep.v1.AgentMessage.$Shape): skep.v1.AgentMessage & skep.v1.AgentMessage.$Shape;
-            static create(properties?: skep.v1.AgentMessage.$Properties): skep.v1.AgentMessage;
-
             static encode(message: skep.v1.AgentMessage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AgentMessage & skep.v1.AgentMessage.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AgentMessage {
@@ -7741,16 +6719,9 @@ export namespace skep {
 
             addressGone: boolean;
 
-            static create(properties: skep.v1.AgentHello.$Shape): skep.v1.AgentHello & skep.v1.AgentHello.$Shape;
-            static create(properties?: skep.v1.AgentHello.$Properties): skep.v1.AgentHello;
-
             static encode(message: skep.v1.AgentHello.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AgentHello & skep.v1.AgentHello.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AgentHello {
@@ -7790,16 +6761,9 @@ export namespace skep {
 
             loopLagMs: number;
 
-            static create(properties: skep.v1.Heartbeat.$Shape): skep.v1.Heartbeat & skep.v1.Heartbeat.$Shape;
-            static create(properties?: skep.v1.Heartbeat.$Properties): skep.v1.Heartbeat;
-
             static encode(message: skep.v1.Heartbeat.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Heartbeat & skep.v1.Heartbeat.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Heartbeat {
@@ -7827,16 +6791,9 @@ export namespace skep {
 
             tasksRunOn: boolean;
 
-            static create(properties: skep.v1.Stopping.$Shape): skep.v1.Stopping & skep.v1.Stopping.$Shape;
-            static create(properties?: skep.v1.Stopping.$Properties): skep.v1.Stopping;
-
             static encode(message: skep.v1.Stopping.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Stopping & skep.v1.Stopping.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Stopping {
@@ -7866,16 +6823,9 @@ export namespace skep {
 
             skipped: skep.v1.StateTime.$Properties[];
 
-            static create(properties: skep.v1.TaskStatusUpdate.$Shape): skep.v1.TaskStatusUpdate & skep.v1.TaskStatusUpdate.$Shape;
-            static create(properties?: skep.v1.TaskStatusUpdate.$Properties): skep.v1.TaskStatusUpdate;
-
             static encode(message: skep.v1.TaskStatusUpdate.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskStatusUpdate & skep.v1.TaskStatusUpdate.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TaskStatusUpdate {
@@ -7907,16 +6857,9 @@ export namespace skep {
 
             timestampMs: number;
 
-            static create(properties: skep.v1.StateTime.$Shape): skep.v1.StateTime & skep.v1.StateTime.$Shape;
-            static create(properties?: skep.v1.StateTime.$Properties): skep.v1.StateTime;
-
             static encode(message: skep.v1.StateTime.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StateTime & skep.v1.StateTime.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StateTime {
@@ -7946,16 +6889,9 @@ export namespace skep {
 
             updates: skep.v1.TaskStatusUpdate.$Properties[];
 
-            static create(properties: skep.v1.TaskStatusBatch.$Shape): skep.v1.TaskStatusBatch & skep.v1.TaskStatusBatch.$Shape;
-            static create(properties?: skep.v1.TaskStatusBatch.$Properties): skep.v1.TaskStatusBatch;
-
             static encode(message: skep.v1.TaskStatusBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskStatusBatch & skep.v1.TaskStatusBatch.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TaskStatusBatch {
@@ -8001,16 +6937,9 @@ export namespace skep {
 
             pids: number;
 
-            static create(properties: skep.v1.TaskUsage.$Shape): skep.v1.TaskUsage & skep.v1.TaskUsage.$Shape;
-            static create(properties?: skep.v1.TaskUsage.$Properties): skep.v1.TaskUsage;
-
             static encode(message: skep.v1.TaskUsage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskUsage & skep.v1.TaskUsage.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TaskUsage {
@@ -8062,16 +6991,9 @@ export namespace skep {
 
             nodeMemoryTotalBytes: number;
 
-            static create(properties: skep.v1.UsageBatch.$Shape): skep.v1.UsageBatch & skep.v1.UsageBatch.$Shape;
-            static create(properties?: skep.v1.UsageBatch.$Properties): skep.v1.UsageBatch;
-
             static encode(message: skep.v1.UsageBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UsageBatch & skep.v1.UsageBatch.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace UsageBatch {
@@ -8113,16 +7035,9 @@ export namespace skep {
 
             exitCode: number;
 
-            static create(properties: skep.v1.HealthEvent.$Shape): skep.v1.HealthEvent & skep.v1.HealthEvent.$Shape;
-            static create(properties?: skep.v1.HealthEvent.$Properties): skep.v1.HealthEvent;
-
             static encode(message: skep.v1.HealthEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HealthEvent & skep.v1.HealthEvent.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace HealthEvent {
@@ -8156,16 +7071,9 @@ export namespace skep {
 
             events: skep.v1.HealthEvent.$Properties[];
 
-            static create(properties: skep.v1.HealthBatch.$Shape): skep.v1.HealthBatch & skep.v1.HealthBatch.$Shape;
-            static create(properties?: skep.v1.HealthBatch.$Properties): skep.v1.HealthBatch;
-
             static encode(message: skep.v1.HealthBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HealthBatch & skep.v1.HealthBatch.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace HealthBatch {
@@ -8191,16 +7099,9 @@ export namespace skep {
 
             resultsIn: string;
 
-            static create(properties: skep.v1.AssignmentsAck.$Shape): skep.v1.AssignmentsAck & skep.v1.AssignmentsAck.$Shape;
-            static create(properties?: skep.v1.AssignmentsAck.$Properties): skep.v1.AssignmentsAck;
-
             static encode(message: skep.v1.AssignmentsAck.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AssignmentsAck & skep.v1.AssignmentsAck.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AssignmentsAck {
@@ -8246,16 +7147,9 @@ export namespace skep {
 
             message?: ("welcome"|"heartbeatAck"|"assignments"|"statusAck"|"cluster"|"redirect"|"logSubscription"|"networkState"|"taskStream"|"orders");
 
-            static create(properties: skep.v1.ManagerMessage.$Shape): skep.v1.ManagerMessage & skep.v1.ManagerMessage.$Shape;
-            static create(properties?: skep.v1.ManagerMessage.$Properties): skep.v1.ManagerMessage;
-
             static encode(message: skep.v1.ManagerMessage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ManagerMessage & skep.v1.ManagerMessage.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ManagerMessage {
@@ -8319,16 +7213,9 @@ export namespace skep {
 
             more: boolean;
 
-            static create(properties: skep.v1.TopicChanges.$Shape): skep.v1.TopicChanges & skep.v1.TopicChanges.$Shape;
-            static create(properties?: skep.v1.TopicChanges.$Properties): skep.v1.TopicChanges;
-
             static encode(message: skep.v1.TopicChanges.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TopicChanges & skep.v1.TopicChanges.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TopicChanges {
@@ -8362,16 +7249,9 @@ export namespace skep {
 
             json: Uint8Array;
 
-            static create(properties: skep.v1.TopicRow.$Shape): skep.v1.TopicRow & skep.v1.TopicRow.$Shape;
-            static create(properties?: skep.v1.TopicRow.$Properties): skep.v1.TopicRow;
-
             static encode(message: skep.v1.TopicRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TopicRow & skep.v1.TopicRow.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TopicRow {
@@ -8407,16 +7287,9 @@ export namespace skep {
 
             taskName: string;
 
-            static create(properties: skep.v1.TaskStreamRequest.$Shape): skep.v1.TaskStreamRequest & skep.v1.TaskStreamRequest.$Shape;
-            static create(properties?: skep.v1.TaskStreamRequest.$Properties): skep.v1.TaskStreamRequest;
-
             static encode(message: skep.v1.TaskStreamRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskStreamRequest & skep.v1.TaskStreamRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TaskStreamRequest {
@@ -8458,16 +7331,9 @@ export namespace skep {
 
             cluster?: (skep.v1.ClusterView.$Properties|null);
 
-            static create(properties: skep.v1.Welcome.$Shape): skep.v1.Welcome & skep.v1.Welcome.$Shape;
-            static create(properties?: skep.v1.Welcome.$Properties): skep.v1.Welcome;
-
             static encode(message: skep.v1.Welcome.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Welcome & skep.v1.Welcome.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Welcome {
@@ -8507,16 +7373,9 @@ export namespace skep {
 
             leader: boolean;
 
-            static create(properties: skep.v1.ManagerPeer.$Shape): skep.v1.ManagerPeer & skep.v1.ManagerPeer.$Shape;
-            static create(properties?: skep.v1.ManagerPeer.$Properties): skep.v1.ManagerPeer;
-
             static encode(message: skep.v1.ManagerPeer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ManagerPeer & skep.v1.ManagerPeer.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ManagerPeer {
@@ -8562,16 +7421,9 @@ export namespace skep {
 
             logLimitJson: Uint8Array;
 
-            static create(properties: skep.v1.ClusterView.$Shape): skep.v1.ClusterView & skep.v1.ClusterView.$Shape;
-            static create(properties?: skep.v1.ClusterView.$Properties): skep.v1.ClusterView;
-
             static encode(message: skep.v1.ClusterView.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterView & skep.v1.ClusterView.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ClusterView {
@@ -8613,16 +7465,9 @@ export namespace skep {
 
             seq: number;
 
-            static create(properties: skep.v1.HeartbeatAck.$Shape): skep.v1.HeartbeatAck & skep.v1.HeartbeatAck.$Shape;
-            static create(properties?: skep.v1.HeartbeatAck.$Properties): skep.v1.HeartbeatAck;
-
             static encode(message: skep.v1.HeartbeatAck.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HeartbeatAck & skep.v1.HeartbeatAck.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace HeartbeatAck {
@@ -8648,16 +7493,9 @@ export namespace skep {
 
             seq: number;
 
-            static create(properties: skep.v1.TaskStatusAck.$Shape): skep.v1.TaskStatusAck & skep.v1.TaskStatusAck.$Shape;
-            static create(properties?: skep.v1.TaskStatusAck.$Properties): skep.v1.TaskStatusAck;
-
             static encode(message: skep.v1.TaskStatusAck.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskStatusAck & skep.v1.TaskStatusAck.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TaskStatusAck {
@@ -8687,16 +7525,9 @@ export namespace skep {
 
             reason: string;
 
-            static create(properties: skep.v1.Redirect.$Shape): skep.v1.Redirect & skep.v1.Redirect.$Shape;
-            static create(properties?: skep.v1.Redirect.$Properties): skep.v1.Redirect;
-
             static encode(message: skep.v1.Redirect.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Redirect & skep.v1.Redirect.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Redirect {
@@ -8728,16 +7559,9 @@ export namespace skep {
 
             specRevision: string;
 
-            static create(properties: skep.v1.AssignedTask.$Shape): skep.v1.AssignedTask & skep.v1.AssignedTask.$Shape;
-            static create(properties?: skep.v1.AssignedTask.$Properties): skep.v1.AssignedTask;
-
             static encode(message: skep.v1.AssignedTask.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AssignedTask & skep.v1.AssignedTask.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AssignedTask {
@@ -8773,16 +7597,9 @@ export namespace skep {
 
             networks: skep.v1.NodeLocalNetwork.$Properties[];
 
-            static create(properties: skep.v1.AssignedSpec.$Shape): skep.v1.AssignedSpec & skep.v1.AssignedSpec.$Shape;
-            static create(properties?: skep.v1.AssignedSpec.$Properties): skep.v1.AssignedSpec;
-
             static encode(message: skep.v1.AssignedSpec.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AssignedSpec & skep.v1.AssignedSpec.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AssignedSpec {
@@ -8818,16 +7635,9 @@ export namespace skep {
 
             specJson: Uint8Array;
 
-            static create(properties: skep.v1.NodeLocalNetwork.$Shape): skep.v1.NodeLocalNetwork & skep.v1.NodeLocalNetwork.$Shape;
-            static create(properties?: skep.v1.NodeLocalNetwork.$Properties): skep.v1.NodeLocalNetwork;
-
             static encode(message: skep.v1.NodeLocalNetwork.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NodeLocalNetwork & skep.v1.NodeLocalNetwork.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace NodeLocalNetwork {
@@ -8877,16 +7687,9 @@ export namespace skep {
 
             keepsUnknownTasks: boolean;
 
-            static create(properties: skep.v1.Assignments.$Shape): skep.v1.Assignments & skep.v1.Assignments.$Shape;
-            static create(properties?: skep.v1.Assignments.$Properties): skep.v1.Assignments;
-
             static encode(message: skep.v1.Assignments.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Assignments & skep.v1.Assignments.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Assignments {
@@ -8958,16 +7761,9 @@ export namespace skep {
 
             knownWireguardKey: Uint8Array;
 
-            static create(properties: skep.v1.NetworkState.$Shape): skep.v1.NetworkState & skep.v1.NetworkState.$Shape;
-            static create(properties?: skep.v1.NetworkState.$Properties): skep.v1.NetworkState;
-
             static encode(message: skep.v1.NetworkState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkState & skep.v1.NetworkState.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace NetworkState {
@@ -9021,16 +7817,9 @@ export namespace skep {
 
             releasedTasks: string[];
 
-            static create(properties: skep.v1.NetworkAck.$Shape): skep.v1.NetworkAck & skep.v1.NetworkAck.$Shape;
-            static create(properties?: skep.v1.NetworkAck.$Properties): skep.v1.NetworkAck;
-
             static encode(message: skep.v1.NetworkAck.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkAck & skep.v1.NetworkAck.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace NetworkAck {
@@ -9084,16 +7873,9 @@ export namespace skep {
 
             closed: boolean;
 
-            static create(properties: skep.v1.OverlayNetwork.$Shape): skep.v1.OverlayNetwork & skep.v1.OverlayNetwork.$Shape;
-            static create(properties?: skep.v1.OverlayNetwork.$Properties): skep.v1.OverlayNetwork;
-
             static encode(message: skep.v1.OverlayNetwork.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OverlayNetwork & skep.v1.OverlayNetwork.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace OverlayNetwork {
@@ -9147,16 +7929,9 @@ export namespace skep {
 
             sharedGateway: string;
 
-            static create(properties: skep.v1.NetworkSubnet.$Shape): skep.v1.NetworkSubnet & skep.v1.NetworkSubnet.$Shape;
-            static create(properties?: skep.v1.NetworkSubnet.$Properties): skep.v1.NetworkSubnet;
-
             static encode(message: skep.v1.NetworkSubnet.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkSubnet & skep.v1.NetworkSubnet.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace NetworkSubnet {
@@ -9202,16 +7977,9 @@ export namespace skep {
 
             edge: boolean;
 
-            static create(properties: skep.v1.NetworkPeer.$Shape): skep.v1.NetworkPeer & skep.v1.NetworkPeer.$Shape;
-            static create(properties?: skep.v1.NetworkPeer.$Properties): skep.v1.NetworkPeer;
-
             static encode(message: skep.v1.NetworkPeer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkPeer & skep.v1.NetworkPeer.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace NetworkPeer {
@@ -9285,16 +8053,9 @@ export namespace skep {
 
             routedPorts: number[];
 
-            static create(properties: skep.v1.NetworkMember.$Shape): skep.v1.NetworkMember & skep.v1.NetworkMember.$Shape;
-            static create(properties?: skep.v1.NetworkMember.$Properties): skep.v1.NetworkMember;
-
             static encode(message: skep.v1.NetworkMember.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkMember & skep.v1.NetworkMember.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace NetworkMember {
@@ -9370,16 +8131,9 @@ export namespace skep {
 
             stack: string;
 
-            static create(properties: skep.v1.NetworkService.$Shape): skep.v1.NetworkService & skep.v1.NetworkService.$Shape;
-            static create(properties?: skep.v1.NetworkService.$Properties): skep.v1.NetworkService;
-
             static encode(message: skep.v1.NetworkService.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkService & skep.v1.NetworkService.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace NetworkService {
@@ -9425,16 +8179,9 @@ export namespace skep {
 
             ports: skep.v1.PortConfig.$Properties[];
 
-            static create(properties: skep.v1.BoundPorts.$Shape): skep.v1.BoundPorts & skep.v1.BoundPorts.$Shape;
-            static create(properties?: skep.v1.BoundPorts.$Properties): skep.v1.BoundPorts;
-
             static encode(message: skep.v1.BoundPorts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BoundPorts & skep.v1.BoundPorts.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace BoundPorts {
@@ -9464,16 +8211,9 @@ export namespace skep {
 
             names: string[];
 
-            static create(properties: skep.v1.ServiceAliases.$Shape): skep.v1.ServiceAliases & skep.v1.ServiceAliases.$Shape;
-            static create(properties?: skep.v1.ServiceAliases.$Properties): skep.v1.ServiceAliases;
-
             static encode(message: skep.v1.ServiceAliases.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceAliases & skep.v1.ServiceAliases.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ServiceAliases {
@@ -9507,16 +8247,9 @@ export namespace skep {
 
             options?: (skep.v1.LogOptions.$Properties|null);
 
-            static create(properties: skep.v1.LogSubscription.$Shape): skep.v1.LogSubscription & skep.v1.LogSubscription.$Shape;
-            static create(properties?: skep.v1.LogSubscription.$Properties): skep.v1.LogSubscription;
-
             static encode(message: skep.v1.LogSubscription.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LogSubscription & skep.v1.LogSubscription.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace LogSubscription {
@@ -9558,16 +8291,9 @@ export namespace skep {
 
             untilMs: number;
 
-            static create(properties: skep.v1.LogOptions.$Shape): skep.v1.LogOptions & skep.v1.LogOptions.$Shape;
-            static create(properties?: skep.v1.LogOptions.$Properties): skep.v1.LogOptions;
-
             static encode(message: skep.v1.LogOptions.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LogOptions & skep.v1.LogOptions.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace LogOptions {
@@ -9617,16 +8343,9 @@ export namespace skep {
 
             attributes: string;
 
-            static create(properties: skep.v1.LogLine.$Shape): skep.v1.LogLine & skep.v1.LogLine.$Shape;
-            static create(properties?: skep.v1.LogLine.$Properties): skep.v1.LogLine;
-
             static encode(message: skep.v1.LogLine.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LogLine & skep.v1.LogLine.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace LogLine {
@@ -9672,16 +8391,9 @@ export namespace skep {
 
             done: boolean;
 
-            static create(properties: skep.v1.PublishLogsMessage.$Shape): skep.v1.PublishLogsMessage & skep.v1.PublishLogsMessage.$Shape;
-            static create(properties?: skep.v1.PublishLogsMessage.$Properties): skep.v1.PublishLogsMessage;
-
             static encode(message: skep.v1.PublishLogsMessage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PublishLogsMessage & skep.v1.PublishLogsMessage.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace PublishLogsMessage {
@@ -9711,16 +8423,9 @@ export namespace skep {
 
             $unknowns?: Uint8Array[];
 
-            static create(properties: skep.v1.PublishLogsResponse.$Shape): skep.v1.PublishLogsResponse & skep.v1.PublishLogsResponse.$Shape;
-            static create(properties?: skep.v1.PublishLogsResponse.$Properties): skep.v1.PublishLogsResponse;
-
             static encode(message: skep.v1.PublishLogsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PublishLogsResponse & skep.v1.PublishLogsResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace PublishLogsResponse {
@@ -9748,16 +8453,9 @@ export namespace skep {
 
             options?: (skep.v1.LogOptions.$Properties|null);
 
-            static create(properties: skep.v1.ReadLogsRequest.$Shape): skep.v1.ReadLogsRequest & skep.v1.ReadLogsRequest.$Shape;
-            static create(properties?: skep.v1.ReadLogsRequest.$Properties): skep.v1.ReadLogsRequest;
-
             static encode(message: skep.v1.ReadLogsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReadLogsRequest & skep.v1.ReadLogsRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ReadLogsRequest {
@@ -9789,16 +8487,9 @@ export namespace skep {
 
             warning: string;
 
-            static create(properties: skep.v1.ReadLogsMessage.$Shape): skep.v1.ReadLogsMessage & skep.v1.ReadLogsMessage.$Shape;
-            static create(properties?: skep.v1.ReadLogsMessage.$Properties): skep.v1.ReadLogsMessage;
-
             static encode(message: skep.v1.ReadLogsMessage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReadLogsMessage & skep.v1.ReadLogsMessage.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ReadLogsMessage {
@@ -9841,16 +8532,9 @@ export namespace skep {
 
             data: Uint8Array;
 
-            static create(properties: skep.v1.RaftEntry.$Shape): skep.v1.RaftEntry & skep.v1.RaftEntry.$Shape;
-            static create(properties?: skep.v1.RaftEntry.$Properties): skep.v1.RaftEntry;
-
             static encode(message: skep.v1.RaftEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftEntry & skep.v1.RaftEntry.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftEntry {
@@ -9890,16 +8574,9 @@ export namespace skep {
 
             autoLeave: boolean;
 
-            static create(properties: skep.v1.RaftConfState.$Shape): skep.v1.RaftConfState & skep.v1.RaftConfState.$Shape;
-            static create(properties?: skep.v1.RaftConfState.$Properties): skep.v1.RaftConfState;
-
             static encode(message: skep.v1.RaftConfState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftConfState & skep.v1.RaftConfState.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftConfState {
@@ -9937,16 +8614,9 @@ export namespace skep {
 
             term: number;
 
-            static create(properties: skep.v1.RaftSnapshotMeta.$Shape): skep.v1.RaftSnapshotMeta & skep.v1.RaftSnapshotMeta.$Shape;
-            static create(properties?: skep.v1.RaftSnapshotMeta.$Properties): skep.v1.RaftSnapshotMeta;
-
             static encode(message: skep.v1.RaftSnapshotMeta.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftSnapshotMeta & skep.v1.RaftSnapshotMeta.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftSnapshotMeta {
@@ -9978,16 +8648,9 @@ export namespace skep {
 
             data: Uint8Array;
 
-            static create(properties: skep.v1.RaftSnapshot.$Shape): skep.v1.RaftSnapshot & skep.v1.RaftSnapshot.$Shape;
-            static create(properties?: skep.v1.RaftSnapshot.$Properties): skep.v1.RaftSnapshot;
-
             static encode(message: skep.v1.RaftSnapshot.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftSnapshot & skep.v1.RaftSnapshot.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftSnapshot {
@@ -10019,16 +8682,9 @@ export namespace skep {
 
             commit: number;
 
-            static create(properties: skep.v1.RaftHardState.$Shape): skep.v1.RaftHardState & skep.v1.RaftHardState.$Shape;
-            static create(properties?: skep.v1.RaftHardState.$Properties): skep.v1.RaftHardState;
-
             static encode(message: skep.v1.RaftHardState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftHardState & skep.v1.RaftHardState.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftHardState {
@@ -10082,16 +8738,9 @@ export namespace skep {
 
             vote: number;
 
-            static create(properties: skep.v1.RaftMessage.$Shape): skep.v1.RaftMessage & skep.v1.RaftMessage.$Shape;
-            static create(properties?: skep.v1.RaftMessage.$Properties): skep.v1.RaftMessage;
-
             static encode(message: skep.v1.RaftMessage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftMessage & skep.v1.RaftMessage.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftMessage {
@@ -10143,16 +8792,9 @@ export namespace skep {
 
             nodeId: number;
 
-            static create(properties: skep.v1.RaftConfChangeSingle.$Shape): skep.v1.RaftConfChangeSingle & skep.v1.RaftConfChangeSingle.$Shape;
-            static create(properties?: skep.v1.RaftConfChangeSingle.$Properties): skep.v1.RaftConfChangeSingle;
-
             static encode(message: skep.v1.RaftConfChangeSingle.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftConfChangeSingle & skep.v1.RaftConfChangeSingle.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftConfChangeSingle {
@@ -10184,16 +8826,9 @@ export namespace skep {
 
             context: Uint8Array;
 
-            static create(properties: skep.v1.RaftConfChange.$Shape): skep.v1.RaftConfChange & skep.v1.RaftConfChange.$Shape;
-            static create(properties?: skep.v1.RaftConfChange.$Properties): skep.v1.RaftConfChange;
-
             static encode(message: skep.v1.RaftConfChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftConfChange & skep.v1.RaftConfChange.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftConfChange {
@@ -10229,16 +8864,9 @@ export namespace skep {
 
             raftPort: number;
 
-            static create(properties: skep.v1.RaftMember.$Shape): skep.v1.RaftMember & skep.v1.RaftMember.$Shape;
-            static create(properties?: skep.v1.RaftMember.$Properties): skep.v1.RaftMember;
-
             static encode(message: skep.v1.RaftMember.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftMember & skep.v1.RaftMember.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftMember {
@@ -10278,16 +8906,9 @@ export namespace skep {
 
             frame?: ("hello"|"batch"|"chunk"|"members");
 
-            static create(properties: skep.v1.RaftFrame.$Shape): skep.v1.RaftFrame & skep.v1.RaftFrame.$Shape;
-            static create(properties?: skep.v1.RaftFrame.$Properties): skep.v1.RaftFrame;
-
             static encode(message: skep.v1.RaftFrame.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftFrame & skep.v1.RaftFrame.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftFrame {
@@ -10335,16 +8956,9 @@ export namespace skep {
 
             toRaftId: number;
 
-            static create(properties: skep.v1.RaftHello.$Shape): skep.v1.RaftHello & skep.v1.RaftHello.$Shape;
-            static create(properties?: skep.v1.RaftHello.$Properties): skep.v1.RaftHello;
-
             static encode(message: skep.v1.RaftHello.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftHello & skep.v1.RaftHello.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftHello {
@@ -10376,16 +8990,9 @@ export namespace skep {
 
             members: skep.v1.RaftMember.$Properties[];
 
-            static create(properties: skep.v1.RaftMembers.$Shape): skep.v1.RaftMembers & skep.v1.RaftMembers.$Shape;
-            static create(properties?: skep.v1.RaftMembers.$Properties): skep.v1.RaftMembers;
-
             static encode(message: skep.v1.RaftMembers.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftMembers & skep.v1.RaftMembers.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftMembers {
@@ -10411,16 +9018,9 @@ export namespace skep {
 
             messages: skep.v1.RaftMessage.$Properties[];
 
-            static create(properties: skep.v1.RaftMessageBatch.$Shape): skep.v1.RaftMessageBatch & skep.v1.RaftMessageBatch.$Shape;
-            static create(properties?: skep.v1.RaftMessageBatch.$Properties): skep.v1.RaftMessageBatch;
-
             static encode(message: skep.v1.RaftMessageBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftMessageBatch & skep.v1.RaftMessageBatch.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftMessageBatch {
@@ -10450,16 +9050,9 @@ export namespace skep {
 
             last: boolean;
 
-            static create(properties: skep.v1.RaftSnapshotChunk.$Shape): skep.v1.RaftSnapshotChunk & skep.v1.RaftSnapshotChunk.$Shape;
-            static create(properties?: skep.v1.RaftSnapshotChunk.$Properties): skep.v1.RaftSnapshotChunk;
-
             static encode(message: skep.v1.RaftSnapshotChunk.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftSnapshotChunk & skep.v1.RaftSnapshotChunk.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftSnapshotChunk {
@@ -10495,16 +9088,9 @@ export namespace skep {
 
             raftPort: number;
 
-            static create(properties: skep.v1.RaftJoinRequest.$Shape): skep.v1.RaftJoinRequest & skep.v1.RaftJoinRequest.$Shape;
-            static create(properties?: skep.v1.RaftJoinRequest.$Properties): skep.v1.RaftJoinRequest;
-
             static encode(message: skep.v1.RaftJoinRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftJoinRequest & skep.v1.RaftJoinRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftJoinRequest {
@@ -10540,16 +9126,9 @@ export namespace skep {
 
             clusterId: string;
 
-            static create(properties: skep.v1.RaftJoinResponse.$Shape): skep.v1.RaftJoinResponse & skep.v1.RaftJoinResponse.$Shape;
-            static create(properties?: skep.v1.RaftJoinResponse.$Properties): skep.v1.RaftJoinResponse;
-
             static encode(message: skep.v1.RaftJoinResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RaftJoinResponse & skep.v1.RaftJoinResponse.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RaftJoinResponse {
@@ -10583,16 +9162,9 @@ export namespace skep {
 
             hadQuorum: string;
 
-            static create(properties: skep.v1.SuccessionNote.$Shape): skep.v1.SuccessionNote & skep.v1.SuccessionNote.$Shape;
-            static create(properties?: skep.v1.SuccessionNote.$Properties): skep.v1.SuccessionNote;
-
             static encode(message: skep.v1.SuccessionNote.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SuccessionNote & skep.v1.SuccessionNote.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace SuccessionNote {
@@ -10622,16 +9194,9 @@ export namespace skep {
 
             target: string;
 
-            static create(properties: skep.v1.ReadApiRequest.$Shape): skep.v1.ReadApiRequest & skep.v1.ReadApiRequest.$Shape;
-            static create(properties?: skep.v1.ReadApiRequest.$Properties): skep.v1.ReadApiRequest;
-
             static encode(message: skep.v1.ReadApiRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReadApiRequest & skep.v1.ReadApiRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ReadApiRequest {
@@ -10659,16 +9224,9 @@ export namespace skep {
 
             end: boolean;
 
-            static create(properties: skep.v1.ReadApiChunk.$Shape): skep.v1.ReadApiChunk & skep.v1.ReadApiChunk.$Shape;
-            static create(properties?: skep.v1.ReadApiChunk.$Properties): skep.v1.ReadApiChunk;
-
             static encode(message: skep.v1.ReadApiChunk.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReadApiChunk & skep.v1.ReadApiChunk.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ReadApiChunk {
@@ -10704,16 +9262,9 @@ export namespace skep {
 
             end: boolean;
 
-            static create(properties: skep.v1.TaskStreamChunk.$Shape): skep.v1.TaskStreamChunk & skep.v1.TaskStreamChunk.$Shape;
-            static create(properties?: skep.v1.TaskStreamChunk.$Properties): skep.v1.TaskStreamChunk;
-
             static encode(message: skep.v1.TaskStreamChunk.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskStreamChunk & skep.v1.TaskStreamChunk.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TaskStreamChunk {

@@ -3,7 +3,7 @@ import $protobuf from "protobufjs/minimal.js";
 
 // Common aliases
 const $Reader = $protobuf.Reader, $Writer = $protobuf.Writer, $util = $protobuf.util;
-const $Object = $util.global.Object, $undefined = $util.global.undefined, $Error = $util.global.Error, $RangeError = $util.global.RangeError, $Array = $util.global.Array;
+const $Object = $util.global.Object, $undefined = $util.global.undefined, $Error = $util.global.Error, $RangeError = $util.global.RangeError;
 
 // Exported root namespace
 const $root = $protobuf.roots["default"] || ($protobuf.roots["default"] = {});
@@ -38,10 +38,6 @@ export const skep = $root.skep = (() => {
             AttachNetworkRequest.prototype.containerName = "";
 
             AttachNetworkRequest.prototype.nodeId = "";
-
-            AttachNetworkRequest.create = function(properties) {
-                return new AttachNetworkRequest(properties);
-            };
 
             AttachNetworkRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -166,48 +162,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            AttachNetworkRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.network != null && $Object.hasOwnProperty.call(message, "network"))
-                    if (!$util.isString(message.network))
-                        return "network: string expected";
-                if (message.containerId != null && $Object.hasOwnProperty.call(message, "containerId"))
-                    if (!$util.isString(message.containerId))
-                        return "containerId: string expected";
-                if (message.addresses != null && $Object.hasOwnProperty.call(message, "addresses")) {
-                    if (!$Array.isArray(message.addresses))
-                        return "addresses: array expected";
-                    for (let i = 0; i < message.addresses.length; ++i)
-                        if (!$util.isString(message.addresses[i]))
-                            return "addresses: string[] expected";
-                }
-                if (message.aliases != null && $Object.hasOwnProperty.call(message, "aliases")) {
-                    if (!$Array.isArray(message.aliases))
-                        return "aliases: array expected";
-                    for (let i = 0; i < message.aliases.length; ++i)
-                        if (!$util.isString(message.aliases[i]))
-                            return "aliases: string[] expected";
-                }
-                if (message.containerName != null && $Object.hasOwnProperty.call(message, "containerName"))
-                    if (!$util.isString(message.containerName))
-                        return "containerName: string expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                return null;
-            };
-
-            AttachNetworkRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.AttachNetworkRequest";
-            };
-
             return AttachNetworkRequest;
         })();
 
@@ -223,10 +177,6 @@ export const skep = $root.skep = (() => {
             AttachNetworkResponse.prototype.taskId = "";
 
             AttachNetworkResponse.prototype.attachment = null;
-
-            AttachNetworkResponse.create = function(properties) {
-                return new AttachNetworkResponse(properties);
-            };
 
             AttachNetworkResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -304,30 +254,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            AttachNetworkResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId"))
-                    if (!$util.isString(message.taskId))
-                        return "taskId: string expected";
-                if (message.attachment != null && $Object.hasOwnProperty.call(message, "attachment")) {
-                    let error = $root.skep.v1.NetworkAttachment.verify(message.attachment, _depth + 1);
-                    if (error)
-                        return "attachment." + error;
-                }
-                return null;
-            };
-
-            AttachNetworkResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.AttachNetworkResponse";
-            };
-
             return AttachNetworkResponse;
         })();
 
@@ -343,10 +269,6 @@ export const skep = $root.skep = (() => {
             DetachNetworkRequest.prototype.taskId = "";
 
             DetachNetworkRequest.prototype.nodeId = "";
-
-            DetachNetworkRequest.create = function(properties) {
-                return new DetachNetworkRequest(properties);
-            };
 
             DetachNetworkRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -427,28 +349,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            DetachNetworkRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId"))
-                    if (!$util.isString(message.taskId))
-                        return "taskId: string expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                return null;
-            };
-
-            DetachNetworkRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.DetachNetworkRequest";
-            };
-
             return DetachNetworkRequest;
         })();
 
@@ -459,10 +359,6 @@ export const skep = $root.skep = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            DetachNetworkResponse.create = function(properties) {
-                return new DetachNetworkResponse(properties);
             };
 
             DetachNetworkResponse.encode = function (message, writer, _depth) {
@@ -519,22 +415,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            DetachNetworkResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                return null;
-            };
-
-            DetachNetworkResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.DetachNetworkResponse";
-            };
-
             return DetachNetworkResponse;
         })();
 
@@ -553,10 +433,6 @@ export const skep = $root.skep = (() => {
             NameAttachmentRequest.prototype.nodeId = "";
 
             NameAttachmentRequest.prototype.aliases = $util.emptyArray;
-
-            NameAttachmentRequest.create = function(properties) {
-                return new NameAttachmentRequest(properties);
-            };
 
             NameAttachmentRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -648,35 +524,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            NameAttachmentRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId"))
-                    if (!$util.isString(message.taskId))
-                        return "taskId: string expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.aliases != null && $Object.hasOwnProperty.call(message, "aliases")) {
-                    if (!$Array.isArray(message.aliases))
-                        return "aliases: array expected";
-                    for (let i = 0; i < message.aliases.length; ++i)
-                        if (!$util.isString(message.aliases[i]))
-                            return "aliases: string[] expected";
-                }
-                return null;
-            };
-
-            NameAttachmentRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.NameAttachmentRequest";
-            };
-
             return NameAttachmentRequest;
         })();
 
@@ -687,10 +534,6 @@ export const skep = $root.skep = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            NameAttachmentResponse.create = function(properties) {
-                return new NameAttachmentResponse(properties);
             };
 
             NameAttachmentResponse.encode = function (message, writer, _depth) {
@@ -747,22 +590,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            NameAttachmentResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                return null;
-            };
-
-            NameAttachmentResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.NameAttachmentResponse";
-            };
-
             return NameAttachmentResponse;
         })();
 
@@ -780,10 +607,6 @@ export const skep = $root.skep = (() => {
             Meta.prototype.createdMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             Meta.prototype.updatedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            Meta.create = function(properties) {
-                return new Meta(properties);
-            };
 
             Meta.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -875,31 +698,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Meta.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.versionIndex != null && $Object.hasOwnProperty.call(message, "versionIndex"))
-                    if (!$util.isInteger(message.versionIndex) && !(message.versionIndex && $util.isInteger(message.versionIndex.low) && $util.isInteger(message.versionIndex.high)))
-                        return "versionIndex: integer|Long expected";
-                if (message.createdMs != null && $Object.hasOwnProperty.call(message, "createdMs"))
-                    if (!$util.isInteger(message.createdMs) && !(message.createdMs && $util.isInteger(message.createdMs.low) && $util.isInteger(message.createdMs.high)))
-                        return "createdMs: integer|Long expected";
-                if (message.updatedMs != null && $Object.hasOwnProperty.call(message, "updatedMs"))
-                    if (!$util.isInteger(message.updatedMs) && !(message.updatedMs && $util.isInteger(message.updatedMs.low) && $util.isInteger(message.updatedMs.high)))
-                        return "updatedMs: integer|Long expected";
-                return null;
-            };
-
-            Meta.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Meta";
-            };
-
             return Meta;
         })();
 
@@ -917,10 +715,6 @@ export const skep = $root.skep = (() => {
             GenericResource.prototype.value = "";
 
             GenericResource.prototype.count = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            GenericResource.create = function(properties) {
-                return new GenericResource(properties);
-            };
 
             GenericResource.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1012,31 +806,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            GenericResource.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind"))
-                    if (!$util.isString(message.kind))
-                        return "kind: string expected";
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
-                    if (!$util.isString(message.value))
-                        return "value: string expected";
-                if (message.count != null && $Object.hasOwnProperty.call(message, "count"))
-                    if (!$util.isInteger(message.count) && !(message.count && $util.isInteger(message.count.low) && $util.isInteger(message.count.high)))
-                        return "count: integer|Long expected";
-                return null;
-            };
-
-            GenericResource.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.GenericResource";
-            };
-
             return GenericResource;
         })();
 
@@ -1055,10 +824,6 @@ export const skep = $root.skep = (() => {
             Resources.prototype.memoryBytes = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             Resources.prototype.generic = $util.emptyArray;
-
-            Resources.create = function(properties) {
-                return new Resources(properties);
-            };
 
             Resources.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1150,37 +915,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Resources.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.nanoCpus != null && $Object.hasOwnProperty.call(message, "nanoCpus"))
-                    if (!$util.isInteger(message.nanoCpus) && !(message.nanoCpus && $util.isInteger(message.nanoCpus.low) && $util.isInteger(message.nanoCpus.high)))
-                        return "nanoCpus: integer|Long expected";
-                if (message.memoryBytes != null && $Object.hasOwnProperty.call(message, "memoryBytes"))
-                    if (!$util.isInteger(message.memoryBytes) && !(message.memoryBytes && $util.isInteger(message.memoryBytes.low) && $util.isInteger(message.memoryBytes.high)))
-                        return "memoryBytes: integer|Long expected";
-                if (message.generic != null && $Object.hasOwnProperty.call(message, "generic")) {
-                    if (!$Array.isArray(message.generic))
-                        return "generic: array expected";
-                    for (let i = 0; i < message.generic.length; ++i) {
-                        let error = $root.skep.v1.GenericResource.verify(message.generic[i], _depth + 1);
-                        if (error)
-                            return "generic." + error;
-                    }
-                }
-                return null;
-            };
-
-            Resources.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Resources";
-            };
-
             return Resources;
         })();
 
@@ -1196,10 +930,6 @@ export const skep = $root.skep = (() => {
             Plugin.prototype.type = "";
 
             Plugin.prototype.name = "";
-
-            Plugin.create = function(properties) {
-                return new Plugin(properties);
-            };
 
             Plugin.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1280,28 +1010,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Plugin.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.type != null && $Object.hasOwnProperty.call(message, "type"))
-                    if (!$util.isString(message.type))
-                        return "type: string expected";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                return null;
-            };
-
-            Plugin.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Plugin";
-            };
-
             return Plugin;
         })();
 
@@ -1330,10 +1038,6 @@ export const skep = $root.skep = (() => {
             NodeDevices.prototype.cdi = $util.emptyArray;
 
             NodeDevices.prototype.runtimes = $util.emptyArray;
-
-            NodeDevices.create = function(properties) {
-                return new NodeDevices(properties);
-            };
 
             NodeDevices.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1458,60 +1162,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            NodeDevices.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.paths != null && $Object.hasOwnProperty.call(message, "paths")) {
-                    if (!$Array.isArray(message.paths))
-                        return "paths: array expected";
-                    for (let i = 0; i < message.paths.length; ++i)
-                        if (!$util.isString(message.paths[i]))
-                            return "paths: string[] expected";
-                }
-                if (message.unlistedFolders != null && $Object.hasOwnProperty.call(message, "unlistedFolders")) {
-                    if (!$Array.isArray(message.unlistedFolders))
-                        return "unlistedFolders: array expected";
-                    for (let i = 0; i < message.unlistedFolders.length; ++i)
-                        if (!$util.isString(message.unlistedFolders[i]))
-                            return "unlistedFolders: string[] expected";
-                }
-                if (message.missingPaths != null && $Object.hasOwnProperty.call(message, "missingPaths")) {
-                    if (!$Array.isArray(message.missingPaths))
-                        return "missingPaths: array expected";
-                    for (let i = 0; i < message.missingPaths.length; ++i)
-                        if (!$util.isString(message.missingPaths[i]))
-                            return "missingPaths: string[] expected";
-                }
-                if (message.hasCdi != null && $Object.hasOwnProperty.call(message, "hasCdi"))
-                    if (typeof message.hasCdi !== "boolean")
-                        return "hasCdi: boolean expected";
-                if (message.cdi != null && $Object.hasOwnProperty.call(message, "cdi")) {
-                    if (!$Array.isArray(message.cdi))
-                        return "cdi: array expected";
-                    for (let i = 0; i < message.cdi.length; ++i)
-                        if (!$util.isString(message.cdi[i]))
-                            return "cdi: string[] expected";
-                }
-                if (message.runtimes != null && $Object.hasOwnProperty.call(message, "runtimes")) {
-                    if (!$Array.isArray(message.runtimes))
-                        return "runtimes: array expected";
-                    for (let i = 0; i < message.runtimes.length; ++i)
-                        if (!$util.isString(message.runtimes[i]))
-                            return "runtimes: string[] expected";
-                }
-                return null;
-            };
-
-            NodeDevices.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.NodeDevices";
-            };
-
             return NodeDevices;
         })();
 
@@ -1570,10 +1220,6 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.hostNetworks = $util.emptyArray;
 
             NodeDescription.prototype.devices = null;
-
-            NodeDescription.create = function(properties) {
-                return new NodeDescription(properties);
-            };
 
             NodeDescription.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -1896,107 +1542,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            NodeDescription.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname"))
-                    if (!$util.isString(message.hostname))
-                        return "hostname: string expected";
-                if (message.os != null && $Object.hasOwnProperty.call(message, "os"))
-                    if (!$util.isString(message.os))
-                        return "os: string expected";
-                if (message.architecture != null && $Object.hasOwnProperty.call(message, "architecture"))
-                    if (!$util.isString(message.architecture))
-                        return "architecture: string expected";
-                if (message.resources != null && $Object.hasOwnProperty.call(message, "resources")) {
-                    let error = $root.skep.v1.Resources.verify(message.resources, _depth + 1);
-                    if (error)
-                        return "resources." + error;
-                }
-                if (message.engineVersion != null && $Object.hasOwnProperty.call(message, "engineVersion"))
-                    if (!$util.isString(message.engineVersion))
-                        return "engineVersion: string expected";
-                if (message.engineLabels != null && $Object.hasOwnProperty.call(message, "engineLabels")) {
-                    if (!$util.isObject(message.engineLabels))
-                        return "engineLabels: object expected";
-                    let key = $Object.keys(message.engineLabels);
-                    for (let i = 0; i < key.length; ++i)
-                        if (!$util.isString(message.engineLabels[key[i]]))
-                            return "engineLabels: string{k:string} expected";
-                }
-                if (message.plugins != null && $Object.hasOwnProperty.call(message, "plugins")) {
-                    if (!$Array.isArray(message.plugins))
-                        return "plugins: array expected";
-                    for (let i = 0; i < message.plugins.length; ++i) {
-                        let error = $root.skep.v1.Plugin.verify(message.plugins[i], _depth + 1);
-                        if (error)
-                            return "plugins." + error;
-                    }
-                }
-                if (message.tlsTrustRootPem != null && $Object.hasOwnProperty.call(message, "tlsTrustRootPem"))
-                    if (!(message.tlsTrustRootPem && typeof message.tlsTrustRootPem.length === "number" || $util.isString(message.tlsTrustRootPem)))
-                        return "tlsTrustRootPem: buffer expected";
-                if (message.tlsCertIssuerSubject != null && $Object.hasOwnProperty.call(message, "tlsCertIssuerSubject"))
-                    if (!(message.tlsCertIssuerSubject && typeof message.tlsCertIssuerSubject.length === "number" || $util.isString(message.tlsCertIssuerSubject)))
-                        return "tlsCertIssuerSubject: buffer expected";
-                if (message.tlsCertIssuerPublicKey != null && $Object.hasOwnProperty.call(message, "tlsCertIssuerPublicKey"))
-                    if (!(message.tlsCertIssuerPublicKey && typeof message.tlsCertIssuerPublicKey.length === "number" || $util.isString(message.tlsCertIssuerPublicKey)))
-                        return "tlsCertIssuerPublicKey: buffer expected";
-                if (message.runtime != null && $Object.hasOwnProperty.call(message, "runtime"))
-                    if (!$util.isString(message.runtime))
-                        return "runtime: string expected";
-                if (message.skepVersion != null && $Object.hasOwnProperty.call(message, "skepVersion"))
-                    if (!$util.isString(message.skepVersion))
-                        return "skepVersion: string expected";
-                if (message.engineId != null && $Object.hasOwnProperty.call(message, "engineId"))
-                    if (!$util.isString(message.engineId))
-                        return "engineId: string expected";
-                if (message.metricsAddr != null && $Object.hasOwnProperty.call(message, "metricsAddr"))
-                    if (!$util.isString(message.metricsAddr))
-                        return "metricsAddr: string expected";
-                if (message.networkHost != null && $Object.hasOwnProperty.call(message, "networkHost"))
-                    if (!$util.isString(message.networkHost))
-                        return "networkHost: string expected";
-                if (message.wireguardPublicKey != null && $Object.hasOwnProperty.call(message, "wireguardPublicKey"))
-                    if (!(message.wireguardPublicKey && typeof message.wireguardPublicKey.length === "number" || $util.isString(message.wireguardPublicKey)))
-                        return "wireguardPublicKey: buffer expected";
-                if (message.wireguardPort != null && $Object.hasOwnProperty.call(message, "wireguardPort"))
-                    if (!$util.isInteger(message.wireguardPort))
-                        return "wireguardPort: integer expected";
-                if (message.wireguardNextPublicKey != null && $Object.hasOwnProperty.call(message, "wireguardNextPublicKey"))
-                    if (!(message.wireguardNextPublicKey && typeof message.wireguardNextPublicKey.length === "number" || $util.isString(message.wireguardNextPublicKey)))
-                        return "wireguardNextPublicKey: buffer expected";
-                if (message.wireguardNextPort != null && $Object.hasOwnProperty.call(message, "wireguardNextPort"))
-                    if (!$util.isInteger(message.wireguardNextPort))
-                        return "wireguardNextPort: integer expected";
-                if (message.networkHostSecret != null && $Object.hasOwnProperty.call(message, "networkHostSecret"))
-                    if (!$util.isString(message.networkHostSecret))
-                        return "networkHostSecret: string expected";
-                if (message.hostNetworks != null && $Object.hasOwnProperty.call(message, "hostNetworks")) {
-                    if (!$Array.isArray(message.hostNetworks))
-                        return "hostNetworks: array expected";
-                    for (let i = 0; i < message.hostNetworks.length; ++i)
-                        if (!$util.isString(message.hostNetworks[i]))
-                            return "hostNetworks: string[] expected";
-                }
-                if (message.devices != null && $Object.hasOwnProperty.call(message, "devices")) {
-                    let error = $root.skep.v1.NodeDevices.verify(message.devices, _depth + 1);
-                    if (error)
-                        return "devices." + error;
-                }
-                return null;
-            };
-
-            NodeDescription.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.NodeDescription";
-            };
-
             return NodeDescription;
         })();
 
@@ -2016,10 +1561,6 @@ export const skep = $root.skep = (() => {
             NodeStatus.prototype.addr = "";
 
             NodeStatus.prototype.dataAddr = "";
-
-            NodeStatus.create = function(properties) {
-                return new NodeStatus(properties);
-            };
 
             NodeStatus.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -2122,34 +1663,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            NodeStatus.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state"))
-                    if (!$util.isString(message.state))
-                        return "state: string expected";
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message"))
-                    if (!$util.isString(message.message))
-                        return "message: string expected";
-                if (message.addr != null && $Object.hasOwnProperty.call(message, "addr"))
-                    if (!$util.isString(message.addr))
-                        return "addr: string expected";
-                if (message.dataAddr != null && $Object.hasOwnProperty.call(message, "dataAddr"))
-                    if (!$util.isString(message.dataAddr))
-                        return "dataAddr: string expected";
-                return null;
-            };
-
-            NodeStatus.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.NodeStatus";
-            };
-
             return NodeStatus;
         })();
 
@@ -2165,10 +1678,6 @@ export const skep = $root.skep = (() => {
             ManagerStatus.prototype.raftId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             ManagerStatus.prototype.addr = "";
-
-            ManagerStatus.create = function(properties) {
-                return new ManagerStatus(properties);
-            };
 
             ManagerStatus.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -2249,28 +1758,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ManagerStatus.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.raftId != null && $Object.hasOwnProperty.call(message, "raftId"))
-                    if (!$util.isInteger(message.raftId) && !(message.raftId && $util.isInteger(message.raftId.low) && $util.isInteger(message.raftId.high)))
-                        return "raftId: integer|Long expected";
-                if (message.addr != null && $Object.hasOwnProperty.call(message, "addr"))
-                    if (!$util.isString(message.addr))
-                        return "addr: string expected";
-                return null;
-            };
-
-            ManagerStatus.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ManagerStatus";
-            };
-
             return ManagerStatus;
         })();
 
@@ -2320,10 +1807,6 @@ export const skep = $root.skep = (() => {
                 get: $util.oneOfGetter($oneOfFields = ["specSince"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
-
-            Node.create = function(properties) {
-                return new Node(properties);
-            };
 
             Node.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -2522,81 +2005,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Node.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                let properties = {};
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                if (message.description != null && $Object.hasOwnProperty.call(message, "description")) {
-                    let error = $root.skep.v1.NodeDescription.verify(message.description, _depth + 1);
-                    if (error)
-                        return "description." + error;
-                }
-                if (message.status != null && $Object.hasOwnProperty.call(message, "status")) {
-                    let error = $root.skep.v1.NodeStatus.verify(message.status, _depth + 1);
-                    if (error)
-                        return "status." + error;
-                }
-                if (message.role != null && $Object.hasOwnProperty.call(message, "role"))
-                    if (!$util.isString(message.role))
-                        return "role: string expected";
-                if (message.membership != null && $Object.hasOwnProperty.call(message, "membership"))
-                    if (!$util.isString(message.membership))
-                        return "membership: string expected";
-                if (message.manager != null && $Object.hasOwnProperty.call(message, "manager")) {
-                    let error = $root.skep.v1.ManagerStatus.verify(message.manager, _depth + 1);
-                    if (error)
-                        return "manager." + error;
-                }
-                if (message.certificatePem != null && $Object.hasOwnProperty.call(message, "certificatePem"))
-                    if (!(message.certificatePem && typeof message.certificatePem.length === "number" || $util.isString(message.certificatePem)))
-                        return "certificatePem: buffer expected";
-                if (message.downSinceMs != null && $Object.hasOwnProperty.call(message, "downSinceMs"))
-                    if (!$util.isInteger(message.downSinceMs) && !(message.downSinceMs && $util.isInteger(message.downSinceMs.low) && $util.isInteger(message.downSinceMs.high)))
-                        return "downSinceMs: integer|Long expected";
-                if (message.attachments != null && $Object.hasOwnProperty.call(message, "attachments")) {
-                    if (!$Array.isArray(message.attachments))
-                        return "attachments: array expected";
-                    for (let i = 0; i < message.attachments.length; ++i) {
-                        let error = $root.skep.v1.NetworkAttachment.verify(message.attachments[i], _depth + 1);
-                        if (error)
-                            return "attachments." + error;
-                    }
-                }
-                if (message.specSince != null && $Object.hasOwnProperty.call(message, "specSince")) {
-                    properties._specSince = 1;
-                    if (!$util.isInteger(message.specSince) && !(message.specSince && $util.isInteger(message.specSince.low) && $util.isInteger(message.specSince.high)))
-                        return "specSince: integer|Long expected";
-                }
-                if (message.awaitedUntilMs != null && $Object.hasOwnProperty.call(message, "awaitedUntilMs"))
-                    if (!$util.isInteger(message.awaitedUntilMs) && !(message.awaitedUntilMs && $util.isInteger(message.awaitedUntilMs.low) && $util.isInteger(message.awaitedUntilMs.high)))
-                        return "awaitedUntilMs: integer|Long expected";
-                if (message.heardRestoreMs != null && $Object.hasOwnProperty.call(message, "heardRestoreMs"))
-                    if (!$util.isInteger(message.heardRestoreMs) && !(message.heardRestoreMs && $util.isInteger(message.heardRestoreMs.low) && $util.isInteger(message.heardRestoreMs.high)))
-                        return "heardRestoreMs: integer|Long expected";
-                return null;
-            };
-
-            Node.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Node";
-            };
-
             return Node;
         })();
 
@@ -2616,10 +2024,6 @@ export const skep = $root.skep = (() => {
             UpdateStatus.prototype.completedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             UpdateStatus.prototype.message = "";
-
-            UpdateStatus.create = function(properties) {
-                return new UpdateStatus(properties);
-            };
 
             UpdateStatus.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -2722,34 +2126,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            UpdateStatus.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state"))
-                    if (!$util.isString(message.state))
-                        return "state: string expected";
-                if (message.startedMs != null && $Object.hasOwnProperty.call(message, "startedMs"))
-                    if (!$util.isInteger(message.startedMs) && !(message.startedMs && $util.isInteger(message.startedMs.low) && $util.isInteger(message.startedMs.high)))
-                        return "startedMs: integer|Long expected";
-                if (message.completedMs != null && $Object.hasOwnProperty.call(message, "completedMs"))
-                    if (!$util.isInteger(message.completedMs) && !(message.completedMs && $util.isInteger(message.completedMs.low) && $util.isInteger(message.completedMs.high)))
-                        return "completedMs: integer|Long expected";
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message"))
-                    if (!$util.isString(message.message))
-                        return "message: string expected";
-                return null;
-            };
-
-            UpdateStatus.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.UpdateStatus";
-            };
-
             return UpdateStatus;
         })();
 
@@ -2771,10 +2147,6 @@ export const skep = $root.skep = (() => {
             PortConfig.prototype.publishedPort = 0;
 
             PortConfig.prototype.publishMode = "";
-
-            PortConfig.create = function(properties) {
-                return new PortConfig(properties);
-            };
 
             PortConfig.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -2888,37 +2260,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            PortConfig.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.protocol != null && $Object.hasOwnProperty.call(message, "protocol"))
-                    if (!$util.isString(message.protocol))
-                        return "protocol: string expected";
-                if (message.targetPort != null && $Object.hasOwnProperty.call(message, "targetPort"))
-                    if (!$util.isInteger(message.targetPort))
-                        return "targetPort: integer expected";
-                if (message.publishedPort != null && $Object.hasOwnProperty.call(message, "publishedPort"))
-                    if (!$util.isInteger(message.publishedPort))
-                        return "publishedPort: integer expected";
-                if (message.publishMode != null && $Object.hasOwnProperty.call(message, "publishMode"))
-                    if (!$util.isString(message.publishMode))
-                        return "publishMode: string expected";
-                return null;
-            };
-
-            PortConfig.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.PortConfig";
-            };
-
             return PortConfig;
         })();
 
@@ -2934,10 +2275,6 @@ export const skep = $root.skep = (() => {
             VirtualIp.prototype.networkId = "";
 
             VirtualIp.prototype.addr = "";
-
-            VirtualIp.create = function(properties) {
-                return new VirtualIp(properties);
-            };
 
             VirtualIp.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -3018,28 +2355,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            VirtualIp.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.networkId != null && $Object.hasOwnProperty.call(message, "networkId"))
-                    if (!$util.isString(message.networkId))
-                        return "networkId: string expected";
-                if (message.addr != null && $Object.hasOwnProperty.call(message, "addr"))
-                    if (!$util.isString(message.addr))
-                        return "addr: string expected";
-                return null;
-            };
-
-            VirtualIp.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.VirtualIp";
-            };
-
             return VirtualIp;
         })();
 
@@ -3059,10 +2374,6 @@ export const skep = $root.skep = (() => {
             Endpoint.prototype.ports = $util.emptyArray;
 
             Endpoint.prototype.virtualIps = $util.emptyArray;
-
-            Endpoint.create = function(properties) {
-                return new Endpoint(properties);
-            };
 
             Endpoint.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -3154,43 +2465,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Endpoint.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                if (message.ports != null && $Object.hasOwnProperty.call(message, "ports")) {
-                    if (!$Array.isArray(message.ports))
-                        return "ports: array expected";
-                    for (let i = 0; i < message.ports.length; ++i) {
-                        let error = $root.skep.v1.PortConfig.verify(message.ports[i], _depth + 1);
-                        if (error)
-                            return "ports." + error;
-                    }
-                }
-                if (message.virtualIps != null && $Object.hasOwnProperty.call(message, "virtualIps")) {
-                    if (!$Array.isArray(message.virtualIps))
-                        return "virtualIps: array expected";
-                    for (let i = 0; i < message.virtualIps.length; ++i) {
-                        let error = $root.skep.v1.VirtualIp.verify(message.virtualIps[i], _depth + 1);
-                        if (error)
-                            return "virtualIps." + error;
-                    }
-                }
-                return null;
-            };
-
-            Endpoint.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Endpoint";
-            };
-
             return Endpoint;
         })();
 
@@ -3210,10 +2484,6 @@ export const skep = $root.skep = (() => {
             JobRun.prototype.endedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             JobRun.prototype.result = "";
-
-            JobRun.create = function(properties) {
-                return new JobRun(properties);
-            };
 
             JobRun.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -3316,34 +2586,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            JobRun.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.tickMs != null && $Object.hasOwnProperty.call(message, "tickMs"))
-                    if (!$util.isInteger(message.tickMs) && !(message.tickMs && $util.isInteger(message.tickMs.low) && $util.isInteger(message.tickMs.high)))
-                        return "tickMs: integer|Long expected";
-                if (message.startedMs != null && $Object.hasOwnProperty.call(message, "startedMs"))
-                    if (!$util.isInteger(message.startedMs) && !(message.startedMs && $util.isInteger(message.startedMs.low) && $util.isInteger(message.startedMs.high)))
-                        return "startedMs: integer|Long expected";
-                if (message.endedMs != null && $Object.hasOwnProperty.call(message, "endedMs"))
-                    if (!$util.isInteger(message.endedMs) && !(message.endedMs && $util.isInteger(message.endedMs.low) && $util.isInteger(message.endedMs.high)))
-                        return "endedMs: integer|Long expected";
-                if (message.result != null && $Object.hasOwnProperty.call(message, "result"))
-                    if (!$util.isString(message.result))
-                        return "result: string expected";
-                return null;
-            };
-
-            JobRun.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.JobRun";
-            };
-
             return JobRun;
         })();
 
@@ -3366,10 +2608,6 @@ export const skep = $root.skep = (() => {
             JobSchedule.prototype.lastSuccessMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             JobSchedule.prototype.runs = $util.emptyArray;
-
-            JobSchedule.create = function(properties) {
-                return new JobSchedule(properties);
-            };
 
             JobSchedule.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -3483,43 +2721,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            JobSchedule.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.nextMs != null && $Object.hasOwnProperty.call(message, "nextMs"))
-                    if (!$util.isInteger(message.nextMs) && !(message.nextMs && $util.isInteger(message.nextMs.low) && $util.isInteger(message.nextMs.high)))
-                        return "nextMs: integer|Long expected";
-                if (message.decidedMs != null && $Object.hasOwnProperty.call(message, "decidedMs"))
-                    if (!$util.isInteger(message.decidedMs) && !(message.decidedMs && $util.isInteger(message.decidedMs.low) && $util.isInteger(message.decidedMs.high)))
-                        return "decidedMs: integer|Long expected";
-                if (message.paused != null && $Object.hasOwnProperty.call(message, "paused"))
-                    if (typeof message.paused !== "boolean")
-                        return "paused: boolean expected";
-                if (message.lastSuccessMs != null && $Object.hasOwnProperty.call(message, "lastSuccessMs"))
-                    if (!$util.isInteger(message.lastSuccessMs) && !(message.lastSuccessMs && $util.isInteger(message.lastSuccessMs.low) && $util.isInteger(message.lastSuccessMs.high)))
-                        return "lastSuccessMs: integer|Long expected";
-                if (message.runs != null && $Object.hasOwnProperty.call(message, "runs")) {
-                    if (!$Array.isArray(message.runs))
-                        return "runs: array expected";
-                    for (let i = 0; i < message.runs.length; ++i) {
-                        let error = $root.skep.v1.JobRun.verify(message.runs[i], _depth + 1);
-                        if (error)
-                            return "runs." + error;
-                    }
-                }
-                return null;
-            };
-
-            JobSchedule.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.JobSchedule";
-            };
-
             return JobSchedule;
         })();
 
@@ -3601,10 +2802,6 @@ export const skep = $root.skep = (() => {
                 get: $util.oneOfGetter($oneOfFields = ["specSince"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
-
-            Service.create = function(properties) {
-                return new Service(properties);
-            };
 
             Service.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -3928,135 +3125,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Service.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                let properties = {};
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                if (message.specVersion != null && $Object.hasOwnProperty.call(message, "specVersion"))
-                    if (!$util.isInteger(message.specVersion) && !(message.specVersion && $util.isInteger(message.specVersion.low) && $util.isInteger(message.specVersion.high)))
-                        return "specVersion: integer|Long expected";
-                if (message.previousSpecJson != null && $Object.hasOwnProperty.call(message, "previousSpecJson"))
-                    if (!(message.previousSpecJson && typeof message.previousSpecJson.length === "number" || $util.isString(message.previousSpecJson)))
-                        return "previousSpecJson: buffer expected";
-                if (message.previousSpecVersion != null && $Object.hasOwnProperty.call(message, "previousSpecVersion"))
-                    if (!$util.isInteger(message.previousSpecVersion) && !(message.previousSpecVersion && $util.isInteger(message.previousSpecVersion.low) && $util.isInteger(message.previousSpecVersion.high)))
-                        return "previousSpecVersion: integer|Long expected";
-                if (message.endpoint != null && $Object.hasOwnProperty.call(message, "endpoint")) {
-                    let error = $root.skep.v1.Endpoint.verify(message.endpoint, _depth + 1);
-                    if (error)
-                        return "endpoint." + error;
-                }
-                if (message.updateStatus != null && $Object.hasOwnProperty.call(message, "updateStatus")) {
-                    let error = $root.skep.v1.UpdateStatus.verify(message.updateStatus, _depth + 1);
-                    if (error)
-                        return "updateStatus." + error;
-                }
-                if (message.jobIteration != null && $Object.hasOwnProperty.call(message, "jobIteration")) {
-                    properties._jobIteration = 1;
-                    if (!$util.isInteger(message.jobIteration) && !(message.jobIteration && $util.isInteger(message.jobIteration.low) && $util.isInteger(message.jobIteration.high)))
-                        return "jobIteration: integer|Long expected";
-                }
-                if (message.jobLastExecutionMs != null && $Object.hasOwnProperty.call(message, "jobLastExecutionMs"))
-                    if (!$util.isInteger(message.jobLastExecutionMs) && !(message.jobLastExecutionMs && $util.isInteger(message.jobLastExecutionMs.low) && $util.isInteger(message.jobLastExecutionMs.high)))
-                        return "jobLastExecutionMs: integer|Long expected";
-                if (message.registryAuth != null && $Object.hasOwnProperty.call(message, "registryAuth"))
-                    if (!(message.registryAuth && typeof message.registryAuth.length === "number" || $util.isString(message.registryAuth)))
-                        return "registryAuth: buffer expected";
-                if (message.previousRegistryAuth != null && $Object.hasOwnProperty.call(message, "previousRegistryAuth"))
-                    if (!(message.previousRegistryAuth && typeof message.previousRegistryAuth.length === "number" || $util.isString(message.previousRegistryAuth)))
-                        return "previousRegistryAuth: buffer expected";
-                if (message.specSince != null && $Object.hasOwnProperty.call(message, "specSince")) {
-                    properties._specSince = 1;
-                    if (!$util.isInteger(message.specSince) && !(message.specSince && $util.isInteger(message.specSince.low) && $util.isInteger(message.specSince.high)))
-                        return "specSince: integer|Long expected";
-                }
-                if (message.history != null && $Object.hasOwnProperty.call(message, "history")) {
-                    if (!$Array.isArray(message.history))
-                        return "history: array expected";
-                    for (let i = 0; i < message.history.length; ++i)
-                        if (!$util.isInteger(message.history[i]) && !(message.history[i] && $util.isInteger(message.history[i].low) && $util.isInteger(message.history[i].high)))
-                            return "history: integer|Long[] expected";
-                }
-                if (message.canary != null && $Object.hasOwnProperty.call(message, "canary")) {
-                    let error = $root.skep.v1.Canary.verify(message.canary, _depth + 1);
-                    if (error)
-                        return "canary." + error;
-                }
-                if (message.schedule != null && $Object.hasOwnProperty.call(message, "schedule")) {
-                    let error = $root.skep.v1.JobSchedule.verify(message.schedule, _depth + 1);
-                    if (error)
-                        return "schedule." + error;
-                }
-                if (message.rebalance != null && $Object.hasOwnProperty.call(message, "rebalance")) {
-                    let error = $root.skep.v1.Rebalance.verify(message.rebalance, _depth + 1);
-                    if (error)
-                        return "rebalance." + error;
-                }
-                if (message.waitsFor != null && $Object.hasOwnProperty.call(message, "waitsFor"))
-                    if (!$util.isString(message.waitsFor))
-                        return "waitsFor: string expected";
-                if (message.hold != null && $Object.hasOwnProperty.call(message, "hold")) {
-                    let error = $root.skep.v1.Hold.verify(message.hold, _depth + 1);
-                    if (error)
-                        return "hold." + error;
-                }
-                if (message.completed != null && $Object.hasOwnProperty.call(message, "completed")) {
-                    if (!$Array.isArray(message.completed))
-                        return "completed: array expected";
-                    for (let i = 0; i < message.completed.length; ++i)
-                        if (!$util.isInteger(message.completed[i]) && !(message.completed[i] && $util.isInteger(message.completed[i].low) && $util.isInteger(message.completed[i].high)))
-                            return "completed: integer|Long[] expected";
-                }
-                if (message.spentVersion != null && $Object.hasOwnProperty.call(message, "spentVersion"))
-                    if (!$util.isInteger(message.spentVersion) && !(message.spentVersion && $util.isInteger(message.spentVersion.low) && $util.isInteger(message.spentVersion.high)))
-                        return "spentVersion: integer|Long expected";
-                if (message.scale != null && $Object.hasOwnProperty.call(message, "scale")) {
-                    let error = $root.skep.v1.Scale.verify(message.scale, _depth + 1);
-                    if (error)
-                        return "scale." + error;
-                }
-                if (message.httpPlaces != null && $Object.hasOwnProperty.call(message, "httpPlaces")) {
-                    if (!$Array.isArray(message.httpPlaces))
-                        return "httpPlaces: array expected";
-                    for (let i = 0; i < message.httpPlaces.length; ++i)
-                        if (!$util.isString(message.httpPlaces[i]))
-                            return "httpPlaces: string[] expected";
-                }
-                if (message.migration != null && $Object.hasOwnProperty.call(message, "migration")) {
-                    let error = $root.skep.v1.Migration.verify(message.migration, _depth + 1);
-                    if (error)
-                        return "migration." + error;
-                }
-                if (message.stoppedMs != null && $Object.hasOwnProperty.call(message, "stoppedMs"))
-                    if (!$util.isInteger(message.stoppedMs) && !(message.stoppedMs && $util.isInteger(message.stoppedMs.low) && $util.isInteger(message.stoppedMs.high)))
-                        return "stoppedMs: integer|Long expected";
-                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner"))
-                    if (!$util.isString(message.owner))
-                        return "owner: string expected";
-                return null;
-            };
-
-            Service.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Service";
-            };
-
             return Service;
         })();
 
@@ -4083,10 +3151,6 @@ export const skep = $root.skep = (() => {
             Migration.prototype.places = $util.emptyArray;
 
             Migration.prototype.skepDigest = "";
-
-            Migration.create = function(properties) {
-                return new Migration(properties);
-            };
 
             Migration.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -4222,49 +3286,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Migration.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.swarmId != null && $Object.hasOwnProperty.call(message, "swarmId"))
-                    if (!$util.isString(message.swarmId))
-                        return "swarmId: string expected";
-                if (message.swarmDigest != null && $Object.hasOwnProperty.call(message, "swarmDigest"))
-                    if (!$util.isString(message.swarmDigest))
-                        return "swarmDigest: string expected";
-                if (message.stage != null && $Object.hasOwnProperty.call(message, "stage"))
-                    if (!$util.isString(message.stage))
-                        return "stage: string expected";
-                if (message.heading != null && $Object.hasOwnProperty.call(message, "heading"))
-                    if (!$util.isString(message.heading))
-                        return "heading: string expected";
-                if (message.way != null && $Object.hasOwnProperty.call(message, "way"))
-                    if (!$util.isString(message.way))
-                        return "way: string expected";
-                if (message.places != null && $Object.hasOwnProperty.call(message, "places")) {
-                    if (!$Array.isArray(message.places))
-                        return "places: array expected";
-                    for (let i = 0; i < message.places.length; ++i) {
-                        let error = $root.skep.v1.MigrationPlace.verify(message.places[i], _depth + 1);
-                        if (error)
-                            return "places." + error;
-                    }
-                }
-                if (message.skepDigest != null && $Object.hasOwnProperty.call(message, "skepDigest"))
-                    if (!$util.isString(message.skepDigest))
-                        return "skepDigest: string expected";
-                return null;
-            };
-
-            Migration.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Migration";
-            };
-
             return Migration;
         })();
 
@@ -4283,10 +3304,6 @@ export const skep = $root.skep = (() => {
             MigrationPlace.prototype.nodeId = "";
 
             MigrationPlace.prototype.volumes = $util.emptyArray;
-
-            MigrationPlace.create = function(properties) {
-                return new MigrationPlace(properties);
-            };
 
             MigrationPlace.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -4378,37 +3395,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            MigrationPlace.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.slot != null && $Object.hasOwnProperty.call(message, "slot"))
-                    if (!$util.isInteger(message.slot))
-                        return "slot: integer expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.volumes != null && $Object.hasOwnProperty.call(message, "volumes")) {
-                    if (!$Array.isArray(message.volumes))
-                        return "volumes: array expected";
-                    for (let i = 0; i < message.volumes.length; ++i) {
-                        let error = $root.skep.v1.KeptVolume.verify(message.volumes[i], _depth + 1);
-                        if (error)
-                            return "volumes." + error;
-                    }
-                }
-                return null;
-            };
-
-            MigrationPlace.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.MigrationPlace";
-            };
-
             return MigrationPlace;
         })();
 
@@ -4424,10 +3410,6 @@ export const skep = $root.skep = (() => {
             KeptVolume.prototype.target = "";
 
             KeptVolume.prototype.name = "";
-
-            KeptVolume.create = function(properties) {
-                return new KeptVolume(properties);
-            };
 
             KeptVolume.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -4508,28 +3490,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            KeptVolume.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.target != null && $Object.hasOwnProperty.call(message, "target"))
-                    if (!$util.isString(message.target))
-                        return "target: string expected";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                return null;
-            };
-
-            KeptVolume.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.KeptVolume";
-            };
-
             return KeptVolume;
         })();
 
@@ -4555,10 +3515,6 @@ export const skep = $root.skep = (() => {
             Hold.prototype.hasNewPorts = false;
 
             Hold.prototype.settledIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            Hold.create = function(properties) {
-                return new Hold(properties);
-            };
 
             Hold.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -4694,43 +3650,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Hold.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs"))
-                    if (!$util.isInteger(message.sinceMs) && !(message.sinceMs && $util.isInteger(message.sinceMs.low) && $util.isInteger(message.sinceMs.high)))
-                        return "sinceMs: integer|Long expected";
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason"))
-                    if (!$util.isString(message.reason))
-                        return "reason: string expected";
-                if (message.isIdle != null && $Object.hasOwnProperty.call(message, "isIdle"))
-                    if (typeof message.isIdle !== "boolean")
-                        return "isIdle: boolean expected";
-                if (message.expectsUpdates != null && $Object.hasOwnProperty.call(message, "expectsUpdates"))
-                    if (typeof message.expectsUpdates !== "boolean")
-                        return "expectsUpdates: boolean expected";
-                if (message.isStuck != null && $Object.hasOwnProperty.call(message, "isStuck"))
-                    if (typeof message.isStuck !== "boolean")
-                        return "isStuck: boolean expected";
-                if (message.hasNewPorts != null && $Object.hasOwnProperty.call(message, "hasNewPorts"))
-                    if (typeof message.hasNewPorts !== "boolean")
-                        return "hasNewPorts: boolean expected";
-                if (message.settledIndex != null && $Object.hasOwnProperty.call(message, "settledIndex"))
-                    if (!$util.isInteger(message.settledIndex) && !(message.settledIndex && $util.isInteger(message.settledIndex.low) && $util.isInteger(message.settledIndex.high)))
-                        return "settledIndex: integer|Long expected";
-                return null;
-            };
-
-            Hold.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Hold";
-            };
-
             return Hold;
         })();
 
@@ -4750,10 +3669,6 @@ export const skep = $root.skep = (() => {
             Scale.prototype.sinceMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             Scale.prototype.reason = "";
-
-            Scale.create = function(properties) {
-                return new Scale(properties);
-            };
 
             Scale.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -4856,34 +3771,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Scale.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.replicas != null && $Object.hasOwnProperty.call(message, "replicas"))
-                    if (!$util.isInteger(message.replicas) && !(message.replicas && $util.isInteger(message.replicas.low) && $util.isInteger(message.replicas.high)))
-                        return "replicas: integer|Long expected";
-                if (message.isPinned != null && $Object.hasOwnProperty.call(message, "isPinned"))
-                    if (typeof message.isPinned !== "boolean")
-                        return "isPinned: boolean expected";
-                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs"))
-                    if (!$util.isInteger(message.sinceMs) && !(message.sinceMs && $util.isInteger(message.sinceMs.low) && $util.isInteger(message.sinceMs.high)))
-                        return "sinceMs: integer|Long expected";
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason"))
-                    if (!$util.isString(message.reason))
-                        return "reason: string expected";
-                return null;
-            };
-
-            Scale.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Scale";
-            };
-
             return Scale;
         })();
 
@@ -4905,10 +3792,6 @@ export const skep = $root.skep = (() => {
             Rebalance.prototype.message = "";
 
             Rebalance.prototype.chosen = null;
-
-            Rebalance.create = function(properties) {
-                return new Rebalance(properties);
-            };
 
             Rebalance.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5019,39 +3902,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Rebalance.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state"))
-                    if (!$util.isString(message.state))
-                        return "state: string expected";
-                if (message.startedMs != null && $Object.hasOwnProperty.call(message, "startedMs"))
-                    if (!$util.isInteger(message.startedMs) && !(message.startedMs && $util.isInteger(message.startedMs.low) && $util.isInteger(message.startedMs.high)))
-                        return "startedMs: integer|Long expected";
-                if (message.moved != null && $Object.hasOwnProperty.call(message, "moved"))
-                    if (!$util.isInteger(message.moved))
-                        return "moved: integer expected";
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message"))
-                    if (!$util.isString(message.message))
-                        return "message: string expected";
-                if (message.chosen != null && $Object.hasOwnProperty.call(message, "chosen")) {
-                    let error = $root.skep.v1.ChosenMoves.verify(message.chosen, _depth + 1);
-                    if (error)
-                        return "chosen." + error;
-                }
-                return null;
-            };
-
-            Rebalance.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Rebalance";
-            };
-
             return Rebalance;
         })();
 
@@ -5066,10 +3916,6 @@ export const skep = $root.skep = (() => {
             };
 
             ChosenMoves.prototype.moves = $util.emptyArray;
-
-            ChosenMoves.create = function(properties) {
-                return new ChosenMoves(properties);
-            };
 
             ChosenMoves.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5139,31 +3985,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ChosenMoves.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.moves != null && $Object.hasOwnProperty.call(message, "moves")) {
-                    if (!$Array.isArray(message.moves))
-                        return "moves: array expected";
-                    for (let i = 0; i < message.moves.length; ++i) {
-                        let error = $root.skep.v1.ChosenMove.verify(message.moves[i], _depth + 1);
-                        if (error)
-                            return "moves." + error;
-                    }
-                }
-                return null;
-            };
-
-            ChosenMoves.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ChosenMoves";
-            };
-
             return ChosenMoves;
         })();
 
@@ -5179,10 +4000,6 @@ export const skep = $root.skep = (() => {
             ChosenMove.prototype.taskId = "";
 
             ChosenMove.prototype.nodeId = "";
-
-            ChosenMove.create = function(properties) {
-                return new ChosenMove(properties);
-            };
 
             ChosenMove.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5263,28 +4080,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ChosenMove.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId"))
-                    if (!$util.isString(message.taskId))
-                        return "taskId: string expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                return null;
-            };
-
-            ChosenMove.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ChosenMove";
-            };
-
             return ChosenMove;
         })();
 
@@ -5300,10 +4095,6 @@ export const skep = $root.skep = (() => {
             Canary.prototype.phase = "";
 
             Canary.prototype.healthySinceMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            Canary.create = function(properties) {
-                return new Canary(properties);
-            };
 
             Canary.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5384,28 +4175,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Canary.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.phase != null && $Object.hasOwnProperty.call(message, "phase"))
-                    if (!$util.isString(message.phase))
-                        return "phase: string expected";
-                if (message.healthySinceMs != null && $Object.hasOwnProperty.call(message, "healthySinceMs"))
-                    if (!$util.isInteger(message.healthySinceMs) && !(message.healthySinceMs && $util.isInteger(message.healthySinceMs.low) && $util.isInteger(message.healthySinceMs.high)))
-                        return "healthySinceMs: integer|Long expected";
-                return null;
-            };
-
-            Canary.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Canary";
-            };
-
             return Canary;
         })();
 
@@ -5431,10 +4200,6 @@ export const skep = $root.skep = (() => {
             SpecRevision.prototype.cause = "";
 
             SpecRevision.prototype.client = "";
-
-            SpecRevision.create = function(properties) {
-                return new SpecRevision(properties);
-            };
 
             SpecRevision.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5567,45 +4332,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            SpecRevision.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.serviceId != null && $Object.hasOwnProperty.call(message, "serviceId"))
-                    if (!$util.isString(message.serviceId))
-                        return "serviceId: string expected";
-                if (message.specVersion != null && $Object.hasOwnProperty.call(message, "specVersion"))
-                    if (!$util.isInteger(message.specVersion) && !(message.specVersion && $util.isInteger(message.specVersion.low) && $util.isInteger(message.specVersion.high)))
-                        return "specVersion: integer|Long expected";
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                if (message.cause != null && $Object.hasOwnProperty.call(message, "cause"))
-                    if (!$util.isString(message.cause))
-                        return "cause: string expected";
-                if (message.client != null && $Object.hasOwnProperty.call(message, "client"))
-                    if (!$util.isString(message.client))
-                        return "client: string expected";
-                return null;
-            };
-
-            SpecRevision.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.SpecRevision";
-            };
-
             return SpecRevision;
         })();
 
@@ -5623,10 +4349,6 @@ export const skep = $root.skep = (() => {
             ContainerStatus.prototype.pid = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             ContainerStatus.prototype.exitCode = 0;
-
-            ContainerStatus.create = function(properties) {
-                return new ContainerStatus(properties);
-            };
 
             ContainerStatus.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5718,31 +4440,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ContainerStatus.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.containerId != null && $Object.hasOwnProperty.call(message, "containerId"))
-                    if (!$util.isString(message.containerId))
-                        return "containerId: string expected";
-                if (message.pid != null && $Object.hasOwnProperty.call(message, "pid"))
-                    if (!$util.isInteger(message.pid) && !(message.pid && $util.isInteger(message.pid.low) && $util.isInteger(message.pid.high)))
-                        return "pid: integer|Long expected";
-                if (message.exitCode != null && $Object.hasOwnProperty.call(message, "exitCode"))
-                    if (!$util.isInteger(message.exitCode))
-                        return "exitCode: integer expected";
-                return null;
-            };
-
-            ContainerStatus.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ContainerStatus";
-            };
-
             return ContainerStatus;
         })();
 
@@ -5772,10 +4469,6 @@ export const skep = $root.skep = (() => {
             TaskStatus.prototype.withdrawn = false;
 
             TaskStatus.prototype.volumes = $util.emptyArray;
-
-            TaskStatus.create = function(properties) {
-                return new TaskStatus(properties);
-            };
 
             TaskStatus.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5919,60 +4612,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            TaskStatus.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state"))
-                    if (!$util.isInteger(message.state))
-                        return "state: integer expected";
-                if (message.timestampMs != null && $Object.hasOwnProperty.call(message, "timestampMs"))
-                    if (!$util.isInteger(message.timestampMs) && !(message.timestampMs && $util.isInteger(message.timestampMs.low) && $util.isInteger(message.timestampMs.high)))
-                        return "timestampMs: integer|Long expected";
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message"))
-                    if (!$util.isString(message.message))
-                        return "message: string expected";
-                if (message.err != null && $Object.hasOwnProperty.call(message, "err"))
-                    if (!$util.isString(message.err))
-                        return "err: string expected";
-                if (message.container != null && $Object.hasOwnProperty.call(message, "container")) {
-                    let error = $root.skep.v1.ContainerStatus.verify(message.container, _depth + 1);
-                    if (error)
-                        return "container." + error;
-                }
-                if (message.ports != null && $Object.hasOwnProperty.call(message, "ports")) {
-                    if (!$Array.isArray(message.ports))
-                        return "ports: array expected";
-                    for (let i = 0; i < message.ports.length; ++i) {
-                        let error = $root.skep.v1.PortConfig.verify(message.ports[i], _depth + 1);
-                        if (error)
-                            return "ports." + error;
-                    }
-                }
-                if (message.withdrawn != null && $Object.hasOwnProperty.call(message, "withdrawn"))
-                    if (typeof message.withdrawn !== "boolean")
-                        return "withdrawn: boolean expected";
-                if (message.volumes != null && $Object.hasOwnProperty.call(message, "volumes")) {
-                    if (!$Array.isArray(message.volumes))
-                        return "volumes: array expected";
-                    for (let i = 0; i < message.volumes.length; ++i) {
-                        let error = $root.skep.v1.FoundVolume.verify(message.volumes[i], _depth + 1);
-                        if (error)
-                            return "volumes." + error;
-                    }
-                }
-                return null;
-            };
-
-            TaskStatus.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.TaskStatus";
-            };
-
             return TaskStatus;
         })();
 
@@ -5994,10 +4633,6 @@ export const skep = $root.skep = (() => {
             VolumeCheck.prototype.oneWriter = false;
 
             VolumeCheck.prototype.advice = "";
-
-            VolumeCheck.create = function(properties) {
-                return new VolumeCheck(properties);
-            };
 
             VolumeCheck.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -6111,37 +4746,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            VolumeCheck.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.mustExist != null && $Object.hasOwnProperty.call(message, "mustExist"))
-                    if (typeof message.mustExist !== "boolean")
-                        return "mustExist: boolean expected";
-                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
-                    if (!$util.isString(message.identity))
-                        return "identity: string expected";
-                if (message.oneWriter != null && $Object.hasOwnProperty.call(message, "oneWriter"))
-                    if (typeof message.oneWriter !== "boolean")
-                        return "oneWriter: boolean expected";
-                if (message.advice != null && $Object.hasOwnProperty.call(message, "advice"))
-                    if (!$util.isString(message.advice))
-                        return "advice: string expected";
-                return null;
-            };
-
-            VolumeCheck.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.VolumeCheck";
-            };
-
             return VolumeCheck;
         })();
 
@@ -6161,10 +4765,6 @@ export const skep = $root.skep = (() => {
             FoundVolume.prototype.isNew = false;
 
             FoundVolume.prototype.isBound = false;
-
-            FoundVolume.create = function(properties) {
-                return new FoundVolume(properties);
-            };
 
             FoundVolume.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -6267,34 +4867,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            FoundVolume.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
-                    if (!$util.isString(message.identity))
-                        return "identity: string expected";
-                if (message.isNew != null && $Object.hasOwnProperty.call(message, "isNew"))
-                    if (typeof message.isNew !== "boolean")
-                        return "isNew: boolean expected";
-                if (message.isBound != null && $Object.hasOwnProperty.call(message, "isBound"))
-                    if (typeof message.isBound !== "boolean")
-                        return "isBound: boolean expected";
-                return null;
-            };
-
-            FoundVolume.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.FoundVolume";
-            };
-
             return FoundVolume;
         })();
 
@@ -6314,10 +4886,6 @@ export const skep = $root.skep = (() => {
             NetworkAttachment.prototype.addresses = $util.emptyArray;
 
             NetworkAttachment.prototype.aliases = $util.emptyArray;
-
-            NetworkAttachment.create = function(properties) {
-                return new NetworkAttachment(properties);
-            };
 
             NetworkAttachment.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -6409,39 +4977,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            NetworkAttachment.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.networkId != null && $Object.hasOwnProperty.call(message, "networkId"))
-                    if (!$util.isString(message.networkId))
-                        return "networkId: string expected";
-                if (message.addresses != null && $Object.hasOwnProperty.call(message, "addresses")) {
-                    if (!$Array.isArray(message.addresses))
-                        return "addresses: array expected";
-                    for (let i = 0; i < message.addresses.length; ++i)
-                        if (!$util.isString(message.addresses[i]))
-                            return "addresses: string[] expected";
-                }
-                if (message.aliases != null && $Object.hasOwnProperty.call(message, "aliases")) {
-                    if (!$Array.isArray(message.aliases))
-                        return "aliases: array expected";
-                    for (let i = 0; i < message.aliases.length; ++i)
-                        if (!$util.isString(message.aliases[i]))
-                            return "aliases: string[] expected";
-                }
-                return null;
-            };
-
-            NetworkAttachment.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.NetworkAttachment";
-            };
-
             return NetworkAttachment;
         })();
 
@@ -6498,10 +5033,6 @@ export const skep = $root.skep = (() => {
             Task.prototype.volumes = $util.emptyArray;
 
             Task.prototype.runsAgain = false;
-
-            Task.create = function(properties) {
-                return new Task(properties);
-            };
 
             Task.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -6779,114 +5310,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Task.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.serviceId != null && $Object.hasOwnProperty.call(message, "serviceId"))
-                    if (!$util.isString(message.serviceId))
-                        return "serviceId: string expected";
-                if (message.serviceName != null && $Object.hasOwnProperty.call(message, "serviceName"))
-                    if (!$util.isString(message.serviceName))
-                        return "serviceName: string expected";
-                if (message.slot != null && $Object.hasOwnProperty.call(message, "slot"))
-                    if (!$util.isInteger(message.slot))
-                        return "slot: integer expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.specVersion != null && $Object.hasOwnProperty.call(message, "specVersion"))
-                    if (!$util.isInteger(message.specVersion) && !(message.specVersion && $util.isInteger(message.specVersion.low) && $util.isInteger(message.specVersion.high)))
-                        return "specVersion: integer|Long expected";
-                if (message.desiredState != null && $Object.hasOwnProperty.call(message, "desiredState"))
-                    if (!$util.isInteger(message.desiredState))
-                        return "desiredState: integer expected";
-                if (message.status != null && $Object.hasOwnProperty.call(message, "status")) {
-                    let error = $root.skep.v1.TaskStatus.verify(message.status, _depth + 1);
-                    if (error)
-                        return "status." + error;
-                }
-                if (message.networks != null && $Object.hasOwnProperty.call(message, "networks")) {
-                    if (!$Array.isArray(message.networks))
-                        return "networks: array expected";
-                    for (let i = 0; i < message.networks.length; ++i) {
-                        let error = $root.skep.v1.NetworkAttachment.verify(message.networks[i], _depth + 1);
-                        if (error)
-                            return "networks." + error;
-                    }
-                }
-                if (message.endpointPorts != null && $Object.hasOwnProperty.call(message, "endpointPorts")) {
-                    if (!$Array.isArray(message.endpointPorts))
-                        return "endpointPorts: array expected";
-                    for (let i = 0; i < message.endpointPorts.length; ++i) {
-                        let error = $root.skep.v1.PortConfig.verify(message.endpointPorts[i], _depth + 1);
-                        if (error)
-                            return "endpointPorts." + error;
-                    }
-                }
-                if (message.assignedGeneric != null && $Object.hasOwnProperty.call(message, "assignedGeneric")) {
-                    if (!$Array.isArray(message.assignedGeneric))
-                        return "assignedGeneric: array expected";
-                    for (let i = 0; i < message.assignedGeneric.length; ++i) {
-                        let error = $root.skep.v1.GenericResource.verify(message.assignedGeneric[i], _depth + 1);
-                        if (error)
-                            return "assignedGeneric." + error;
-                    }
-                }
-                if (message.jobIteration != null && $Object.hasOwnProperty.call(message, "jobIteration"))
-                    if (!$util.isInteger(message.jobIteration) && !(message.jobIteration && $util.isInteger(message.jobIteration.low) && $util.isInteger(message.jobIteration.high)))
-                        return "jobIteration: integer|Long expected";
-                if (message.hasJobIteration != null && $Object.hasOwnProperty.call(message, "hasJobIteration"))
-                    if (typeof message.hasJobIteration !== "boolean")
-                        return "hasJobIteration: boolean expected";
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                if (message.startAfterMs != null && $Object.hasOwnProperty.call(message, "startAfterMs"))
-                    if (!$util.isInteger(message.startAfterMs) && !(message.startAfterMs && $util.isInteger(message.startAfterMs.low) && $util.isInteger(message.startAfterMs.high)))
-                        return "startAfterMs: integer|Long expected";
-                if (message.replaces != null && $Object.hasOwnProperty.call(message, "replaces"))
-                    if (!$util.isString(message.replaces))
-                        return "replaces: string expected";
-                if (message.milestonesMs != null && $Object.hasOwnProperty.call(message, "milestonesMs")) {
-                    if (!$Array.isArray(message.milestonesMs))
-                        return "milestonesMs: array expected";
-                    for (let i = 0; i < message.milestonesMs.length; ++i)
-                        if (!$util.isInteger(message.milestonesMs[i]) && !(message.milestonesMs[i] && $util.isInteger(message.milestonesMs[i].low) && $util.isInteger(message.milestonesMs[i].high)))
-                            return "milestonesMs: integer|Long[] expected";
-                }
-                if (message.volumes != null && $Object.hasOwnProperty.call(message, "volumes")) {
-                    if (!$Array.isArray(message.volumes))
-                        return "volumes: array expected";
-                    for (let i = 0; i < message.volumes.length; ++i) {
-                        let error = $root.skep.v1.VolumeCheck.verify(message.volumes[i], _depth + 1);
-                        if (error)
-                            return "volumes." + error;
-                    }
-                }
-                if (message.runsAgain != null && $Object.hasOwnProperty.call(message, "runsAgain"))
-                    if (typeof message.runsAgain !== "boolean")
-                        return "runsAgain: boolean expected";
-                return null;
-            };
-
-            Task.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Task";
-            };
-
             return Task;
         })();
 
@@ -6912,10 +5335,6 @@ export const skep = $root.skep = (() => {
             Network.prototype.pendingDelete = false;
 
             Network.prototype.owner = "";
-
-            Network.create = function(properties) {
-                return new Network(properties);
-            };
 
             Network.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7048,45 +5467,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Network.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                if (message.driverStateJson != null && $Object.hasOwnProperty.call(message, "driverStateJson"))
-                    if (!(message.driverStateJson && typeof message.driverStateJson.length === "number" || $util.isString(message.driverStateJson)))
-                        return "driverStateJson: buffer expected";
-                if (message.ipamJson != null && $Object.hasOwnProperty.call(message, "ipamJson"))
-                    if (!(message.ipamJson && typeof message.ipamJson.length === "number" || $util.isString(message.ipamJson)))
-                        return "ipamJson: buffer expected";
-                if (message.pendingDelete != null && $Object.hasOwnProperty.call(message, "pendingDelete"))
-                    if (typeof message.pendingDelete !== "boolean")
-                        return "pendingDelete: boolean expected";
-                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner"))
-                    if (!$util.isString(message.owner))
-                        return "owner: string expected";
-                return null;
-            };
-
-            Network.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Network";
-            };
-
             return Network;
         })();
 
@@ -7114,10 +5494,6 @@ export const skep = $root.skep = (() => {
             Secret.prototype.version = 0;
 
             Secret.prototype.owner = "";
-
-            Secret.create = function(properties) {
-                return new Secret(properties);
-            };
 
             Secret.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7261,48 +5637,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Secret.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data"))
-                    if (!(message.data && typeof message.data.length === "number" || $util.isString(message.data)))
-                        return "data: buffer expected";
-                if (message.replacedBy != null && $Object.hasOwnProperty.call(message, "replacedBy"))
-                    if (!$util.isString(message.replacedBy))
-                        return "replacedBy: string expected";
-                if (message.rolloutAtMs != null && $Object.hasOwnProperty.call(message, "rolloutAtMs"))
-                    if (!$util.isInteger(message.rolloutAtMs) && !(message.rolloutAtMs && $util.isInteger(message.rolloutAtMs.low) && $util.isInteger(message.rolloutAtMs.high)))
-                        return "rolloutAtMs: integer|Long expected";
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
-                    if (!$util.isInteger(message.version))
-                        return "version: integer expected";
-                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner"))
-                    if (!$util.isString(message.owner))
-                        return "owner: string expected";
-                return null;
-            };
-
-            Secret.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Secret";
-            };
-
             return Secret;
         })();
 
@@ -7330,10 +5664,6 @@ export const skep = $root.skep = (() => {
             Config.prototype.version = 0;
 
             Config.prototype.owner = "";
-
-            Config.create = function(properties) {
-                return new Config(properties);
-            };
 
             Config.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7477,48 +5807,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Config.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data"))
-                    if (!(message.data && typeof message.data.length === "number" || $util.isString(message.data)))
-                        return "data: buffer expected";
-                if (message.replacedBy != null && $Object.hasOwnProperty.call(message, "replacedBy"))
-                    if (!$util.isString(message.replacedBy))
-                        return "replacedBy: string expected";
-                if (message.rolloutAtMs != null && $Object.hasOwnProperty.call(message, "rolloutAtMs"))
-                    if (!$util.isInteger(message.rolloutAtMs) && !(message.rolloutAtMs && $util.isInteger(message.rolloutAtMs.low) && $util.isInteger(message.rolloutAtMs.high)))
-                        return "rolloutAtMs: integer|Long expected";
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
-                    if (!$util.isInteger(message.version))
-                        return "version: integer expected";
-                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner"))
-                    if (!$util.isString(message.owner))
-                        return "owner: string expected";
-                return null;
-            };
-
-            Config.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Config";
-            };
-
             return Config;
         })();
 
@@ -7538,10 +5826,6 @@ export const skep = $root.skep = (() => {
             Volume.prototype.specJson = $util.newBuffer([]);
 
             Volume.prototype.stateJson = $util.newBuffer([]);
-
-            Volume.create = function(properties) {
-                return new Volume(properties);
-            };
 
             Volume.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7641,36 +5925,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Volume.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                if (message.stateJson != null && $Object.hasOwnProperty.call(message, "stateJson"))
-                    if (!(message.stateJson && typeof message.stateJson.length === "number" || $util.isString(message.stateJson)))
-                        return "stateJson: buffer expected";
-                return null;
-            };
-
-            Volume.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Volume";
-            };
-
             return Volume;
         })();
 
@@ -7710,10 +5964,6 @@ export const skep = $root.skep = (() => {
             VolumeHome.prototype.isRestored = false;
 
             VolumeHome.prototype.isBound = false;
-
-            VolumeHome.create = function(properties) {
-                return new VolumeHome(properties);
-            };
 
             VolumeHome.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7920,68 +6170,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            VolumeHome.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname"))
-                    if (!$util.isString(message.hostname))
-                        return "hostname: string expected";
-                if (message.engine != null && $Object.hasOwnProperty.call(message, "engine"))
-                    if (!$util.isString(message.engine))
-                        return "engine: string expected";
-                if (message.used != null && $Object.hasOwnProperty.call(message, "used"))
-                    if (typeof message.used !== "boolean")
-                        return "used: boolean expected";
-                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
-                    if (!$util.isString(message.identity))
-                        return "identity: string expected";
-                if (message.fault != null && $Object.hasOwnProperty.call(message, "fault"))
-                    if (!$util.isString(message.fault))
-                        return "fault: string expected";
-                if (message.warning != null && $Object.hasOwnProperty.call(message, "warning"))
-                    if (!$util.isString(message.warning))
-                        return "warning: string expected";
-                if (message.former != null && $Object.hasOwnProperty.call(message, "former")) {
-                    let error = $root.skep.v1.VolumePlace.verify(message.former, _depth + 1);
-                    if (error)
-                        return "former." + error;
-                }
-                if (message.staysBecause != null && $Object.hasOwnProperty.call(message, "staysBecause"))
-                    if (!$util.isString(message.staysBecause))
-                        return "staysBecause: string expected";
-                if (message.series != null && $Object.hasOwnProperty.call(message, "series"))
-                    if (!$util.isString(message.series))
-                        return "series: string expected";
-                if (message.isRestored != null && $Object.hasOwnProperty.call(message, "isRestored"))
-                    if (typeof message.isRestored !== "boolean")
-                        return "isRestored: boolean expected";
-                if (message.isBound != null && $Object.hasOwnProperty.call(message, "isBound"))
-                    if (typeof message.isBound !== "boolean")
-                        return "isBound: boolean expected";
-                return null;
-            };
-
-            VolumeHome.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.VolumeHome";
-            };
-
             return VolumeHome;
         })();
 
@@ -8003,10 +6191,6 @@ export const skep = $root.skep = (() => {
             VolumePlace.prototype.identity = "";
 
             VolumePlace.prototype.isBound = false;
-
-            VolumePlace.create = function(properties) {
-                return new VolumePlace(properties);
-            };
 
             VolumePlace.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -8120,37 +6304,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            VolumePlace.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname"))
-                    if (!$util.isString(message.hostname))
-                        return "hostname: string expected";
-                if (message.engine != null && $Object.hasOwnProperty.call(message, "engine"))
-                    if (!$util.isString(message.engine))
-                        return "engine: string expected";
-                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
-                    if (!$util.isString(message.identity))
-                        return "identity: string expected";
-                if (message.isBound != null && $Object.hasOwnProperty.call(message, "isBound"))
-                    if (typeof message.isBound !== "boolean")
-                        return "isBound: boolean expected";
-                return null;
-            };
-
-            VolumePlace.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.VolumePlace";
-            };
-
             return VolumePlace;
         })();
 
@@ -8200,10 +6353,6 @@ export const skep = $root.skep = (() => {
             VolumeCopy.prototype.fate = "";
 
             VolumeCopy.prototype.swarmService = "";
-
-            VolumeCopy.create = function(properties) {
-                return new VolumeCopy(properties);
-            };
 
             VolumeCopy.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -8462,85 +6611,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            VolumeCopy.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.volume != null && $Object.hasOwnProperty.call(message, "volume"))
-                    if (!$util.isString(message.volume))
-                        return "volume: string expected";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.role != null && $Object.hasOwnProperty.call(message, "role"))
-                    if (!$util.isString(message.role))
-                        return "role: string expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname"))
-                    if (!$util.isString(message.hostname))
-                        return "hostname: string expected";
-                if (message.engine != null && $Object.hasOwnProperty.call(message, "engine"))
-                    if (!$util.isString(message.engine))
-                        return "engine: string expected";
-                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
-                    if (!$util.isString(message.identity))
-                        return "identity: string expected";
-                if (message.transferId != null && $Object.hasOwnProperty.call(message, "transferId"))
-                    if (!$util.isString(message.transferId))
-                        return "transferId: string expected";
-                if (message.holder != null && $Object.hasOwnProperty.call(message, "holder")) {
-                    let error = $root.skep.v1.CopyHolder.verify(message.holder, _depth + 1);
-                    if (error)
-                        return "holder." + error;
-                }
-                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
-                    if (!$util.isString(message.snapshot))
-                        return "snapshot: string expected";
-                if (message.copiedMs != null && $Object.hasOwnProperty.call(message, "copiedMs"))
-                    if (!$util.isInteger(message.copiedMs) && !(message.copiedMs && $util.isInteger(message.copiedMs.low) && $util.isInteger(message.copiedMs.high)))
-                        return "copiedMs: integer|Long expected";
-                if (message.size != null && $Object.hasOwnProperty.call(message, "size")) {
-                    let error = $root.skep.v1.CopySize.verify(message.size, _depth + 1);
-                    if (error)
-                        return "size." + error;
-                }
-                if (message.isTorn != null && $Object.hasOwnProperty.call(message, "isTorn"))
-                    if (typeof message.isTorn !== "boolean")
-                        return "isTorn: boolean expected";
-                if (message.isDisputed != null && $Object.hasOwnProperty.call(message, "isDisputed"))
-                    if (typeof message.isDisputed !== "boolean")
-                        return "isDisputed: boolean expected";
-                if (message.isInUse != null && $Object.hasOwnProperty.call(message, "isInUse"))
-                    if (typeof message.isInUse !== "boolean")
-                        return "isInUse: boolean expected";
-                if (message.fate != null && $Object.hasOwnProperty.call(message, "fate"))
-                    if (!$util.isString(message.fate))
-                        return "fate: string expected";
-                if (message.swarmService != null && $Object.hasOwnProperty.call(message, "swarmService"))
-                    if (!$util.isString(message.swarmService))
-                        return "swarmService: string expected";
-                return null;
-            };
-
-            VolumeCopy.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.VolumeCopy";
-            };
-
             return VolumeCopy;
         })();
 
@@ -8558,10 +6628,6 @@ export const skep = $root.skep = (() => {
             CopyHolder.prototype.identity = "";
 
             CopyHolder.prototype.usedSinceMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            CopyHolder.create = function(properties) {
-                return new CopyHolder(properties);
-            };
 
             CopyHolder.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -8653,31 +6719,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            CopyHolder.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
-                    if (!$util.isString(message.identity))
-                        return "identity: string expected";
-                if (message.usedSinceMs != null && $Object.hasOwnProperty.call(message, "usedSinceMs"))
-                    if (!$util.isInteger(message.usedSinceMs) && !(message.usedSinceMs && $util.isInteger(message.usedSinceMs.low) && $util.isInteger(message.usedSinceMs.high)))
-                        return "usedSinceMs: integer|Long expected";
-                return null;
-            };
-
-            CopyHolder.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.CopyHolder";
-            };
-
             return CopyHolder;
         })();
 
@@ -8695,10 +6736,6 @@ export const skep = $root.skep = (() => {
             CopySize.prototype.files = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             CopySize.prototype.lastWriteMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            CopySize.create = function(properties) {
-                return new CopySize(properties);
-            };
 
             CopySize.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -8790,31 +6827,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            CopySize.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes"))
-                    if (!$util.isInteger(message.bytes) && !(message.bytes && $util.isInteger(message.bytes.low) && $util.isInteger(message.bytes.high)))
-                        return "bytes: integer|Long expected";
-                if (message.files != null && $Object.hasOwnProperty.call(message, "files"))
-                    if (!$util.isInteger(message.files) && !(message.files && $util.isInteger(message.files.low) && $util.isInteger(message.files.high)))
-                        return "files: integer|Long expected";
-                if (message.lastWriteMs != null && $Object.hasOwnProperty.call(message, "lastWriteMs"))
-                    if (!$util.isInteger(message.lastWriteMs) && !(message.lastWriteMs && $util.isInteger(message.lastWriteMs.low) && $util.isInteger(message.lastWriteMs.high)))
-                        return "lastWriteMs: integer|Long expected";
-                return null;
-            };
-
-            CopySize.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.CopySize";
-            };
-
             return CopySize;
         })();
 
@@ -8865,10 +6877,6 @@ export const skep = $root.skep = (() => {
             VolumeMove.prototype.isCancelled = false;
 
             VolumeMove.prototype.hasRecordedCopies = false;
-
-            VolumeMove.create = function(properties) {
-                return new VolumeMove(properties);
-            };
 
             VolumeMove.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -9133,87 +7141,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            VolumeMove.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.volumes != null && $Object.hasOwnProperty.call(message, "volumes")) {
-                    if (!$Array.isArray(message.volumes))
-                        return "volumes: array expected";
-                    for (let i = 0; i < message.volumes.length; ++i) {
-                        let error = $root.skep.v1.MovedVolume.verify(message.volumes[i], _depth + 1);
-                        if (error)
-                            return "volumes." + error;
-                    }
-                }
-                if (message.sourceId != null && $Object.hasOwnProperty.call(message, "sourceId"))
-                    if (!$util.isString(message.sourceId))
-                        return "sourceId: string expected";
-                if (message.sourceHostname != null && $Object.hasOwnProperty.call(message, "sourceHostname"))
-                    if (!$util.isString(message.sourceHostname))
-                        return "sourceHostname: string expected";
-                if (message.targetId != null && $Object.hasOwnProperty.call(message, "targetId"))
-                    if (!$util.isString(message.targetId))
-                        return "targetId: string expected";
-                if (message.targetHostname != null && $Object.hasOwnProperty.call(message, "targetHostname"))
-                    if (!$util.isString(message.targetHostname))
-                        return "targetHostname: string expected";
-                if (message.cause != null && $Object.hasOwnProperty.call(message, "cause"))
-                    if (!$util.isString(message.cause))
-                        return "cause: string expected";
-                if (message.step != null && $Object.hasOwnProperty.call(message, "step"))
-                    if (!$util.isString(message.step))
-                        return "step: string expected";
-                if (message.stepSinceMs != null && $Object.hasOwnProperty.call(message, "stepSinceMs"))
-                    if (!$util.isInteger(message.stepSinceMs) && !(message.stepSinceMs && $util.isInteger(message.stepSinceMs.low) && $util.isInteger(message.stepSinceMs.high)))
-                        return "stepSinceMs: integer|Long expected";
-                if (message.pass != null && $Object.hasOwnProperty.call(message, "pass"))
-                    if (!$util.isInteger(message.pass))
-                        return "pass: integer expected";
-                if (message.isDryRun != null && $Object.hasOwnProperty.call(message, "isDryRun"))
-                    if (typeof message.isDryRun !== "boolean")
-                        return "isDryRun: boolean expected";
-                if (message.error != null && $Object.hasOwnProperty.call(message, "error"))
-                    if (!$util.isString(message.error))
-                        return "error: string expected";
-                if (message.stoppedMs != null && $Object.hasOwnProperty.call(message, "stoppedMs"))
-                    if (!$util.isInteger(message.stoppedMs) && !(message.stoppedMs && $util.isInteger(message.stoppedMs.low) && $util.isInteger(message.stoppedMs.high)))
-                        return "stoppedMs: integer|Long expected";
-                if (message.startedMs != null && $Object.hasOwnProperty.call(message, "startedMs"))
-                    if (!$util.isInteger(message.startedMs) && !(message.startedMs && $util.isInteger(message.startedMs.low) && $util.isInteger(message.startedMs.high)))
-                        return "startedMs: integer|Long expected";
-                if (message.releasedMs != null && $Object.hasOwnProperty.call(message, "releasedMs"))
-                    if (!$util.isInteger(message.releasedMs) && !(message.releasedMs && $util.isInteger(message.releasedMs.low) && $util.isInteger(message.releasedMs.high)))
-                        return "releasedMs: integer|Long expected";
-                if (message.isSourceLost != null && $Object.hasOwnProperty.call(message, "isSourceLost"))
-                    if (typeof message.isSourceLost !== "boolean")
-                        return "isSourceLost: boolean expected";
-                if (message.isCancelled != null && $Object.hasOwnProperty.call(message, "isCancelled"))
-                    if (typeof message.isCancelled !== "boolean")
-                        return "isCancelled: boolean expected";
-                if (message.hasRecordedCopies != null && $Object.hasOwnProperty.call(message, "hasRecordedCopies"))
-                    if (typeof message.hasRecordedCopies !== "boolean")
-                        return "hasRecordedCopies: boolean expected";
-                return null;
-            };
-
-            VolumeMove.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.VolumeMove";
-            };
-
             return VolumeMove;
         })();
 
@@ -9248,10 +7175,6 @@ export const skep = $root.skep = (() => {
                 get: $util.oneOfGetter($oneOfFields = ["oldCopy"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
-
-            MovedVolume.create = function(properties) {
-                return new MovedVolume(properties);
-            };
 
             MovedVolume.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -9379,50 +7302,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            MovedVolume.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                let properties = {};
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
-                    if (!$util.isString(message.identity))
-                        return "identity: string expected";
-                if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes"))
-                    if (!$util.isInteger(message.bytes) && !(message.bytes && $util.isInteger(message.bytes.low) && $util.isInteger(message.bytes.high)))
-                        return "bytes: integer|Long expected";
-                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot")) {
-                    let error = $root.skep.v1.MoveSnapshot.verify(message.snapshot, _depth + 1);
-                    if (error)
-                        return "snapshot." + error;
-                }
-                if (message.oldCopy != null && $Object.hasOwnProperty.call(message, "oldCopy")) {
-                    properties._oldCopy = 1;
-                    if (!$util.isString(message.oldCopy))
-                        return "oldCopy: string expected";
-                }
-                if (message.copy != null && $Object.hasOwnProperty.call(message, "copy")) {
-                    let error = $root.skep.v1.ChosenCopy.verify(message.copy, _depth + 1);
-                    if (error)
-                        return "copy." + error;
-                }
-                if (message.newIdentity != null && $Object.hasOwnProperty.call(message, "newIdentity"))
-                    if (!$util.isString(message.newIdentity))
-                        return "newIdentity: string expected";
-                return null;
-            };
-
-            MovedVolume.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.MovedVolume";
-            };
-
             return MovedVolume;
         })();
 
@@ -9438,10 +7317,6 @@ export const skep = $root.skep = (() => {
             ChosenCopy.prototype.name = "";
 
             ChosenCopy.prototype.identity = "";
-
-            ChosenCopy.create = function(properties) {
-                return new ChosenCopy(properties);
-            };
 
             ChosenCopy.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -9522,28 +7397,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ChosenCopy.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity"))
-                    if (!$util.isString(message.identity))
-                        return "identity: string expected";
-                return null;
-            };
-
-            ChosenCopy.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ChosenCopy";
-            };
-
             return ChosenCopy;
         })();
 
@@ -9563,10 +7416,6 @@ export const skep = $root.skep = (() => {
             MoveSnapshot.prototype.secrets = null;
 
             MoveSnapshot.prototype.bytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            MoveSnapshot.create = function(properties) {
-                return new MoveSnapshot(properties);
-            };
 
             MoveSnapshot.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -9666,36 +7515,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            MoveSnapshot.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.takenMs != null && $Object.hasOwnProperty.call(message, "takenMs"))
-                    if (!$util.isInteger(message.takenMs) && !(message.takenMs && $util.isInteger(message.takenMs.low) && $util.isInteger(message.takenMs.high)))
-                        return "takenMs: integer|Long expected";
-                if (message.secrets != null && $Object.hasOwnProperty.call(message, "secrets")) {
-                    let error = $root.skep.v1.BackupSecrets.verify(message.secrets, _depth + 1);
-                    if (error)
-                        return "secrets." + error;
-                }
-                if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes"))
-                    if (!$util.isInteger(message.bytes) && !(message.bytes && $util.isInteger(message.bytes.low) && $util.isInteger(message.bytes.high)))
-                        return "bytes: integer|Long expected";
-                return null;
-            };
-
-            MoveSnapshot.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.MoveSnapshot";
-            };
-
             return MoveSnapshot;
         })();
 
@@ -9719,10 +7538,6 @@ export const skep = $root.skep = (() => {
             BackupSecrets.prototype.knownHosts = "";
 
             BackupSecrets.prototype.ca = "";
-
-            BackupSecrets.create = function(properties) {
-                return new BackupSecrets(properties);
-            };
 
             BackupSecrets.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -9847,40 +7662,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            BackupSecrets.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.repository != null && $Object.hasOwnProperty.call(message, "repository"))
-                    if (!$util.isString(message.repository))
-                        return "repository: string expected";
-                if (message.password != null && $Object.hasOwnProperty.call(message, "password"))
-                    if (!$util.isString(message.password))
-                        return "password: string expected";
-                if (message.credentials != null && $Object.hasOwnProperty.call(message, "credentials"))
-                    if (!$util.isString(message.credentials))
-                        return "credentials: string expected";
-                if (message.sshKey != null && $Object.hasOwnProperty.call(message, "sshKey"))
-                    if (!$util.isString(message.sshKey))
-                        return "sshKey: string expected";
-                if (message.knownHosts != null && $Object.hasOwnProperty.call(message, "knownHosts"))
-                    if (!$util.isString(message.knownHosts))
-                        return "knownHosts: string expected";
-                if (message.ca != null && $Object.hasOwnProperty.call(message, "ca"))
-                    if (!$util.isString(message.ca))
-                        return "ca: string expected";
-                return null;
-            };
-
-            BackupSecrets.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.BackupSecrets";
-            };
-
             return BackupSecrets;
         })();
 
@@ -9898,10 +7679,6 @@ export const skep = $root.skep = (() => {
             LastingVolume.prototype.meta = null;
 
             LastingVolume.prototype.name = "";
-
-            LastingVolume.create = function(properties) {
-                return new LastingVolume(properties);
-            };
 
             LastingVolume.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -9990,33 +7767,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            LastingVolume.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                return null;
-            };
-
-            LastingVolume.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.LastingVolume";
-            };
-
             return LastingVolume;
         })();
 
@@ -10052,10 +7802,6 @@ export const skep = $root.skep = (() => {
             VolumeBackup.prototype.acceptedSnapshot = "";
 
             VolumeBackup.prototype.listed = null;
-
-            VolumeBackup.create = function(properties) {
-                return new VolumeBackup(properties);
-            };
 
             VolumeBackup.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -10225,72 +7971,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            VolumeBackup.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.schedule != null && $Object.hasOwnProperty.call(message, "schedule"))
-                    if (!$util.isString(message.schedule))
-                        return "schedule: string expected";
-                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs"))
-                    if (!$util.isInteger(message.sinceMs) && !(message.sinceMs && $util.isInteger(message.sinceMs.low) && $util.isInteger(message.sinceMs.high)))
-                        return "sinceMs: integer|Long expected";
-                if (message.run != null && $Object.hasOwnProperty.call(message, "run")) {
-                    let error = $root.skep.v1.BackupRun.verify(message.run, _depth + 1);
-                    if (error)
-                        return "run." + error;
-                }
-                if (message.outcome != null && $Object.hasOwnProperty.call(message, "outcome")) {
-                    let error = $root.skep.v1.BackupOutcome.verify(message.outcome, _depth + 1);
-                    if (error)
-                        return "outcome." + error;
-                }
-                if (message.last != null && $Object.hasOwnProperty.call(message, "last")) {
-                    let error = $root.skep.v1.GoodBackup.verify(message.last, _depth + 1);
-                    if (error)
-                        return "last." + error;
-                }
-                if (message.serviceId != null && $Object.hasOwnProperty.call(message, "serviceId"))
-                    if (!$util.isString(message.serviceId))
-                        return "serviceId: string expected";
-                if (message.lapse != null && $Object.hasOwnProperty.call(message, "lapse")) {
-                    let error = $root.skep.v1.BackupLapse.verify(message.lapse, _depth + 1);
-                    if (error)
-                        return "lapse." + error;
-                }
-                if (message.drop != null && $Object.hasOwnProperty.call(message, "drop")) {
-                    let error = $root.skep.v1.SizeDrop.verify(message.drop, _depth + 1);
-                    if (error)
-                        return "drop." + error;
-                }
-                if (message.acceptedSnapshot != null && $Object.hasOwnProperty.call(message, "acceptedSnapshot"))
-                    if (!$util.isString(message.acceptedSnapshot))
-                        return "acceptedSnapshot: string expected";
-                if (message.listed != null && $Object.hasOwnProperty.call(message, "listed")) {
-                    let error = $root.skep.v1.ListedBackup.verify(message.listed, _depth + 1);
-                    if (error)
-                        return "listed." + error;
-                }
-                return null;
-            };
-
-            VolumeBackup.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.VolumeBackup";
-            };
-
             return VolumeBackup;
         })();
 
@@ -10310,10 +7990,6 @@ export const skep = $root.skep = (() => {
             ListedBackup.prototype.takenMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             ListedBackup.prototype.precedesDrop = false;
-
-            ListedBackup.create = function(properties) {
-                return new ListedBackup(properties);
-            };
 
             ListedBackup.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -10416,34 +8092,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ListedBackup.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.restoredMs != null && $Object.hasOwnProperty.call(message, "restoredMs"))
-                    if (!$util.isInteger(message.restoredMs) && !(message.restoredMs && $util.isInteger(message.restoredMs.low) && $util.isInteger(message.restoredMs.high)))
-                        return "restoredMs: integer|Long expected";
-                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
-                    if (!$util.isString(message.snapshot))
-                        return "snapshot: string expected";
-                if (message.takenMs != null && $Object.hasOwnProperty.call(message, "takenMs"))
-                    if (!$util.isInteger(message.takenMs) && !(message.takenMs && $util.isInteger(message.takenMs.low) && $util.isInteger(message.takenMs.high)))
-                        return "takenMs: integer|Long expected";
-                if (message.precedesDrop != null && $Object.hasOwnProperty.call(message, "precedesDrop"))
-                    if (typeof message.precedesDrop !== "boolean")
-                        return "precedesDrop: boolean expected";
-                return null;
-            };
-
-            ListedBackup.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ListedBackup";
-            };
-
             return ListedBackup;
         })();
 
@@ -10469,10 +8117,6 @@ export const skep = $root.skep = (() => {
             BackupRepository.prototype.nodeId = "";
 
             BackupRepository.prototype.endedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            BackupRepository.create = function(properties) {
-                return new BackupRepository(properties);
-            };
 
             BackupRepository.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -10605,45 +8249,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            BackupRepository.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.place != null && $Object.hasOwnProperty.call(message, "place"))
-                    if (!$util.isString(message.place))
-                        return "place: string expected";
-                if (message.volume != null && $Object.hasOwnProperty.call(message, "volume"))
-                    if (!$util.isString(message.volume))
-                        return "volume: string expected";
-                if (message.series != null && $Object.hasOwnProperty.call(message, "series"))
-                    if (!$util.isString(message.series))
-                        return "series: string expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.endedMs != null && $Object.hasOwnProperty.call(message, "endedMs"))
-                    if (!$util.isInteger(message.endedMs) && !(message.endedMs && $util.isInteger(message.endedMs.low) && $util.isInteger(message.endedMs.high)))
-                        return "endedMs: integer|Long expected";
-                return null;
-            };
-
-            BackupRepository.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.BackupRepository";
-            };
-
             return BackupRepository;
         })();
 
@@ -10659,10 +8264,6 @@ export const skep = $root.skep = (() => {
             BackupLapse.prototype.reason = "";
 
             BackupLapse.prototype.sinceMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            BackupLapse.create = function(properties) {
-                return new BackupLapse(properties);
-            };
 
             BackupLapse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -10743,28 +8344,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            BackupLapse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason"))
-                    if (!$util.isString(message.reason))
-                        return "reason: string expected";
-                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs"))
-                    if (!$util.isInteger(message.sinceMs) && !(message.sinceMs && $util.isInteger(message.sinceMs.low) && $util.isInteger(message.sinceMs.high)))
-                        return "sinceMs: integer|Long expected";
-                return null;
-            };
-
-            BackupLapse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.BackupLapse";
-            };
-
             return BackupLapse;
         })();
 
@@ -10790,10 +8369,6 @@ export const skep = $root.skep = (() => {
             SizeDrop.prototype.fromBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             SizeDrop.prototype.toBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            SizeDrop.create = function(properties) {
-                return new SizeDrop(properties);
-            };
 
             SizeDrop.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -10929,43 +8504,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            SizeDrop.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
-                    if (!$util.isString(message.snapshot))
-                        return "snapshot: string expected";
-                if (message.beforeSnapshot != null && $Object.hasOwnProperty.call(message, "beforeSnapshot"))
-                    if (!$util.isString(message.beforeSnapshot))
-                        return "beforeSnapshot: string expected";
-                if (message.beforeMs != null && $Object.hasOwnProperty.call(message, "beforeMs"))
-                    if (!$util.isInteger(message.beforeMs) && !(message.beforeMs && $util.isInteger(message.beforeMs.low) && $util.isInteger(message.beforeMs.high)))
-                        return "beforeMs: integer|Long expected";
-                if (message.beforeBytes != null && $Object.hasOwnProperty.call(message, "beforeBytes"))
-                    if (!$util.isInteger(message.beforeBytes) && !(message.beforeBytes && $util.isInteger(message.beforeBytes.low) && $util.isInteger(message.beforeBytes.high)))
-                        return "beforeBytes: integer|Long expected";
-                if (message.dump != null && $Object.hasOwnProperty.call(message, "dump"))
-                    if (!$util.isString(message.dump))
-                        return "dump: string expected";
-                if (message.fromBytes != null && $Object.hasOwnProperty.call(message, "fromBytes"))
-                    if (!$util.isInteger(message.fromBytes) && !(message.fromBytes && $util.isInteger(message.fromBytes.low) && $util.isInteger(message.fromBytes.high)))
-                        return "fromBytes: integer|Long expected";
-                if (message.toBytes != null && $Object.hasOwnProperty.call(message, "toBytes"))
-                    if (!$util.isInteger(message.toBytes) && !(message.toBytes && $util.isInteger(message.toBytes.low) && $util.isInteger(message.toBytes.high)))
-                        return "toBytes: integer|Long expected";
-                return null;
-            };
-
-            SizeDrop.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.SizeDrop";
-            };
-
             return SizeDrop;
         })();
 
@@ -10989,10 +8527,6 @@ export const skep = $root.skep = (() => {
             BackupRun.prototype.place = "";
 
             BackupRun.prototype.makesRepository = false;
-
-            BackupRun.create = function(properties) {
-                return new BackupRun(properties);
-            };
 
             BackupRun.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -11117,40 +8651,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            BackupRun.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.startedMs != null && $Object.hasOwnProperty.call(message, "startedMs"))
-                    if (!$util.isInteger(message.startedMs) && !(message.startedMs && $util.isInteger(message.startedMs.low) && $util.isInteger(message.startedMs.high)))
-                        return "startedMs: integer|Long expected";
-                if (message.isManual != null && $Object.hasOwnProperty.call(message, "isManual"))
-                    if (typeof message.isManual !== "boolean")
-                        return "isManual: boolean expected";
-                if (message.place != null && $Object.hasOwnProperty.call(message, "place"))
-                    if (!$util.isString(message.place))
-                        return "place: string expected";
-                if (message.makesRepository != null && $Object.hasOwnProperty.call(message, "makesRepository"))
-                    if (typeof message.makesRepository !== "boolean")
-                        return "makesRepository: boolean expected";
-                return null;
-            };
-
-            BackupRun.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.BackupRun";
-            };
-
             return BackupRun;
         })();
 
@@ -11174,10 +8674,6 @@ export const skep = $root.skep = (() => {
             BackupOutcome.prototype.failures = 0;
 
             BackupOutcome.prototype.retryMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            BackupOutcome.create = function(properties) {
-                return new BackupOutcome(properties);
-            };
 
             BackupOutcome.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -11302,40 +8798,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            BackupOutcome.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.runId != null && $Object.hasOwnProperty.call(message, "runId"))
-                    if (!$util.isString(message.runId))
-                        return "runId: string expected";
-                if (message.endedMs != null && $Object.hasOwnProperty.call(message, "endedMs"))
-                    if (!$util.isInteger(message.endedMs) && !(message.endedMs && $util.isInteger(message.endedMs.low) && $util.isInteger(message.endedMs.high)))
-                        return "endedMs: integer|Long expected";
-                if (message.error != null && $Object.hasOwnProperty.call(message, "error"))
-                    if (!$util.isString(message.error))
-                        return "error: string expected";
-                if (message.warning != null && $Object.hasOwnProperty.call(message, "warning"))
-                    if (!$util.isString(message.warning))
-                        return "warning: string expected";
-                if (message.failures != null && $Object.hasOwnProperty.call(message, "failures"))
-                    if (!$util.isInteger(message.failures))
-                        return "failures: integer expected";
-                if (message.retryMs != null && $Object.hasOwnProperty.call(message, "retryMs"))
-                    if (!$util.isInteger(message.retryMs) && !(message.retryMs && $util.isInteger(message.retryMs.low) && $util.isInteger(message.retryMs.high)))
-                        return "retryMs: integer|Long expected";
-                return null;
-            };
-
-            BackupOutcome.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.BackupOutcome";
-            };
-
             return BackupOutcome;
         })();
 
@@ -11361,10 +8823,6 @@ export const skep = $root.skep = (() => {
             GoodBackup.prototype.pausedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             GoodBackup.prototype.place = "";
-
-            GoodBackup.create = function(properties) {
-                return new GoodBackup(properties);
-            };
 
             GoodBackup.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -11500,43 +8958,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            GoodBackup.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
-                    if (!$util.isString(message.snapshot))
-                        return "snapshot: string expected";
-                if (message.series != null && $Object.hasOwnProperty.call(message, "series"))
-                    if (!$util.isString(message.series))
-                        return "series: string expected";
-                if (message.takenMs != null && $Object.hasOwnProperty.call(message, "takenMs"))
-                    if (!$util.isInteger(message.takenMs) && !(message.takenMs && $util.isInteger(message.takenMs.low) && $util.isInteger(message.takenMs.high)))
-                        return "takenMs: integer|Long expected";
-                if (message.endedMs != null && $Object.hasOwnProperty.call(message, "endedMs"))
-                    if (!$util.isInteger(message.endedMs) && !(message.endedMs && $util.isInteger(message.endedMs.low) && $util.isInteger(message.endedMs.high)))
-                        return "endedMs: integer|Long expected";
-                if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes"))
-                    if (!$util.isInteger(message.bytes) && !(message.bytes && $util.isInteger(message.bytes.low) && $util.isInteger(message.bytes.high)))
-                        return "bytes: integer|Long expected";
-                if (message.pausedMs != null && $Object.hasOwnProperty.call(message, "pausedMs"))
-                    if (!$util.isInteger(message.pausedMs) && !(message.pausedMs && $util.isInteger(message.pausedMs.low) && $util.isInteger(message.pausedMs.high)))
-                        return "pausedMs: integer|Long expected";
-                if (message.place != null && $Object.hasOwnProperty.call(message, "place"))
-                    if (!$util.isString(message.place))
-                        return "place: string expected";
-                return null;
-            };
-
-            GoodBackup.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.GoodBackup";
-            };
-
             return GoodBackup;
         })();
 
@@ -11572,10 +8993,6 @@ export const skep = $root.skep = (() => {
             ClusterBackup.prototype.triedVolumes = "";
 
             ClusterBackup.prototype.savedVolumes = "";
-
-            ClusterBackup.create = function(properties) {
-                return new ClusterBackup(properties);
-            };
 
             ClusterBackup.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -11751,68 +9168,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ClusterBackup.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.schedule != null && $Object.hasOwnProperty.call(message, "schedule"))
-                    if (!$util.isString(message.schedule))
-                        return "schedule: string expected";
-                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs"))
-                    if (!$util.isInteger(message.sinceMs) && !(message.sinceMs && $util.isInteger(message.sinceMs.low) && $util.isInteger(message.sinceMs.high)))
-                        return "sinceMs: integer|Long expected";
-                if (message.run != null && $Object.hasOwnProperty.call(message, "run")) {
-                    let error = $root.skep.v1.BackupRun.verify(message.run, _depth + 1);
-                    if (error)
-                        return "run." + error;
-                }
-                if (message.outcome != null && $Object.hasOwnProperty.call(message, "outcome")) {
-                    let error = $root.skep.v1.BackupOutcome.verify(message.outcome, _depth + 1);
-                    if (error)
-                        return "outcome." + error;
-                }
-                if (message.last != null && $Object.hasOwnProperty.call(message, "last")) {
-                    let error = $root.skep.v1.GoodBackup.verify(message.last, _depth + 1);
-                    if (error)
-                        return "last." + error;
-                }
-                if (message.lastNodeId != null && $Object.hasOwnProperty.call(message, "lastNodeId"))
-                    if (!$util.isString(message.lastNodeId))
-                        return "lastNodeId: string expected";
-                if (message.keep != null && $Object.hasOwnProperty.call(message, "keep"))
-                    if (!$util.isString(message.keep))
-                        return "keep: string expected";
-                if (message.secrets != null && $Object.hasOwnProperty.call(message, "secrets")) {
-                    let error = $root.skep.v1.BackupSecrets.verify(message.secrets, _depth + 1);
-                    if (error)
-                        return "secrets." + error;
-                }
-                if (message.triedVolumes != null && $Object.hasOwnProperty.call(message, "triedVolumes"))
-                    if (!$util.isString(message.triedVolumes))
-                        return "triedVolumes: string expected";
-                if (message.savedVolumes != null && $Object.hasOwnProperty.call(message, "savedVolumes"))
-                    if (!$util.isString(message.savedVolumes))
-                        return "savedVolumes: string expected";
-                return null;
-            };
-
-            ClusterBackup.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ClusterBackup";
-            };
-
             return ClusterBackup;
         })();
 
@@ -11852,10 +9207,6 @@ export const skep = $root.skep = (() => {
             StackVersion.prototype.networks = $util.emptyArray;
 
             StackVersion.prototype.goesBackTo = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            StackVersion.create = function(properties) {
-                return new StackVersion(properties);
-            };
 
             StackVersion.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12043,82 +9394,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            StackVersion.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.stack != null && $Object.hasOwnProperty.call(message, "stack"))
-                    if (!$util.isString(message.stack))
-                        return "stack: string expected";
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
-                    if (!$util.isInteger(message.version) && !(message.version && $util.isInteger(message.version.low) && $util.isInteger(message.version.high)))
-                        return "version: integer|Long expected";
-                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs"))
-                    if (!$util.isInteger(message.sinceMs) && !(message.sinceMs && $util.isInteger(message.sinceMs.low) && $util.isInteger(message.sinceMs.high)))
-                        return "sinceMs: integer|Long expected";
-                if (message.cause != null && $Object.hasOwnProperty.call(message, "cause"))
-                    if (!$util.isString(message.cause))
-                        return "cause: string expected";
-                if (message.client != null && $Object.hasOwnProperty.call(message, "client"))
-                    if (!$util.isString(message.client))
-                        return "client: string expected";
-                if (message.changes != null && $Object.hasOwnProperty.call(message, "changes")) {
-                    if (!$Array.isArray(message.changes))
-                        return "changes: array expected";
-                    for (let i = 0; i < message.changes.length; ++i)
-                        if (!$util.isString(message.changes[i]))
-                            return "changes: string[] expected";
-                }
-                if (message.services != null && $Object.hasOwnProperty.call(message, "services")) {
-                    if (!$Array.isArray(message.services))
-                        return "services: array expected";
-                    for (let i = 0; i < message.services.length; ++i) {
-                        let error = $root.skep.v1.StackService.verify(message.services[i], _depth + 1);
-                        if (error)
-                            return "services." + error;
-                    }
-                }
-                if (message.files != null && $Object.hasOwnProperty.call(message, "files")) {
-                    if (!$Array.isArray(message.files))
-                        return "files: array expected";
-                    for (let i = 0; i < message.files.length; ++i) {
-                        let error = $root.skep.v1.StackFile.verify(message.files[i], _depth + 1);
-                        if (error)
-                            return "files." + error;
-                    }
-                }
-                if (message.networks != null && $Object.hasOwnProperty.call(message, "networks")) {
-                    if (!$Array.isArray(message.networks))
-                        return "networks: array expected";
-                    for (let i = 0; i < message.networks.length; ++i) {
-                        let error = $root.skep.v1.StackNetwork.verify(message.networks[i], _depth + 1);
-                        if (error)
-                            return "networks." + error;
-                    }
-                }
-                if (message.goesBackTo != null && $Object.hasOwnProperty.call(message, "goesBackTo"))
-                    if (!$util.isInteger(message.goesBackTo) && !(message.goesBackTo && $util.isInteger(message.goesBackTo.low) && $util.isInteger(message.goesBackTo.high)))
-                        return "goesBackTo: integer|Long expected";
-                return null;
-            };
-
-            StackVersion.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.StackVersion";
-            };
-
             return StackVersion;
         })();
 
@@ -12134,10 +9409,6 @@ export const skep = $root.skep = (() => {
             StackService.prototype.specJson = $util.newBuffer([]);
 
             StackService.prototype.registryAuth = $util.newBuffer([]);
-
-            StackService.create = function(properties) {
-                return new StackService(properties);
-            };
 
             StackService.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12218,28 +9489,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            StackService.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                if (message.registryAuth != null && $Object.hasOwnProperty.call(message, "registryAuth"))
-                    if (!(message.registryAuth && typeof message.registryAuth.length === "number" || $util.isString(message.registryAuth)))
-                        return "registryAuth: buffer expected";
-                return null;
-            };
-
-            StackService.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.StackService";
-            };
-
             return StackService;
         })();
 
@@ -12257,10 +9506,6 @@ export const skep = $root.skep = (() => {
             StackFile.prototype.id = "";
 
             StackFile.prototype.name = "";
-
-            StackFile.create = function(properties) {
-                return new StackFile(properties);
-            };
 
             StackFile.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12352,31 +9597,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            StackFile.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind"))
-                    if (!$util.isString(message.kind))
-                        return "kind: string expected";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                return null;
-            };
-
-            StackFile.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.StackFile";
-            };
-
             return StackFile;
         })();
 
@@ -12392,10 +9612,6 @@ export const skep = $root.skep = (() => {
             StackNetwork.prototype.id = "";
 
             StackNetwork.prototype.specJson = $util.newBuffer([]);
-
-            StackNetwork.create = function(properties) {
-                return new StackNetwork(properties);
-            };
 
             StackNetwork.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12476,28 +9692,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            StackNetwork.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                return null;
-            };
-
-            StackNetwork.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.StackNetwork";
-            };
-
             return StackNetwork;
         })();
 
@@ -12522,10 +9716,6 @@ export const skep = $root.skep = (() => {
             HostCertificate.prototype.failure = null;
 
             HostCertificate.prototype.uses = $util.emptyArray;
-
-            HostCertificate.create = function(properties) {
-                return new HostCertificate(properties);
-            };
 
             HostCertificate.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12638,54 +9828,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            HostCertificate.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.issued != null && $Object.hasOwnProperty.call(message, "issued")) {
-                    let error = $root.skep.v1.IssuedCertificate.verify(message.issued, _depth + 1);
-                    if (error)
-                        return "issued." + error;
-                }
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order")) {
-                    let error = $root.skep.v1.AcmeOrder.verify(message.order, _depth + 1);
-                    if (error)
-                        return "order." + error;
-                }
-                if (message.failure != null && $Object.hasOwnProperty.call(message, "failure")) {
-                    let error = $root.skep.v1.AcmeFailure.verify(message.failure, _depth + 1);
-                    if (error)
-                        return "failure." + error;
-                }
-                if (message.uses != null && $Object.hasOwnProperty.call(message, "uses")) {
-                    if (!$Array.isArray(message.uses))
-                        return "uses: array expected";
-                    for (let i = 0; i < message.uses.length; ++i) {
-                        let error = $root.skep.v1.AcmeUse.verify(message.uses[i], _depth + 1);
-                        if (error)
-                            return "uses." + error;
-                    }
-                }
-                return null;
-            };
-
-            HostCertificate.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.HostCertificate";
-            };
-
             return HostCertificate;
         })();
 
@@ -12713,10 +9855,6 @@ export const skep = $root.skep = (() => {
             IssuedCertificate.prototype.receivedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             IssuedCertificate.prototype.renewAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            IssuedCertificate.create = function(properties) {
-                return new IssuedCertificate(properties);
-            };
 
             IssuedCertificate.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -12863,46 +10001,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            IssuedCertificate.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.chainPem != null && $Object.hasOwnProperty.call(message, "chainPem"))
-                    if (!(message.chainPem && typeof message.chainPem.length === "number" || $util.isString(message.chainPem)))
-                        return "chainPem: buffer expected";
-                if (message.keyPem != null && $Object.hasOwnProperty.call(message, "keyPem"))
-                    if (!(message.keyPem && typeof message.keyPem.length === "number" || $util.isString(message.keyPem)))
-                        return "keyPem: buffer expected";
-                if (message.source != null && $Object.hasOwnProperty.call(message, "source"))
-                    if (!$util.isString(message.source))
-                        return "source: string expected";
-                if (message.issuer != null && $Object.hasOwnProperty.call(message, "issuer"))
-                    if (!$util.isString(message.issuer))
-                        return "issuer: string expected";
-                if (message.notBeforeMs != null && $Object.hasOwnProperty.call(message, "notBeforeMs"))
-                    if (!$util.isInteger(message.notBeforeMs) && !(message.notBeforeMs && $util.isInteger(message.notBeforeMs.low) && $util.isInteger(message.notBeforeMs.high)))
-                        return "notBeforeMs: integer|Long expected";
-                if (message.notAfterMs != null && $Object.hasOwnProperty.call(message, "notAfterMs"))
-                    if (!$util.isInteger(message.notAfterMs) && !(message.notAfterMs && $util.isInteger(message.notAfterMs.low) && $util.isInteger(message.notAfterMs.high)))
-                        return "notAfterMs: integer|Long expected";
-                if (message.receivedMs != null && $Object.hasOwnProperty.call(message, "receivedMs"))
-                    if (!$util.isInteger(message.receivedMs) && !(message.receivedMs && $util.isInteger(message.receivedMs.low) && $util.isInteger(message.receivedMs.high)))
-                        return "receivedMs: integer|Long expected";
-                if (message.renewAtMs != null && $Object.hasOwnProperty.call(message, "renewAtMs"))
-                    if (!$util.isInteger(message.renewAtMs) && !(message.renewAtMs && $util.isInteger(message.renewAtMs.low) && $util.isInteger(message.renewAtMs.high)))
-                        return "renewAtMs: integer|Long expected";
-                return null;
-            };
-
-            IssuedCertificate.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.IssuedCertificate";
-            };
-
             return IssuedCertificate;
         })();
 
@@ -12924,10 +10022,6 @@ export const skep = $root.skep = (() => {
             AcmeOrder.prototype.step = "";
 
             AcmeOrder.prototype.placedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            AcmeOrder.create = function(properties) {
-                return new AcmeOrder(properties);
-            };
 
             AcmeOrder.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -13041,37 +10135,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            AcmeOrder.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.url != null && $Object.hasOwnProperty.call(message, "url"))
-                    if (!$util.isString(message.url))
-                        return "url: string expected";
-                if (message.accountUrl != null && $Object.hasOwnProperty.call(message, "accountUrl"))
-                    if (!$util.isString(message.accountUrl))
-                        return "accountUrl: string expected";
-                if (message.keyPem != null && $Object.hasOwnProperty.call(message, "keyPem"))
-                    if (!(message.keyPem && typeof message.keyPem.length === "number" || $util.isString(message.keyPem)))
-                        return "keyPem: buffer expected";
-                if (message.step != null && $Object.hasOwnProperty.call(message, "step"))
-                    if (!$util.isString(message.step))
-                        return "step: string expected";
-                if (message.placedMs != null && $Object.hasOwnProperty.call(message, "placedMs"))
-                    if (!$util.isInteger(message.placedMs) && !(message.placedMs && $util.isInteger(message.placedMs.low) && $util.isInteger(message.placedMs.high)))
-                        return "placedMs: integer|Long expected";
-                return null;
-            };
-
-            AcmeOrder.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.AcmeOrder";
-            };
-
             return AcmeOrder;
         })();
 
@@ -13097,10 +10160,6 @@ export const skep = $root.skep = (() => {
             AcmeFailure.prototype.directory = "";
 
             AcmeFailure.prototype.namedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            AcmeFailure.create = function(properties) {
-                return new AcmeFailure(properties);
-            };
 
             AcmeFailure.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -13236,43 +10295,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            AcmeFailure.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.cause != null && $Object.hasOwnProperty.call(message, "cause"))
-                    if (!$util.isString(message.cause))
-                        return "cause: string expected";
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message"))
-                    if (!$util.isString(message.message))
-                        return "message: string expected";
-                if (message.count != null && $Object.hasOwnProperty.call(message, "count"))
-                    if (!$util.isInteger(message.count))
-                        return "count: integer expected";
-                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs"))
-                    if (!$util.isInteger(message.atMs) && !(message.atMs && $util.isInteger(message.atMs.low) && $util.isInteger(message.atMs.high)))
-                        return "atMs: integer|Long expected";
-                if (message.nextMs != null && $Object.hasOwnProperty.call(message, "nextMs"))
-                    if (!$util.isInteger(message.nextMs) && !(message.nextMs && $util.isInteger(message.nextMs.low) && $util.isInteger(message.nextMs.high)))
-                        return "nextMs: integer|Long expected";
-                if (message.directory != null && $Object.hasOwnProperty.call(message, "directory"))
-                    if (!$util.isString(message.directory))
-                        return "directory: string expected";
-                if (message.namedMs != null && $Object.hasOwnProperty.call(message, "namedMs"))
-                    if (!$util.isInteger(message.namedMs) && !(message.namedMs && $util.isInteger(message.namedMs.low) && $util.isInteger(message.namedMs.high)))
-                        return "namedMs: integer|Long expected";
-                return null;
-            };
-
-            AcmeFailure.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.AcmeFailure";
-            };
-
             return AcmeFailure;
         })();
 
@@ -13290,10 +10312,6 @@ export const skep = $root.skep = (() => {
             AcmeUse.prototype.directory = "";
 
             AcmeUse.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            AcmeUse.create = function(properties) {
-                return new AcmeUse(properties);
-            };
 
             AcmeUse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -13385,31 +10403,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            AcmeUse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind"))
-                    if (!$util.isString(message.kind))
-                        return "kind: string expected";
-                if (message.directory != null && $Object.hasOwnProperty.call(message, "directory"))
-                    if (!$util.isString(message.directory))
-                        return "directory: string expected";
-                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs"))
-                    if (!$util.isInteger(message.atMs) && !(message.atMs && $util.isInteger(message.atMs.low) && $util.isInteger(message.atMs.high)))
-                        return "atMs: integer|Long expected";
-                return null;
-            };
-
-            AcmeUse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.AcmeUse";
-            };
-
             return AcmeUse;
         })();
 
@@ -13441,10 +10434,6 @@ export const skep = $root.skep = (() => {
             AcmeAccount.prototype.termsUrl = "";
 
             AcmeAccount.prototype.failure = null;
-
-            AcmeAccount.create = function(properties) {
-                return new AcmeAccount(properties);
-            };
 
             AcmeAccount.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -13607,56 +10596,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            AcmeAccount.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.directory != null && $Object.hasOwnProperty.call(message, "directory"))
-                    if (!$util.isString(message.directory))
-                        return "directory: string expected";
-                if (message.email != null && $Object.hasOwnProperty.call(message, "email"))
-                    if (!$util.isString(message.email))
-                        return "email: string expected";
-                if (message.caPem != null && $Object.hasOwnProperty.call(message, "caPem"))
-                    if (!(message.caPem && typeof message.caPem.length === "number" || $util.isString(message.caPem)))
-                        return "caPem: buffer expected";
-                if (message.binding != null && $Object.hasOwnProperty.call(message, "binding")) {
-                    let error = $root.skep.v1.AcmeBinding.verify(message.binding, _depth + 1);
-                    if (error)
-                        return "binding." + error;
-                }
-                if (message.skipsSelfCheck != null && $Object.hasOwnProperty.call(message, "skipsSelfCheck"))
-                    if (typeof message.skipsSelfCheck !== "boolean")
-                        return "skipsSelfCheck: boolean expected";
-                if (message.namedMs != null && $Object.hasOwnProperty.call(message, "namedMs"))
-                    if (!$util.isInteger(message.namedMs) && !(message.namedMs && $util.isInteger(message.namedMs.low) && $util.isInteger(message.namedMs.high)))
-                        return "namedMs: integer|Long expected";
-                if (message.keyPem != null && $Object.hasOwnProperty.call(message, "keyPem"))
-                    if (!(message.keyPem && typeof message.keyPem.length === "number" || $util.isString(message.keyPem)))
-                        return "keyPem: buffer expected";
-                if (message.url != null && $Object.hasOwnProperty.call(message, "url"))
-                    if (!$util.isString(message.url))
-                        return "url: string expected";
-                if (message.termsUrl != null && $Object.hasOwnProperty.call(message, "termsUrl"))
-                    if (!$util.isString(message.termsUrl))
-                        return "termsUrl: string expected";
-                if (message.failure != null && $Object.hasOwnProperty.call(message, "failure")) {
-                    let error = $root.skep.v1.AcmeFailure.verify(message.failure, _depth + 1);
-                    if (error)
-                        return "failure." + error;
-                }
-                return null;
-            };
-
-            AcmeAccount.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.AcmeAccount";
-            };
-
             return AcmeAccount;
         })();
 
@@ -13672,10 +10611,6 @@ export const skep = $root.skep = (() => {
             AcmeBinding.prototype.keyId = "";
 
             AcmeBinding.prototype.hmacKey = "";
-
-            AcmeBinding.create = function(properties) {
-                return new AcmeBinding(properties);
-            };
 
             AcmeBinding.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -13756,28 +10691,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            AcmeBinding.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.keyId != null && $Object.hasOwnProperty.call(message, "keyId"))
-                    if (!$util.isString(message.keyId))
-                        return "keyId: string expected";
-                if (message.hmacKey != null && $Object.hasOwnProperty.call(message, "hmacKey"))
-                    if (!$util.isString(message.hmacKey))
-                        return "hmacKey: string expected";
-                return null;
-            };
-
-            AcmeBinding.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.AcmeBinding";
-            };
-
             return AcmeBinding;
         })();
 
@@ -13797,10 +10710,6 @@ export const skep = $root.skep = (() => {
             LocalCa.prototype.keyPem = $util.newBuffer([]);
 
             LocalCa.prototype.notAfterMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            LocalCa.create = function(properties) {
-                return new LocalCa(properties);
-            };
 
             LocalCa.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -13903,34 +10812,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            LocalCa.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.certPem != null && $Object.hasOwnProperty.call(message, "certPem"))
-                    if (!(message.certPem && typeof message.certPem.length === "number" || $util.isString(message.certPem)))
-                        return "certPem: buffer expected";
-                if (message.keyPem != null && $Object.hasOwnProperty.call(message, "keyPem"))
-                    if (!(message.keyPem && typeof message.keyPem.length === "number" || $util.isString(message.keyPem)))
-                        return "keyPem: buffer expected";
-                if (message.notAfterMs != null && $Object.hasOwnProperty.call(message, "notAfterMs"))
-                    if (!$util.isInteger(message.notAfterMs) && !(message.notAfterMs && $util.isInteger(message.notAfterMs.low) && $util.isInteger(message.notAfterMs.high)))
-                        return "notAfterMs: integer|Long expected";
-                return null;
-            };
-
-            LocalCa.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.LocalCa";
-            };
-
             return LocalCa;
         })();
 
@@ -13948,10 +10829,6 @@ export const skep = $root.skep = (() => {
             EncryptionKey.prototype.key = $util.newBuffer([]);
 
             EncryptionKey.prototype.lamportTime = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            EncryptionKey.create = function(properties) {
-                return new EncryptionKey(properties);
-            };
 
             EncryptionKey.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -14043,31 +10920,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            EncryptionKey.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.subsystem != null && $Object.hasOwnProperty.call(message, "subsystem"))
-                    if (!$util.isString(message.subsystem))
-                        return "subsystem: string expected";
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
-                    if (!(message.key && typeof message.key.length === "number" || $util.isString(message.key)))
-                        return "key: buffer expected";
-                if (message.lamportTime != null && $Object.hasOwnProperty.call(message, "lamportTime"))
-                    if (!$util.isInteger(message.lamportTime) && !(message.lamportTime && $util.isInteger(message.lamportTime.low) && $util.isInteger(message.lamportTime.high)))
-                        return "lamportTime: integer|Long expected";
-                return null;
-            };
-
-            EncryptionKey.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.EncryptionKey";
-            };
-
             return EncryptionKey;
         })();
 
@@ -14083,10 +10935,6 @@ export const skep = $root.skep = (() => {
             RemovedNode.prototype.nodeId = "";
 
             RemovedNode.prototype.expiresMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            RemovedNode.create = function(properties) {
-                return new RemovedNode(properties);
-            };
 
             RemovedNode.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -14167,28 +11015,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RemovedNode.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.expiresMs != null && $Object.hasOwnProperty.call(message, "expiresMs"))
-                    if (!$util.isInteger(message.expiresMs) && !(message.expiresMs && $util.isInteger(message.expiresMs.low) && $util.isInteger(message.expiresMs.high)))
-                        return "expiresMs: integer|Long expected";
-                return null;
-            };
-
-            RemovedNode.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RemovedNode";
-            };
-
             return RemovedNode;
         })();
 
@@ -14214,10 +11040,6 @@ export const skep = $root.skep = (() => {
             RootCa.prototype.rotationJson = $util.newBuffer([]);
 
             RootCa.prototype.lastForcedRotation = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            RootCa.create = function(properties) {
-                return new RootCa(properties);
-            };
 
             RootCa.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -14353,43 +11175,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RootCa.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.certPem != null && $Object.hasOwnProperty.call(message, "certPem"))
-                    if (!(message.certPem && typeof message.certPem.length === "number" || $util.isString(message.certPem)))
-                        return "certPem: buffer expected";
-                if (message.keyPem != null && $Object.hasOwnProperty.call(message, "keyPem"))
-                    if (!(message.keyPem && typeof message.keyPem.length === "number" || $util.isString(message.keyPem)))
-                        return "keyPem: buffer expected";
-                if (message.certDigest != null && $Object.hasOwnProperty.call(message, "certDigest"))
-                    if (!$util.isString(message.certDigest))
-                        return "certDigest: string expected";
-                if (message.joinTokenWorker != null && $Object.hasOwnProperty.call(message, "joinTokenWorker"))
-                    if (!$util.isString(message.joinTokenWorker))
-                        return "joinTokenWorker: string expected";
-                if (message.joinTokenManager != null && $Object.hasOwnProperty.call(message, "joinTokenManager"))
-                    if (!$util.isString(message.joinTokenManager))
-                        return "joinTokenManager: string expected";
-                if (message.rotationJson != null && $Object.hasOwnProperty.call(message, "rotationJson"))
-                    if (!(message.rotationJson && typeof message.rotationJson.length === "number" || $util.isString(message.rotationJson)))
-                        return "rotationJson: buffer expected";
-                if (message.lastForcedRotation != null && $Object.hasOwnProperty.call(message, "lastForcedRotation"))
-                    if (!$util.isInteger(message.lastForcedRotation) && !(message.lastForcedRotation && $util.isInteger(message.lastForcedRotation.low) && $util.isInteger(message.lastForcedRotation.high)))
-                        return "lastForcedRotation: integer|Long expected";
-                return null;
-            };
-
-            RootCa.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RootCa";
-            };
-
             return RootCa;
         })();
 
@@ -14413,10 +11198,6 @@ export const skep = $root.skep = (() => {
             UiToken.prototype.createdMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             UiToken.prototype.expiresMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            UiToken.create = function(properties) {
-                return new UiToken(properties);
-            };
 
             UiToken.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -14541,40 +11322,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            UiToken.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.role != null && $Object.hasOwnProperty.call(message, "role"))
-                    if (!$util.isString(message.role))
-                        return "role: string expected";
-                if (message.digest != null && $Object.hasOwnProperty.call(message, "digest"))
-                    if (!$util.isString(message.digest))
-                        return "digest: string expected";
-                if (message.createdMs != null && $Object.hasOwnProperty.call(message, "createdMs"))
-                    if (!$util.isInteger(message.createdMs) && !(message.createdMs && $util.isInteger(message.createdMs.low) && $util.isInteger(message.createdMs.high)))
-                        return "createdMs: integer|Long expected";
-                if (message.expiresMs != null && $Object.hasOwnProperty.call(message, "expiresMs"))
-                    if (!$util.isInteger(message.expiresMs) && !(message.expiresMs && $util.isInteger(message.expiresMs.low) && $util.isInteger(message.expiresMs.high)))
-                        return "expiresMs: integer|Long expected";
-                return null;
-            };
-
-            UiToken.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.UiToken";
-            };
-
             return UiToken;
         })();
 
@@ -14651,10 +11398,6 @@ export const skep = $root.skep = (() => {
                 get: $util.oneOfGetter($oneOfFields = ["specSince"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
-
-            Cluster.create = function(properties) {
-                return new Cluster(properties);
-            };
 
             Cluster.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -14965,148 +11708,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Cluster.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                let properties = {};
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                if (message.rootCa != null && $Object.hasOwnProperty.call(message, "rootCa")) {
-                    let error = $root.skep.v1.RootCa.verify(message.rootCa, _depth + 1);
-                    if (error)
-                        return "rootCa." + error;
-                }
-                if (message.defaultAddressPool != null && $Object.hasOwnProperty.call(message, "defaultAddressPool")) {
-                    if (!$Array.isArray(message.defaultAddressPool))
-                        return "defaultAddressPool: array expected";
-                    for (let i = 0; i < message.defaultAddressPool.length; ++i)
-                        if (!$util.isString(message.defaultAddressPool[i]))
-                            return "defaultAddressPool: string[] expected";
-                }
-                if (message.subnetSize != null && $Object.hasOwnProperty.call(message, "subnetSize"))
-                    if (!$util.isInteger(message.subnetSize))
-                        return "subnetSize: integer expected";
-                if (message.dataPathPort != null && $Object.hasOwnProperty.call(message, "dataPathPort"))
-                    if (!$util.isInteger(message.dataPathPort))
-                        return "dataPathPort: integer expected";
-                if (message.unlockKey != null && $Object.hasOwnProperty.call(message, "unlockKey"))
-                    if (!(message.unlockKey && typeof message.unlockKey.length === "number" || $util.isString(message.unlockKey)))
-                        return "unlockKey: buffer expected";
-                if (message.unlockKeyVersion != null && $Object.hasOwnProperty.call(message, "unlockKeyVersion"))
-                    if (!$util.isInteger(message.unlockKeyVersion) && !(message.unlockKeyVersion && $util.isInteger(message.unlockKeyVersion.low) && $util.isInteger(message.unlockKeyVersion.high)))
-                        return "unlockKeyVersion: integer|Long expected";
-                if (message.removedNodes != null && $Object.hasOwnProperty.call(message, "removedNodes")) {
-                    if (!$Array.isArray(message.removedNodes))
-                        return "removedNodes: array expected";
-                    for (let i = 0; i < message.removedNodes.length; ++i) {
-                        let error = $root.skep.v1.RemovedNode.verify(message.removedNodes[i], _depth + 1);
-                        if (error)
-                            return "removedNodes." + error;
-                    }
-                }
-                if (message.networkKeys != null && $Object.hasOwnProperty.call(message, "networkKeys")) {
-                    if (!$Array.isArray(message.networkKeys))
-                        return "networkKeys: array expected";
-                    for (let i = 0; i < message.networkKeys.length; ++i) {
-                        let error = $root.skep.v1.EncryptionKey.verify(message.networkKeys[i], _depth + 1);
-                        if (error)
-                            return "networkKeys." + error;
-                    }
-                }
-                if (message.encryptionKeyLamport != null && $Object.hasOwnProperty.call(message, "encryptionKeyLamport"))
-                    if (!$util.isInteger(message.encryptionKeyLamport) && !(message.encryptionKeyLamport && $util.isInteger(message.encryptionKeyLamport.low) && $util.isInteger(message.encryptionKeyLamport.high)))
-                        return "encryptionKeyLamport: integer|Long expected";
-                if (message.specSince != null && $Object.hasOwnProperty.call(message, "specSince")) {
-                    properties._specSince = 1;
-                    if (!$util.isInteger(message.specSince) && !(message.specSince && $util.isInteger(message.specSince.low) && $util.isInteger(message.specSince.high)))
-                        return "specSince: integer|Long expected";
-                }
-                if (message.uiTokens != null && $Object.hasOwnProperty.call(message, "uiTokens")) {
-                    if (!$Array.isArray(message.uiTokens))
-                        return "uiTokens: array expected";
-                    for (let i = 0; i < message.uiTokens.length; ++i) {
-                        let error = $root.skep.v1.UiToken.verify(message.uiTokens[i], _depth + 1);
-                        if (error)
-                            return "uiTokens." + error;
-                    }
-                }
-                if (message.waitsForVolumes != null && $Object.hasOwnProperty.call(message, "waitsForVolumes"))
-                    if (typeof message.waitsForVolumes !== "boolean")
-                        return "waitsForVolumes: boolean expected";
-                if (message.maxTasks != null && $Object.hasOwnProperty.call(message, "maxTasks"))
-                    if (!$util.isInteger(message.maxTasks) && !(message.maxTasks && $util.isInteger(message.maxTasks.low) && $util.isInteger(message.maxTasks.high)))
-                        return "maxTasks: integer|Long expected";
-                if (message.httpAccessLog != null && $Object.hasOwnProperty.call(message, "httpAccessLog"))
-                    if (typeof message.httpAccessLog !== "boolean")
-                        return "httpAccessLog: boolean expected";
-                if (message.acme != null && $Object.hasOwnProperty.call(message, "acme")) {
-                    let error = $root.skep.v1.AcmeAccount.verify(message.acme, _depth + 1);
-                    if (error)
-                        return "acme." + error;
-                }
-                if (message.localCa != null && $Object.hasOwnProperty.call(message, "localCa")) {
-                    let error = $root.skep.v1.LocalCa.verify(message.localCa, _depth + 1);
-                    if (error)
-                        return "localCa." + error;
-                }
-                if (message.restored != null && $Object.hasOwnProperty.call(message, "restored")) {
-                    let error = $root.skep.v1.ClusterRestore.verify(message.restored, _depth + 1);
-                    if (error)
-                        return "restored." + error;
-                }
-                if (message.awaitedVolumes != null && $Object.hasOwnProperty.call(message, "awaitedVolumes")) {
-                    if (!$Array.isArray(message.awaitedVolumes))
-                        return "awaitedVolumes: array expected";
-                    for (let i = 0; i < message.awaitedVolumes.length; ++i) {
-                        let error = $root.skep.v1.AwaitedVolume.verify(message.awaitedVolumes[i], _depth + 1);
-                        if (error)
-                            return "awaitedVolumes." + error;
-                    }
-                }
-                if (message.succession != null && $Object.hasOwnProperty.call(message, "succession")) {
-                    let error = $root.skep.v1.Succession.verify(message.succession, _depth + 1);
-                    if (error)
-                        return "succession." + error;
-                }
-                if (message.httpTrust != null && $Object.hasOwnProperty.call(message, "httpTrust")) {
-                    let error = $root.skep.v1.HttpTrust.verify(message.httpTrust, _depth + 1);
-                    if (error)
-                        return "httpTrust." + error;
-                }
-                if (message.floatingAddresses != null && $Object.hasOwnProperty.call(message, "floatingAddresses")) {
-                    if (!$Array.isArray(message.floatingAddresses))
-                        return "floatingAddresses: array expected";
-                    for (let i = 0; i < message.floatingAddresses.length; ++i) {
-                        let error = $root.skep.v1.FloatingAddress.verify(message.floatingAddresses[i], _depth + 1);
-                        if (error)
-                            return "floatingAddresses." + error;
-                    }
-                }
-                if (message.auditKeepMs != null && $Object.hasOwnProperty.call(message, "auditKeepMs"))
-                    if (!$util.isInteger(message.auditKeepMs) && !(message.auditKeepMs && $util.isInteger(message.auditKeepMs.low) && $util.isInteger(message.auditKeepMs.high)))
-                        return "auditKeepMs: integer|Long expected";
-                return null;
-            };
-
-            Cluster.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Cluster";
-            };
-
             return Cluster;
         })();
 
@@ -15125,10 +11726,6 @@ export const skep = $root.skep = (() => {
             HttpTrust.prototype.header = "";
 
             HttpTrust.prototype.proxyProtocol = false;
-
-            HttpTrust.create = function(properties) {
-                return new HttpTrust(properties);
-            };
 
             HttpTrust.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15220,35 +11817,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            HttpTrust.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.networks != null && $Object.hasOwnProperty.call(message, "networks")) {
-                    if (!$Array.isArray(message.networks))
-                        return "networks: array expected";
-                    for (let i = 0; i < message.networks.length; ++i)
-                        if (!$util.isString(message.networks[i]))
-                            return "networks: string[] expected";
-                }
-                if (message.header != null && $Object.hasOwnProperty.call(message, "header"))
-                    if (!$util.isString(message.header))
-                        return "header: string expected";
-                if (message.proxyProtocol != null && $Object.hasOwnProperty.call(message, "proxyProtocol"))
-                    if (typeof message.proxyProtocol !== "boolean")
-                        return "proxyProtocol: boolean expected";
-                return null;
-            };
-
-            HttpTrust.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.HttpTrust";
-            };
-
             return HttpTrust;
         })();
 
@@ -15267,10 +11835,6 @@ export const skep = $root.skep = (() => {
             ClusterRestore.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             ClusterRestore.prototype.lostNodes = $util.emptyArray;
-
-            ClusterRestore.create = function(properties) {
-                return new ClusterRestore(properties);
-            };
 
             ClusterRestore.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15362,35 +11926,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ClusterRestore.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.backupMs != null && $Object.hasOwnProperty.call(message, "backupMs"))
-                    if (!$util.isInteger(message.backupMs) && !(message.backupMs && $util.isInteger(message.backupMs.low) && $util.isInteger(message.backupMs.high)))
-                        return "backupMs: integer|Long expected";
-                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs"))
-                    if (!$util.isInteger(message.atMs) && !(message.atMs && $util.isInteger(message.atMs.low) && $util.isInteger(message.atMs.high)))
-                        return "atMs: integer|Long expected";
-                if (message.lostNodes != null && $Object.hasOwnProperty.call(message, "lostNodes")) {
-                    if (!$Array.isArray(message.lostNodes))
-                        return "lostNodes: array expected";
-                    for (let i = 0; i < message.lostNodes.length; ++i)
-                        if (!$util.isString(message.lostNodes[i]))
-                            return "lostNodes: string[] expected";
-                }
-                return null;
-            };
-
-            ClusterRestore.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ClusterRestore";
-            };
-
             return ClusterRestore;
         })();
 
@@ -15411,10 +11946,6 @@ export const skep = $root.skep = (() => {
             AwaitedVolume.prototype.path = "";
 
             AwaitedVolume.prototype.isHeld = false;
-
-            AwaitedVolume.create = function(properties) {
-                return new AwaitedVolume(properties);
-            };
 
             AwaitedVolume.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15517,38 +12048,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            AwaitedVolume.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.nodeIds != null && $Object.hasOwnProperty.call(message, "nodeIds")) {
-                    if (!$Array.isArray(message.nodeIds))
-                        return "nodeIds: array expected";
-                    for (let i = 0; i < message.nodeIds.length; ++i)
-                        if (!$util.isString(message.nodeIds[i]))
-                            return "nodeIds: string[] expected";
-                }
-                if (message.path != null && $Object.hasOwnProperty.call(message, "path"))
-                    if (!$util.isString(message.path))
-                        return "path: string expected";
-                if (message.isHeld != null && $Object.hasOwnProperty.call(message, "isHeld"))
-                    if (typeof message.isHeld !== "boolean")
-                        return "isHeld: boolean expected";
-                return null;
-            };
-
-            AwaitedVolume.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.AwaitedVolume";
-            };
-
             return AwaitedVolume;
         })();
 
@@ -15576,10 +12075,6 @@ export const skep = $root.skep = (() => {
             BackupDrill.prototype.run = null;
 
             BackupDrill.prototype.last = null;
-
-            BackupDrill.create = function(properties) {
-                return new BackupDrill(properties);
-            };
 
             BackupDrill.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15714,54 +12209,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            BackupDrill.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.schedule != null && $Object.hasOwnProperty.call(message, "schedule"))
-                    if (!$util.isString(message.schedule))
-                        return "schedule: string expected";
-                if (message.timezone != null && $Object.hasOwnProperty.call(message, "timezone"))
-                    if (!$util.isString(message.timezone))
-                        return "timezone: string expected";
-                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs"))
-                    if (!$util.isInteger(message.sinceMs) && !(message.sinceMs && $util.isInteger(message.sinceMs.low) && $util.isInteger(message.sinceMs.high)))
-                        return "sinceMs: integer|Long expected";
-                if (message.place != null && $Object.hasOwnProperty.call(message, "place")) {
-                    let error = $root.skep.v1.DrillPlace.verify(message.place, _depth + 1);
-                    if (error)
-                        return "place." + error;
-                }
-                if (message.run != null && $Object.hasOwnProperty.call(message, "run")) {
-                    let error = $root.skep.v1.DrillRun.verify(message.run, _depth + 1);
-                    if (error)
-                        return "run." + error;
-                }
-                if (message.last != null && $Object.hasOwnProperty.call(message, "last")) {
-                    let error = $root.skep.v1.DrillOutcome.verify(message.last, _depth + 1);
-                    if (error)
-                        return "last." + error;
-                }
-                return null;
-            };
-
-            BackupDrill.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.BackupDrill";
-            };
-
             return BackupDrill;
         })();
 
@@ -15777,10 +12224,6 @@ export const skep = $root.skep = (() => {
             DrillPlace.prototype.nodeId = "";
 
             DrillPlace.prototype.scratch = "";
-
-            DrillPlace.create = function(properties) {
-                return new DrillPlace(properties);
-            };
 
             DrillPlace.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15861,28 +12304,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            DrillPlace.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.scratch != null && $Object.hasOwnProperty.call(message, "scratch"))
-                    if (!$util.isString(message.scratch))
-                        return "scratch: string expected";
-                return null;
-            };
-
-            DrillPlace.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.DrillPlace";
-            };
-
             return DrillPlace;
         })();
 
@@ -15902,10 +12323,6 @@ export const skep = $root.skep = (() => {
             DrillRun.prototype.scratch = "";
 
             DrillRun.prototype.startedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            DrillRun.create = function(properties) {
-                return new DrillRun(properties);
-            };
 
             DrillRun.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16008,34 +12425,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            DrillRun.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.scratch != null && $Object.hasOwnProperty.call(message, "scratch"))
-                    if (!$util.isString(message.scratch))
-                        return "scratch: string expected";
-                if (message.startedMs != null && $Object.hasOwnProperty.call(message, "startedMs"))
-                    if (!$util.isInteger(message.startedMs) && !(message.startedMs && $util.isInteger(message.startedMs.low) && $util.isInteger(message.startedMs.high)))
-                        return "startedMs: integer|Long expected";
-                return null;
-            };
-
-            DrillRun.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.DrillRun";
-            };
-
             return DrillRun;
         })();
 
@@ -16059,10 +12448,6 @@ export const skep = $root.skep = (() => {
             DrillOutcome.prototype.error = "";
 
             DrillOutcome.prototype.report = "";
-
-            DrillOutcome.create = function(properties) {
-                return new DrillOutcome(properties);
-            };
 
             DrillOutcome.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16187,40 +12572,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            DrillOutcome.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.runId != null && $Object.hasOwnProperty.call(message, "runId"))
-                    if (!$util.isString(message.runId))
-                        return "runId: string expected";
-                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname"))
-                    if (!$util.isString(message.hostname))
-                        return "hostname: string expected";
-                if (message.startedMs != null && $Object.hasOwnProperty.call(message, "startedMs"))
-                    if (!$util.isInteger(message.startedMs) && !(message.startedMs && $util.isInteger(message.startedMs.low) && $util.isInteger(message.startedMs.high)))
-                        return "startedMs: integer|Long expected";
-                if (message.endedMs != null && $Object.hasOwnProperty.call(message, "endedMs"))
-                    if (!$util.isInteger(message.endedMs) && !(message.endedMs && $util.isInteger(message.endedMs.low) && $util.isInteger(message.endedMs.high)))
-                        return "endedMs: integer|Long expected";
-                if (message.error != null && $Object.hasOwnProperty.call(message, "error"))
-                    if (!$util.isString(message.error))
-                        return "error: string expected";
-                if (message.report != null && $Object.hasOwnProperty.call(message, "report"))
-                    if (!$util.isString(message.report))
-                        return "report: string expected";
-                return null;
-            };
-
-            DrillOutcome.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.DrillOutcome";
-            };
-
             return DrillOutcome;
         })();
 
@@ -16241,10 +12592,6 @@ export const skep = $root.skep = (() => {
             Succession.prototype.isRestore = false;
 
             Succession.prototype.former = $util.emptyArray;
-
-            Succession.create = function(properties) {
-                return new Succession(properties);
-            };
 
             Succession.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16347,40 +12694,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Succession.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.founderId != null && $Object.hasOwnProperty.call(message, "founderId"))
-                    if (!$util.isString(message.founderId))
-                        return "founderId: string expected";
-                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs"))
-                    if (!$util.isInteger(message.atMs) && !(message.atMs && $util.isInteger(message.atMs.low) && $util.isInteger(message.atMs.high)))
-                        return "atMs: integer|Long expected";
-                if (message.isRestore != null && $Object.hasOwnProperty.call(message, "isRestore"))
-                    if (typeof message.isRestore !== "boolean")
-                        return "isRestore: boolean expected";
-                if (message.former != null && $Object.hasOwnProperty.call(message, "former")) {
-                    if (!$Array.isArray(message.former))
-                        return "former: array expected";
-                    for (let i = 0; i < message.former.length; ++i) {
-                        let error = $root.skep.v1.FormerManager.verify(message.former[i], _depth + 1);
-                        if (error)
-                            return "former." + error;
-                    }
-                }
-                return null;
-            };
-
-            Succession.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Succession";
-            };
-
             return Succession;
         })();
 
@@ -16396,10 +12709,6 @@ export const skep = $root.skep = (() => {
             FormerManager.prototype.nodeId = "";
 
             FormerManager.prototype.addr = "";
-
-            FormerManager.create = function(properties) {
-                return new FormerManager(properties);
-            };
 
             FormerManager.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16480,28 +12789,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            FormerManager.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.addr != null && $Object.hasOwnProperty.call(message, "addr"))
-                    if (!$util.isString(message.addr))
-                        return "addr: string expected";
-                return null;
-            };
-
-            FormerManager.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.FormerManager";
-            };
-
             return FormerManager;
         })();
 
@@ -16523,10 +12810,6 @@ export const skep = $root.skep = (() => {
             FloatingAddress.prototype.device = "";
 
             FloatingAddress.prototype.byScript = false;
-
-            FloatingAddress.create = function(properties) {
-                return new FloatingAddress(properties);
-            };
 
             FloatingAddress.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16640,37 +12923,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            FloatingAddress.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address"))
-                    if (!$util.isString(message.address))
-                        return "address: string expected";
-                if (message.prefix != null && $Object.hasOwnProperty.call(message, "prefix"))
-                    if (!$util.isInteger(message.prefix))
-                        return "prefix: integer expected";
-                if (message.routerId != null && $Object.hasOwnProperty.call(message, "routerId"))
-                    if (!$util.isInteger(message.routerId))
-                        return "routerId: integer expected";
-                if (message.device != null && $Object.hasOwnProperty.call(message, "device"))
-                    if (!$util.isString(message.device))
-                        return "device: string expected";
-                if (message.byScript != null && $Object.hasOwnProperty.call(message, "byScript"))
-                    if (typeof message.byScript !== "boolean")
-                        return "byScript: boolean expected";
-                return null;
-            };
-
-            FloatingAddress.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.FloatingAddress";
-            };
-
             return FloatingAddress;
         })();
 
@@ -16698,10 +12950,6 @@ export const skep = $root.skep = (() => {
             Access.prototype.grants = $util.emptyArray;
 
             Access.prototype.expiresMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            Access.create = function(properties) {
-                return new Access(properties);
-            };
 
             Access.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16834,53 +13082,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Access.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.role != null && $Object.hasOwnProperty.call(message, "role"))
-                    if (!$util.isString(message.role))
-                        return "role: string expected";
-                if (message.stacks != null && $Object.hasOwnProperty.call(message, "stacks")) {
-                    if (!$Array.isArray(message.stacks))
-                        return "stacks: array expected";
-                    for (let i = 0; i < message.stacks.length; ++i)
-                        if (!$util.isString(message.stacks[i]))
-                            return "stacks: string[] expected";
-                }
-                if (message.grants != null && $Object.hasOwnProperty.call(message, "grants")) {
-                    if (!$Array.isArray(message.grants))
-                        return "grants: array expected";
-                    for (let i = 0; i < message.grants.length; ++i)
-                        if (!$util.isString(message.grants[i]))
-                            return "grants: string[] expected";
-                }
-                if (message.expiresMs != null && $Object.hasOwnProperty.call(message, "expiresMs"))
-                    if (!$util.isInteger(message.expiresMs) && !(message.expiresMs && $util.isInteger(message.expiresMs.low) && $util.isInteger(message.expiresMs.high)))
-                        return "expiresMs: integer|Long expected";
-                return null;
-            };
-
-            Access.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Access";
-            };
-
             return Access;
         })();
 
@@ -16898,10 +13099,6 @@ export const skep = $root.skep = (() => {
             OwnedStack.prototype.meta = null;
 
             OwnedStack.prototype.owner = "";
-
-            OwnedStack.create = function(properties) {
-                return new OwnedStack(properties);
-            };
 
             OwnedStack.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16990,33 +13187,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            OwnedStack.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner"))
-                    if (!$util.isString(message.owner))
-                        return "owner: string expected";
-                return null;
-            };
-
-            OwnedStack.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.OwnedStack";
-            };
-
             return OwnedStack;
         })();
 
@@ -17034,10 +13204,6 @@ export const skep = $root.skep = (() => {
             OwnedVolume.prototype.meta = null;
 
             OwnedVolume.prototype.owner = "";
-
-            OwnedVolume.create = function(properties) {
-                return new OwnedVolume(properties);
-            };
 
             OwnedVolume.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -17126,33 +13292,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            OwnedVolume.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner"))
-                    if (!$util.isString(message.owner))
-                        return "owner: string expected";
-                return null;
-            };
-
-            OwnedVolume.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.OwnedVolume";
-            };
-
             return OwnedVolume;
         })();
 
@@ -17191,10 +13330,6 @@ export const skep = $root.skep = (() => {
             AuditRecord.prototype.omitted = 0;
 
             AuditRecord.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            AuditRecord.create = function(properties) {
-                return new AuditRecord(properties);
-            };
 
             AuditRecord.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -17382,74 +13517,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            AuditRecord.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.who != null && $Object.hasOwnProperty.call(message, "who"))
-                    if (!$util.isString(message.who))
-                        return "who: string expected";
-                if (message.from != null && $Object.hasOwnProperty.call(message, "from"))
-                    if (!$util.isString(message.from))
-                        return "from: string expected";
-                if (message.action != null && $Object.hasOwnProperty.call(message, "action"))
-                    if (!$util.isString(message.action))
-                        return "action: string expected";
-                if (message.subject != null && $Object.hasOwnProperty.call(message, "subject"))
-                    if (!$util.isString(message.subject))
-                        return "subject: string expected";
-                if (message.changes != null && $Object.hasOwnProperty.call(message, "changes")) {
-                    if (!$Array.isArray(message.changes))
-                        return "changes: array expected";
-                    for (let i = 0; i < message.changes.length; ++i) {
-                        let error = $root.skep.v1.AuditChange.verify(message.changes[i], _depth + 1);
-                        if (error)
-                            return "changes." + error;
-                    }
-                }
-                if (message.refusal != null && $Object.hasOwnProperty.call(message, "refusal"))
-                    if (!$util.isString(message.refusal))
-                        return "refusal: string expected";
-                if (message.stacks != null && $Object.hasOwnProperty.call(message, "stacks")) {
-                    if (!$Array.isArray(message.stacks))
-                        return "stacks: array expected";
-                    for (let i = 0; i < message.stacks.length; ++i)
-                        if (!$util.isString(message.stacks[i]))
-                            return "stacks: string[] expected";
-                }
-                if (message.owners != null && $Object.hasOwnProperty.call(message, "owners")) {
-                    if (!$Array.isArray(message.owners))
-                        return "owners: array expected";
-                    for (let i = 0; i < message.owners.length; ++i)
-                        if (!$util.isString(message.owners[i]))
-                            return "owners: string[] expected";
-                }
-                if (message.omitted != null && $Object.hasOwnProperty.call(message, "omitted"))
-                    if (!$util.isInteger(message.omitted))
-                        return "omitted: integer expected";
-                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs"))
-                    if (!$util.isInteger(message.atMs) && !(message.atMs && $util.isInteger(message.atMs.low) && $util.isInteger(message.atMs.high)))
-                        return "atMs: integer|Long expected";
-                return null;
-            };
-
-            AuditRecord.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.AuditRecord";
-            };
-
             return AuditRecord;
         })();
 
@@ -17470,10 +13537,6 @@ export const skep = $root.skep = (() => {
             AuditChange.prototype.name = "";
 
             AuditChange.prototype.fields = $util.emptyArray;
-
-            AuditChange.create = function(properties) {
-                return new AuditChange(properties);
-            };
 
             AuditChange.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -17576,38 +13639,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            AuditChange.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.verb != null && $Object.hasOwnProperty.call(message, "verb"))
-                    if (!$util.isString(message.verb))
-                        return "verb: string expected";
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind"))
-                    if (!$util.isString(message.kind))
-                        return "kind: string expected";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.fields != null && $Object.hasOwnProperty.call(message, "fields")) {
-                    if (!$Array.isArray(message.fields))
-                        return "fields: array expected";
-                    for (let i = 0; i < message.fields.length; ++i)
-                        if (!$util.isString(message.fields[i]))
-                            return "fields: string[] expected";
-                }
-                return null;
-            };
-
-            AuditChange.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.AuditChange";
-            };
-
             return AuditChange;
         })();
 
@@ -17641,10 +13672,6 @@ export const skep = $root.skep = (() => {
             Receiver.prototype.wantsLogs = false;
 
             Receiver.prototype.outbox = null;
-
-            Receiver.create = function(properties) {
-                return new Receiver(properties);
-            };
 
             Receiver.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -17818,59 +13845,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Receiver.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.Meta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.url != null && $Object.hasOwnProperty.call(message, "url"))
-                    if (!$util.isString(message.url))
-                        return "url: string expected";
-                if (message.format != null && $Object.hasOwnProperty.call(message, "format"))
-                    if (!$util.isString(message.format))
-                        return "format: string expected";
-                if (message.secret != null && $Object.hasOwnProperty.call(message, "secret"))
-                    if (!$util.isString(message.secret))
-                        return "secret: string expected";
-                if (message.caPem != null && $Object.hasOwnProperty.call(message, "caPem"))
-                    if (!(message.caPem && typeof message.caPem.length === "number" || $util.isString(message.caPem)))
-                        return "caPem: buffer expected";
-                if (message.severity != null && $Object.hasOwnProperty.call(message, "severity"))
-                    if (!$util.isString(message.severity))
-                        return "severity: string expected";
-                if (message.wantsDeploys != null && $Object.hasOwnProperty.call(message, "wantsDeploys"))
-                    if (typeof message.wantsDeploys !== "boolean")
-                        return "wantsDeploys: boolean expected";
-                if (message.wantsLogs != null && $Object.hasOwnProperty.call(message, "wantsLogs"))
-                    if (typeof message.wantsLogs !== "boolean")
-                        return "wantsLogs: boolean expected";
-                if (message.outbox != null && $Object.hasOwnProperty.call(message, "outbox")) {
-                    let error = $root.skep.v1.Outbox.verify(message.outbox, _depth + 1);
-                    if (error)
-                        return "outbox." + error;
-                }
-                return null;
-            };
-
-            Receiver.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Receiver";
-            };
-
             return Receiver;
         })();
 
@@ -17904,10 +13878,6 @@ export const skep = $root.skep = (() => {
             Outbox.prototype.succeededMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             Outbox.prototype.failed = null;
-
-            Outbox.create = function(properties) {
-                return new Outbox(properties);
-            };
 
             Outbox.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -18070,68 +14040,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Outbox.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.problems != null && $Object.hasOwnProperty.call(message, "problems")) {
-                    if (!$Array.isArray(message.problems))
-                        return "problems: array expected";
-                    for (let i = 0; i < message.problems.length; ++i) {
-                        let error = $root.skep.v1.TrackedProblem.verify(message.problems[i], _depth + 1);
-                        if (error)
-                            return "problems." + error;
-                    }
-                }
-                if (message.deploys != null && $Object.hasOwnProperty.call(message, "deploys")) {
-                    if (!$Array.isArray(message.deploys))
-                        return "deploys: array expected";
-                    for (let i = 0; i < message.deploys.length; ++i) {
-                        let error = $root.skep.v1.Deploy.verify(message.deploys[i], _depth + 1);
-                        if (error)
-                            return "deploys." + error;
-                    }
-                }
-                if (message.deploysIndex != null && $Object.hasOwnProperty.call(message, "deploysIndex"))
-                    if (!$util.isInteger(message.deploysIndex) && !(message.deploysIndex && $util.isInteger(message.deploysIndex.low) && $util.isInteger(message.deploysIndex.high)))
-                        return "deploysIndex: integer|Long expected";
-                if (message.omitted != null && $Object.hasOwnProperty.call(message, "omitted"))
-                    if (!$util.isInteger(message.omitted))
-                        return "omitted: integer expected";
-                if (message.pending != null && $Object.hasOwnProperty.call(message, "pending")) {
-                    let error = $root.skep.v1.PendingMessage.verify(message.pending, _depth + 1);
-                    if (error)
-                        return "pending." + error;
-                }
-                if (message.spentUntilMs != null && $Object.hasOwnProperty.call(message, "spentUntilMs"))
-                    if (!$util.isInteger(message.spentUntilMs) && !(message.spentUntilMs && $util.isInteger(message.spentUntilMs.low) && $util.isInteger(message.spentUntilMs.high)))
-                        return "spentUntilMs: integer|Long expected";
-                if (message.failures != null && $Object.hasOwnProperty.call(message, "failures"))
-                    if (!$util.isInteger(message.failures))
-                        return "failures: integer expected";
-                if (message.retryMs != null && $Object.hasOwnProperty.call(message, "retryMs"))
-                    if (!$util.isInteger(message.retryMs) && !(message.retryMs && $util.isInteger(message.retryMs.low) && $util.isInteger(message.retryMs.high)))
-                        return "retryMs: integer|Long expected";
-                if (message.succeededMs != null && $Object.hasOwnProperty.call(message, "succeededMs"))
-                    if (!$util.isInteger(message.succeededMs) && !(message.succeededMs && $util.isInteger(message.succeededMs.low) && $util.isInteger(message.succeededMs.high)))
-                        return "succeededMs: integer|Long expected";
-                if (message.failed != null && $Object.hasOwnProperty.call(message, "failed")) {
-                    let error = $root.skep.v1.FailedAttempt.verify(message.failed, _depth + 1);
-                    if (error)
-                        return "failed." + error;
-                }
-                return null;
-            };
-
-            Outbox.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Outbox";
-            };
-
             return Outbox;
         })();
 
@@ -18176,10 +14084,6 @@ export const skep = $root.skep = (() => {
             TrackedProblem.prototype.reach = 0;
 
             TrackedProblem.prototype.toldReach = 0;
-
-            TrackedProblem.create = function(properties) {
-                return new TrackedProblem(properties);
-            };
 
             TrackedProblem.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -18414,74 +14318,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            TrackedProblem.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind"))
-                    if (!$util.isString(message.kind))
-                        return "kind: string expected";
-                if (message.severity != null && $Object.hasOwnProperty.call(message, "severity"))
-                    if (!$util.isString(message.severity))
-                        return "severity: string expected";
-                if (message.title != null && $Object.hasOwnProperty.call(message, "title"))
-                    if (!$util.isString(message.title))
-                        return "title: string expected";
-                if (message.cause != null && $Object.hasOwnProperty.call(message, "cause"))
-                    if (!$util.isString(message.cause))
-                        return "cause: string expected";
-                if (message.startedMs != null && $Object.hasOwnProperty.call(message, "startedMs"))
-                    if (!$util.isInteger(message.startedMs) && !(message.startedMs && $util.isInteger(message.startedMs.low) && $util.isInteger(message.startedMs.high)))
-                        return "startedMs: integer|Long expected";
-                if (message.services != null && $Object.hasOwnProperty.call(message, "services")) {
-                    if (!$Array.isArray(message.services))
-                        return "services: array expected";
-                    for (let i = 0; i < message.services.length; ++i)
-                        if (!$util.isString(message.services[i]))
-                            return "services: string[] expected";
-                }
-                if (message.seenMs != null && $Object.hasOwnProperty.call(message, "seenMs"))
-                    if (!$util.isInteger(message.seenMs) && !(message.seenMs && $util.isInteger(message.seenMs.low) && $util.isInteger(message.seenMs.high)))
-                        return "seenMs: integer|Long expected";
-                if (message.goneMs != null && $Object.hasOwnProperty.call(message, "goneMs"))
-                    if (!$util.isInteger(message.goneMs) && !(message.goneMs && $util.isInteger(message.goneMs.low) && $util.isInteger(message.goneMs.high)))
-                        return "goneMs: integer|Long expected";
-                if (message.told != null && $Object.hasOwnProperty.call(message, "told"))
-                    if (!$util.isString(message.told))
-                        return "told: string expected";
-                if (message.times != null && $Object.hasOwnProperty.call(message, "times"))
-                    if (!$util.isInteger(message.times))
-                        return "times: integer expected";
-                if (message.spells != null && $Object.hasOwnProperty.call(message, "spells"))
-                    if (!$util.isInteger(message.spells))
-                        return "spells: integer expected";
-                if (message.listedId != null && $Object.hasOwnProperty.call(message, "listedId"))
-                    if (!$util.isString(message.listedId))
-                        return "listedId: string expected";
-                if (message.likeness != null && $Object.hasOwnProperty.call(message, "likeness"))
-                    if (!$util.isString(message.likeness))
-                        return "likeness: string expected";
-                if (message.reach != null && $Object.hasOwnProperty.call(message, "reach"))
-                    if (!$util.isInteger(message.reach))
-                        return "reach: integer expected";
-                if (message.toldReach != null && $Object.hasOwnProperty.call(message, "toldReach"))
-                    if (!$util.isInteger(message.toldReach))
-                        return "toldReach: integer expected";
-                return null;
-            };
-
-            TrackedProblem.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.TrackedProblem";
-            };
-
             return TrackedProblem;
         })();
 
@@ -18508,10 +14344,6 @@ export const skep = $root.skep = (() => {
             Deploy.prototype.by = "";
 
             Deploy.prototype.changed = $util.emptyArray;
-
-            Deploy.create = function(properties) {
-                return new Deploy(properties);
-            };
 
             Deploy.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -18647,47 +14479,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Deploy.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.stack != null && $Object.hasOwnProperty.call(message, "stack"))
-                    if (!$util.isString(message.stack))
-                        return "stack: string expected";
-                if (message.service != null && $Object.hasOwnProperty.call(message, "service"))
-                    if (!$util.isString(message.service))
-                        return "service: string expected";
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
-                    if (!$util.isInteger(message.version) && !(message.version && $util.isInteger(message.version.low) && $util.isInteger(message.version.high)))
-                        return "version: integer|Long expected";
-                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs"))
-                    if (!$util.isInteger(message.atMs) && !(message.atMs && $util.isInteger(message.atMs.low) && $util.isInteger(message.atMs.high)))
-                        return "atMs: integer|Long expected";
-                if (message.cause != null && $Object.hasOwnProperty.call(message, "cause"))
-                    if (!$util.isString(message.cause))
-                        return "cause: string expected";
-                if (message.by != null && $Object.hasOwnProperty.call(message, "by"))
-                    if (!$util.isString(message.by))
-                        return "by: string expected";
-                if (message.changed != null && $Object.hasOwnProperty.call(message, "changed")) {
-                    if (!$Array.isArray(message.changed))
-                        return "changed: array expected";
-                    for (let i = 0; i < message.changed.length; ++i)
-                        if (!$util.isString(message.changed[i]))
-                            return "changed: string[] expected";
-                }
-                return null;
-            };
-
-            Deploy.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Deploy";
-            };
-
             return Deploy;
         })();
 
@@ -18705,10 +14496,6 @@ export const skep = $root.skep = (() => {
             PendingMessage.prototype.createdMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             PendingMessage.prototype.newsJson = $util.newBuffer([]);
-
-            PendingMessage.create = function(properties) {
-                return new PendingMessage(properties);
-            };
 
             PendingMessage.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -18800,31 +14587,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            PendingMessage.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.createdMs != null && $Object.hasOwnProperty.call(message, "createdMs"))
-                    if (!$util.isInteger(message.createdMs) && !(message.createdMs && $util.isInteger(message.createdMs.low) && $util.isInteger(message.createdMs.high)))
-                        return "createdMs: integer|Long expected";
-                if (message.newsJson != null && $Object.hasOwnProperty.call(message, "newsJson"))
-                    if (!(message.newsJson && typeof message.newsJson.length === "number" || $util.isString(message.newsJson)))
-                        return "newsJson: buffer expected";
-                return null;
-            };
-
-            PendingMessage.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.PendingMessage";
-            };
-
             return PendingMessage;
         })();
 
@@ -18840,10 +14602,6 @@ export const skep = $root.skep = (() => {
             FailedAttempt.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             FailedAttempt.prototype.reason = "";
-
-            FailedAttempt.create = function(properties) {
-                return new FailedAttempt(properties);
-            };
 
             FailedAttempt.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -18924,28 +14682,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            FailedAttempt.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.atMs != null && $Object.hasOwnProperty.call(message, "atMs"))
-                    if (!$util.isInteger(message.atMs) && !(message.atMs && $util.isInteger(message.atMs.low) && $util.isInteger(message.atMs.high)))
-                        return "atMs: integer|Long expected";
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason"))
-                    if (!$util.isString(message.reason))
-                        return "reason: string expected";
-                return null;
-            };
-
-            FailedAttempt.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.FailedAttempt";
-            };
-
             return FailedAttempt;
         })();
 
@@ -19015,10 +14751,6 @@ export const skep = $root.skep = (() => {
                 get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy", "lastingVolume", "backupRepository", "clusterBackup", "backupDrill", "access", "ownedStack", "ownedVolume", "auditRecord"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
-
-            StoreObject.create = function(properties) {
-                return new StoreObject(properties);
-            };
 
             StoreObject.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -19304,264 +15036,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            StoreObject.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                let properties = {};
-                if (message.node != null && $Object.hasOwnProperty.call(message, "node")) {
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.Node.verify(message.node, _depth + 1);
-                        if (error)
-                            return "node." + error;
-                    }
-                }
-                if (message.service != null && $Object.hasOwnProperty.call(message, "service")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.Service.verify(message.service, _depth + 1);
-                        if (error)
-                            return "service." + error;
-                    }
-                }
-                if (message.task != null && $Object.hasOwnProperty.call(message, "task")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.Task.verify(message.task, _depth + 1);
-                        if (error)
-                            return "task." + error;
-                    }
-                }
-                if (message.network != null && $Object.hasOwnProperty.call(message, "network")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.Network.verify(message.network, _depth + 1);
-                        if (error)
-                            return "network." + error;
-                    }
-                }
-                if (message.cluster != null && $Object.hasOwnProperty.call(message, "cluster")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.Cluster.verify(message.cluster, _depth + 1);
-                        if (error)
-                            return "cluster." + error;
-                    }
-                }
-                if (message.secret != null && $Object.hasOwnProperty.call(message, "secret")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.Secret.verify(message.secret, _depth + 1);
-                        if (error)
-                            return "secret." + error;
-                    }
-                }
-                if (message.config != null && $Object.hasOwnProperty.call(message, "config")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.Config.verify(message.config, _depth + 1);
-                        if (error)
-                            return "config." + error;
-                    }
-                }
-                if (message.specRevision != null && $Object.hasOwnProperty.call(message, "specRevision")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.SpecRevision.verify(message.specRevision, _depth + 1);
-                        if (error)
-                            return "specRevision." + error;
-                    }
-                }
-                if (message.volume != null && $Object.hasOwnProperty.call(message, "volume")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.Volume.verify(message.volume, _depth + 1);
-                        if (error)
-                            return "volume." + error;
-                    }
-                }
-                if (message.volumeHome != null && $Object.hasOwnProperty.call(message, "volumeHome")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.VolumeHome.verify(message.volumeHome, _depth + 1);
-                        if (error)
-                            return "volumeHome." + error;
-                    }
-                }
-                if (message.stackVersion != null && $Object.hasOwnProperty.call(message, "stackVersion")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.StackVersion.verify(message.stackVersion, _depth + 1);
-                        if (error)
-                            return "stackVersion." + error;
-                    }
-                }
-                if (message.volumeMove != null && $Object.hasOwnProperty.call(message, "volumeMove")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.VolumeMove.verify(message.volumeMove, _depth + 1);
-                        if (error)
-                            return "volumeMove." + error;
-                    }
-                }
-                if (message.volumeBackup != null && $Object.hasOwnProperty.call(message, "volumeBackup")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.VolumeBackup.verify(message.volumeBackup, _depth + 1);
-                        if (error)
-                            return "volumeBackup." + error;
-                    }
-                }
-                if (message.hostCertificate != null && $Object.hasOwnProperty.call(message, "hostCertificate")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.HostCertificate.verify(message.hostCertificate, _depth + 1);
-                        if (error)
-                            return "hostCertificate." + error;
-                    }
-                }
-                if (message.receiver != null && $Object.hasOwnProperty.call(message, "receiver")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.Receiver.verify(message.receiver, _depth + 1);
-                        if (error)
-                            return "receiver." + error;
-                    }
-                }
-                if (message.volumeCopy != null && $Object.hasOwnProperty.call(message, "volumeCopy")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.VolumeCopy.verify(message.volumeCopy, _depth + 1);
-                        if (error)
-                            return "volumeCopy." + error;
-                    }
-                }
-                if (message.lastingVolume != null && $Object.hasOwnProperty.call(message, "lastingVolume")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.LastingVolume.verify(message.lastingVolume, _depth + 1);
-                        if (error)
-                            return "lastingVolume." + error;
-                    }
-                }
-                if (message.backupRepository != null && $Object.hasOwnProperty.call(message, "backupRepository")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.BackupRepository.verify(message.backupRepository, _depth + 1);
-                        if (error)
-                            return "backupRepository." + error;
-                    }
-                }
-                if (message.clusterBackup != null && $Object.hasOwnProperty.call(message, "clusterBackup")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.ClusterBackup.verify(message.clusterBackup, _depth + 1);
-                        if (error)
-                            return "clusterBackup." + error;
-                    }
-                }
-                if (message.backupDrill != null && $Object.hasOwnProperty.call(message, "backupDrill")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.BackupDrill.verify(message.backupDrill, _depth + 1);
-                        if (error)
-                            return "backupDrill." + error;
-                    }
-                }
-                if (message.access != null && $Object.hasOwnProperty.call(message, "access")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.Access.verify(message.access, _depth + 1);
-                        if (error)
-                            return "access." + error;
-                    }
-                }
-                if (message.ownedStack != null && $Object.hasOwnProperty.call(message, "ownedStack")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.OwnedStack.verify(message.ownedStack, _depth + 1);
-                        if (error)
-                            return "ownedStack." + error;
-                    }
-                }
-                if (message.ownedVolume != null && $Object.hasOwnProperty.call(message, "ownedVolume")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.OwnedVolume.verify(message.ownedVolume, _depth + 1);
-                        if (error)
-                            return "ownedVolume." + error;
-                    }
-                }
-                if (message.auditRecord != null && $Object.hasOwnProperty.call(message, "auditRecord")) {
-                    if (properties.object === 1)
-                        return "object: multiple values";
-                    properties.object = 1;
-                    {
-                        let error = $root.skep.v1.AuditRecord.verify(message.auditRecord, _depth + 1);
-                        if (error)
-                            return "auditRecord." + error;
-                    }
-                }
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level"))
-                    if (!$util.isInteger(message.level))
-                        return "level: integer expected";
-                return null;
-            };
-
-            StoreObject.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.StoreObject";
-            };
-
             return StoreObject;
         })();
 
@@ -19591,10 +15065,6 @@ export const skep = $root.skep = (() => {
             TaskDelta.prototype.setsAssignedGeneric = false;
 
             TaskDelta.prototype.milestonesMs = $util.emptyArray;
-
-            TaskDelta.create = function(properties) {
-                return new TaskDelta(properties);
-            };
 
             TaskDelta.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -19743,58 +15213,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            TaskDelta.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.status != null && $Object.hasOwnProperty.call(message, "status")) {
-                    let error = $root.skep.v1.TaskStatus.verify(message.status, _depth + 1);
-                    if (error)
-                        return "status." + error;
-                }
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.desiredState != null && $Object.hasOwnProperty.call(message, "desiredState"))
-                    if (!$util.isInteger(message.desiredState))
-                        return "desiredState: integer expected";
-                if (message.updatedMs != null && $Object.hasOwnProperty.call(message, "updatedMs"))
-                    if (!$util.isInteger(message.updatedMs) && !(message.updatedMs && $util.isInteger(message.updatedMs.low) && $util.isInteger(message.updatedMs.high)))
-                        return "updatedMs: integer|Long expected";
-                if (message.assignedGeneric != null && $Object.hasOwnProperty.call(message, "assignedGeneric")) {
-                    if (!$Array.isArray(message.assignedGeneric))
-                        return "assignedGeneric: array expected";
-                    for (let i = 0; i < message.assignedGeneric.length; ++i) {
-                        let error = $root.skep.v1.GenericResource.verify(message.assignedGeneric[i], _depth + 1);
-                        if (error)
-                            return "assignedGeneric." + error;
-                    }
-                }
-                if (message.setsAssignedGeneric != null && $Object.hasOwnProperty.call(message, "setsAssignedGeneric"))
-                    if (typeof message.setsAssignedGeneric !== "boolean")
-                        return "setsAssignedGeneric: boolean expected";
-                if (message.milestonesMs != null && $Object.hasOwnProperty.call(message, "milestonesMs")) {
-                    if (!$Array.isArray(message.milestonesMs))
-                        return "milestonesMs: array expected";
-                    for (let i = 0; i < message.milestonesMs.length; ++i)
-                        if (!$util.isInteger(message.milestonesMs[i]) && !(message.milestonesMs[i] && $util.isInteger(message.milestonesMs[i].low) && $util.isInteger(message.milestonesMs[i].high)))
-                            return "milestonesMs: integer|Long[] expected";
-                }
-                return null;
-            };
-
-            TaskDelta.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.TaskDelta";
-            };
-
             return TaskDelta;
         })();
 
@@ -19810,10 +15228,6 @@ export const skep = $root.skep = (() => {
             Removal.prototype.table = "";
 
             Removal.prototype.id = "";
-
-            Removal.create = function(properties) {
-                return new Removal(properties);
-            };
 
             Removal.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -19894,28 +15308,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Removal.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.table != null && $Object.hasOwnProperty.call(message, "table"))
-                    if (!$util.isString(message.table))
-                        return "table: string expected";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                return null;
-            };
-
-            Removal.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Removal";
-            };
-
             return Removal;
         })();
 
@@ -19943,10 +15335,6 @@ export const skep = $root.skep = (() => {
                 get: $util.oneOfGetter($oneOfFields = ["create", "update", "remove", "taskDelta"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
-
-            StoreAction.create = function(properties) {
-                return new StoreAction(properties);
-            };
 
             StoreAction.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -20041,61 +15429,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            StoreAction.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                let properties = {};
-                if (message.create != null && $Object.hasOwnProperty.call(message, "create")) {
-                    properties.action = 1;
-                    {
-                        let error = $root.skep.v1.StoreObject.verify(message.create, _depth + 1);
-                        if (error)
-                            return "create." + error;
-                    }
-                }
-                if (message.update != null && $Object.hasOwnProperty.call(message, "update")) {
-                    if (properties.action === 1)
-                        return "action: multiple values";
-                    properties.action = 1;
-                    {
-                        let error = $root.skep.v1.StoreObject.verify(message.update, _depth + 1);
-                        if (error)
-                            return "update." + error;
-                    }
-                }
-                if (message.remove != null && $Object.hasOwnProperty.call(message, "remove")) {
-                    if (properties.action === 1)
-                        return "action: multiple values";
-                    properties.action = 1;
-                    {
-                        let error = $root.skep.v1.Removal.verify(message.remove, _depth + 1);
-                        if (error)
-                            return "remove." + error;
-                    }
-                }
-                if (message.taskDelta != null && $Object.hasOwnProperty.call(message, "taskDelta")) {
-                    if (properties.action === 1)
-                        return "action: multiple values";
-                    properties.action = 1;
-                    {
-                        let error = $root.skep.v1.TaskDelta.verify(message.taskDelta, _depth + 1);
-                        if (error)
-                            return "taskDelta." + error;
-                    }
-                }
-                return null;
-            };
-
-            StoreAction.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.StoreAction";
-            };
-
             return StoreAction;
         })();
 
@@ -20114,10 +15447,6 @@ export const skep = $root.skep = (() => {
             StoreBatch.prototype.writtenMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             StoreBatch.prototype.raftId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            StoreBatch.create = function(properties) {
-                return new StoreBatch(properties);
-            };
 
             StoreBatch.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -20209,37 +15538,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            StoreBatch.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.actions != null && $Object.hasOwnProperty.call(message, "actions")) {
-                    if (!$Array.isArray(message.actions))
-                        return "actions: array expected";
-                    for (let i = 0; i < message.actions.length; ++i) {
-                        let error = $root.skep.v1.StoreAction.verify(message.actions[i], _depth + 1);
-                        if (error)
-                            return "actions." + error;
-                    }
-                }
-                if (message.writtenMs != null && $Object.hasOwnProperty.call(message, "writtenMs"))
-                    if (!$util.isInteger(message.writtenMs) && !(message.writtenMs && $util.isInteger(message.writtenMs.low) && $util.isInteger(message.writtenMs.high)))
-                        return "writtenMs: integer|Long expected";
-                if (message.raftId != null && $Object.hasOwnProperty.call(message, "raftId"))
-                    if (!$util.isInteger(message.raftId) && !(message.raftId && $util.isInteger(message.raftId.low) && $util.isInteger(message.raftId.high)))
-                        return "raftId: integer|Long expected";
-                return null;
-            };
-
-            StoreBatch.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.StoreBatch";
-            };
-
             return StoreBatch;
         })();
 
@@ -20254,10 +15552,6 @@ export const skep = $root.skep = (() => {
             };
 
             StoreSnapshotFrame.prototype.objects = $util.emptyArray;
-
-            StoreSnapshotFrame.create = function(properties) {
-                return new StoreSnapshotFrame(properties);
-            };
 
             StoreSnapshotFrame.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -20327,31 +15621,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            StoreSnapshotFrame.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.objects != null && $Object.hasOwnProperty.call(message, "objects")) {
-                    if (!$Array.isArray(message.objects))
-                        return "objects: array expected";
-                    for (let i = 0; i < message.objects.length; ++i) {
-                        let error = $root.skep.v1.StoreObject.verify(message.objects[i], _depth + 1);
-                        if (error)
-                            return "objects." + error;
-                    }
-                }
-                return null;
-            };
-
-            StoreSnapshotFrame.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.StoreSnapshotFrame";
-            };
-
             return StoreSnapshotFrame;
         })();
 
@@ -20362,10 +15631,6 @@ export const skep = $root.skep = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            GetRootCaRequest.create = function(properties) {
-                return new GetRootCaRequest(properties);
             };
 
             GetRootCaRequest.encode = function (message, writer, _depth) {
@@ -20422,22 +15687,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            GetRootCaRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                return null;
-            };
-
-            GetRootCaRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.GetRootCaRequest";
-            };
-
             return GetRootCaRequest;
         })();
 
@@ -20451,10 +15700,6 @@ export const skep = $root.skep = (() => {
             };
 
             GetRootCaResponse.prototype.certPem = $util.newBuffer([]);
-
-            GetRootCaResponse.create = function(properties) {
-                return new GetRootCaResponse(properties);
-            };
 
             GetRootCaResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -20524,25 +15769,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            GetRootCaResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.certPem != null && $Object.hasOwnProperty.call(message, "certPem"))
-                    if (!(message.certPem && typeof message.certPem.length === "number" || $util.isString(message.certPem)))
-                        return "certPem: buffer expected";
-                return null;
-            };
-
-            GetRootCaResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.GetRootCaResponse";
-            };
-
             return GetRootCaResponse;
         })();
 
@@ -20564,10 +15790,6 @@ export const skep = $root.skep = (() => {
             IssueNodeCertificateRequest.prototype.addr = "";
 
             IssueNodeCertificateRequest.prototype.hostname = "";
-
-            IssueNodeCertificateRequest.create = function(properties) {
-                return new IssueNodeCertificateRequest(properties);
-            };
 
             IssueNodeCertificateRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -20681,37 +15903,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            IssueNodeCertificateRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.csrPem != null && $Object.hasOwnProperty.call(message, "csrPem"))
-                    if (!(message.csrPem && typeof message.csrPem.length === "number" || $util.isString(message.csrPem)))
-                        return "csrPem: buffer expected";
-                if (message.token != null && $Object.hasOwnProperty.call(message, "token"))
-                    if (!$util.isString(message.token))
-                        return "token: string expected";
-                if (message.availability != null && $Object.hasOwnProperty.call(message, "availability"))
-                    if (!$util.isString(message.availability))
-                        return "availability: string expected";
-                if (message.addr != null && $Object.hasOwnProperty.call(message, "addr"))
-                    if (!$util.isString(message.addr))
-                        return "addr: string expected";
-                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname"))
-                    if (!$util.isString(message.hostname))
-                        return "hostname: string expected";
-                return null;
-            };
-
-            IssueNodeCertificateRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.IssueNodeCertificateRequest";
-            };
-
             return IssueNodeCertificateRequest;
         })();
 
@@ -20733,10 +15924,6 @@ export const skep = $root.skep = (() => {
             IssueNodeCertificateResponse.prototype.role = "";
 
             IssueNodeCertificateResponse.prototype.clusterId = "";
-
-            IssueNodeCertificateResponse.create = function(properties) {
-                return new IssueNodeCertificateResponse(properties);
-            };
 
             IssueNodeCertificateResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -20850,37 +16037,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            IssueNodeCertificateResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.certPem != null && $Object.hasOwnProperty.call(message, "certPem"))
-                    if (!(message.certPem && typeof message.certPem.length === "number" || $util.isString(message.certPem)))
-                        return "certPem: buffer expected";
-                if (message.rootCaPem != null && $Object.hasOwnProperty.call(message, "rootCaPem"))
-                    if (!(message.rootCaPem && typeof message.rootCaPem.length === "number" || $util.isString(message.rootCaPem)))
-                        return "rootCaPem: buffer expected";
-                if (message.role != null && $Object.hasOwnProperty.call(message, "role"))
-                    if (!$util.isString(message.role))
-                        return "role: string expected";
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId"))
-                    if (!$util.isString(message.clusterId))
-                        return "clusterId: string expected";
-                return null;
-            };
-
-            IssueNodeCertificateResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.IssueNodeCertificateResponse";
-            };
-
             return IssueNodeCertificateResponse;
         })();
 
@@ -20898,10 +16054,6 @@ export const skep = $root.skep = (() => {
             ReadmitNodeRequest.prototype.token = "";
 
             ReadmitNodeRequest.prototype.certPem = $util.newBuffer([]);
-
-            ReadmitNodeRequest.create = function(properties) {
-                return new ReadmitNodeRequest(properties);
-            };
 
             ReadmitNodeRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -20993,31 +16145,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ReadmitNodeRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.csrPem != null && $Object.hasOwnProperty.call(message, "csrPem"))
-                    if (!(message.csrPem && typeof message.csrPem.length === "number" || $util.isString(message.csrPem)))
-                        return "csrPem: buffer expected";
-                if (message.token != null && $Object.hasOwnProperty.call(message, "token"))
-                    if (!$util.isString(message.token))
-                        return "token: string expected";
-                if (message.certPem != null && $Object.hasOwnProperty.call(message, "certPem"))
-                    if (!(message.certPem && typeof message.certPem.length === "number" || $util.isString(message.certPem)))
-                        return "certPem: buffer expected";
-                return null;
-            };
-
-            ReadmitNodeRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ReadmitNodeRequest";
-            };
-
             return ReadmitNodeRequest;
         })();
 
@@ -21031,10 +16158,6 @@ export const skep = $root.skep = (() => {
             };
 
             GetDataPathRequest.prototype.token = "";
-
-            GetDataPathRequest.create = function(properties) {
-                return new GetDataPathRequest(properties);
-            };
 
             GetDataPathRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -21104,25 +16227,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            GetDataPathRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.token != null && $Object.hasOwnProperty.call(message, "token"))
-                    if (!$util.isString(message.token))
-                        return "token: string expected";
-                return null;
-            };
-
-            GetDataPathRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.GetDataPathRequest";
-            };
-
             return GetDataPathRequest;
         })();
 
@@ -21142,10 +16246,6 @@ export const skep = $root.skep = (() => {
             GetDataPathResponse.prototype.addressPools = $util.emptyArray;
 
             GetDataPathResponse.prototype.ingressSubnets = $util.emptyArray;
-
-            GetDataPathResponse.create = function(properties) {
-                return new GetDataPathResponse(properties);
-            };
 
             GetDataPathResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -21237,39 +16337,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            GetDataPathResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.port != null && $Object.hasOwnProperty.call(message, "port"))
-                    if (!$util.isInteger(message.port))
-                        return "port: integer expected";
-                if (message.addressPools != null && $Object.hasOwnProperty.call(message, "addressPools")) {
-                    if (!$Array.isArray(message.addressPools))
-                        return "addressPools: array expected";
-                    for (let i = 0; i < message.addressPools.length; ++i)
-                        if (!$util.isString(message.addressPools[i]))
-                            return "addressPools: string[] expected";
-                }
-                if (message.ingressSubnets != null && $Object.hasOwnProperty.call(message, "ingressSubnets")) {
-                    if (!$Array.isArray(message.ingressSubnets))
-                        return "ingressSubnets: array expected";
-                    for (let i = 0; i < message.ingressSubnets.length; ++i)
-                        if (!$util.isString(message.ingressSubnets[i]))
-                            return "ingressSubnets: string[] expected";
-                }
-                return null;
-            };
-
-            GetDataPathResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.GetDataPathResponse";
-            };
-
             return GetDataPathResponse;
         })();
 
@@ -21280,10 +16347,6 @@ export const skep = $root.skep = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            GetUnlockKeyRequest.create = function(properties) {
-                return new GetUnlockKeyRequest(properties);
             };
 
             GetUnlockKeyRequest.encode = function (message, writer, _depth) {
@@ -21340,22 +16403,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            GetUnlockKeyRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                return null;
-            };
-
-            GetUnlockKeyRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.GetUnlockKeyRequest";
-            };
-
             return GetUnlockKeyRequest;
         })();
 
@@ -21371,10 +16418,6 @@ export const skep = $root.skep = (() => {
             GetUnlockKeyResponse.prototype.unlockKey = $util.newBuffer([]);
 
             GetUnlockKeyResponse.prototype.version = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            GetUnlockKeyResponse.create = function(properties) {
-                return new GetUnlockKeyResponse(properties);
-            };
 
             GetUnlockKeyResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -21455,28 +16498,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            GetUnlockKeyResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.unlockKey != null && $Object.hasOwnProperty.call(message, "unlockKey"))
-                    if (!(message.unlockKey && typeof message.unlockKey.length === "number" || $util.isString(message.unlockKey)))
-                        return "unlockKey: buffer expected";
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
-                    if (!$util.isInteger(message.version) && !(message.version && $util.isInteger(message.version.low) && $util.isInteger(message.version.high)))
-                        return "version: integer|Long expected";
-                return null;
-            };
-
-            GetUnlockKeyResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.GetUnlockKeyResponse";
-            };
-
             return GetUnlockKeyResponse;
         })();
 
@@ -21512,10 +16533,6 @@ export const skep = $root.skep = (() => {
                 get: $util.oneOfGetter($oneOfFields = ["hold", "hash", "list", "describe", "report", "backup", "handOverTo", "more"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
-
-            StateQuestion.create = function(properties) {
-                return new StateQuestion(properties);
-            };
 
             StateQuestion.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -21646,89 +16663,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            StateQuestion.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                let properties = {};
-                if (message.hold != null && $Object.hasOwnProperty.call(message, "hold")) {
-                    properties.question = 1;
-                    if (typeof message.hold !== "boolean")
-                        return "hold: boolean expected";
-                }
-                if (message.hash != null && $Object.hasOwnProperty.call(message, "hash")) {
-                    if (properties.question === 1)
-                        return "question: multiple values";
-                    properties.question = 1;
-                    {
-                        let error = $root.skep.v1.HashQuestion.verify(message.hash, _depth + 1);
-                        if (error)
-                            return "hash." + error;
-                    }
-                }
-                if (message.list != null && $Object.hasOwnProperty.call(message, "list")) {
-                    if (properties.question === 1)
-                        return "question: multiple values";
-                    properties.question = 1;
-                    {
-                        let error = $root.skep.v1.StateKeys.verify(message.list, _depth + 1);
-                        if (error)
-                            return "list." + error;
-                    }
-                }
-                if (message.describe != null && $Object.hasOwnProperty.call(message, "describe")) {
-                    if (properties.question === 1)
-                        return "question: multiple values";
-                    properties.question = 1;
-                    {
-                        let error = $root.skep.v1.StateKeys.verify(message.describe, _depth + 1);
-                        if (error)
-                            return "describe." + error;
-                    }
-                }
-                if (message.report != null && $Object.hasOwnProperty.call(message, "report")) {
-                    if (properties.question === 1)
-                        return "question: multiple values";
-                    properties.question = 1;
-                    {
-                        let error = $root.skep.v1.StateReport.verify(message.report, _depth + 1);
-                        if (error)
-                            return "report." + error;
-                    }
-                }
-                if (message.backup != null && $Object.hasOwnProperty.call(message, "backup")) {
-                    if (properties.question === 1)
-                        return "question: multiple values";
-                    properties.question = 1;
-                    if (typeof message.backup !== "boolean")
-                        return "backup: boolean expected";
-                }
-                if (message.handOverTo != null && $Object.hasOwnProperty.call(message, "handOverTo")) {
-                    if (properties.question === 1)
-                        return "question: multiple values";
-                    properties.question = 1;
-                    if (!$util.isInteger(message.handOverTo) && !(message.handOverTo && $util.isInteger(message.handOverTo.low) && $util.isInteger(message.handOverTo.high)))
-                        return "handOverTo: integer|Long expected";
-                }
-                if (message.more != null && $Object.hasOwnProperty.call(message, "more")) {
-                    if (properties.question === 1)
-                        return "question: multiple values";
-                    properties.question = 1;
-                    if (typeof message.more !== "boolean")
-                        return "more: boolean expected";
-                }
-                return null;
-            };
-
-            StateQuestion.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.StateQuestion";
-            };
-
             return StateQuestion;
         })();
 
@@ -21744,10 +16678,6 @@ export const skep = $root.skep = (() => {
             HashQuestion.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             HashQuestion.prototype.fresh = false;
-
-            HashQuestion.create = function(properties) {
-                return new HashQuestion(properties);
-            };
 
             HashQuestion.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -21828,28 +16758,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            HashQuestion.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index"))
-                    if (!$util.isInteger(message.index) && !(message.index && $util.isInteger(message.index.low) && $util.isInteger(message.index.high)))
-                        return "index: integer|Long expected";
-                if (message.fresh != null && $Object.hasOwnProperty.call(message, "fresh"))
-                    if (typeof message.fresh !== "boolean")
-                        return "fresh: boolean expected";
-                return null;
-            };
-
-            HashQuestion.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.HashQuestion";
-            };
-
             return HashQuestion;
         })();
 
@@ -21864,10 +16772,6 @@ export const skep = $root.skep = (() => {
             };
 
             StateKeys.prototype.keys = $util.emptyArray;
-
-            StateKeys.create = function(properties) {
-                return new StateKeys(properties);
-            };
 
             StateKeys.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -21937,29 +16841,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            StateKeys.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.keys != null && $Object.hasOwnProperty.call(message, "keys")) {
-                    if (!$Array.isArray(message.keys))
-                        return "keys: array expected";
-                    for (let i = 0; i < message.keys.length; ++i)
-                        if (!$util.isString(message.keys[i]))
-                            return "keys: string[] expected";
-                }
-                return null;
-            };
-
-            StateKeys.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.StateKeys";
-            };
-
             return StateKeys;
         })();
 
@@ -21987,10 +16868,6 @@ export const skep = $root.skep = (() => {
             StateAnswer.prototype.backup = $util.newBuffer([]);
 
             StateAnswer.prototype.more = false;
-
-            StateAnswer.create = function(properties) {
-                return new StateAnswer(properties);
-            };
 
             StateAnswer.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -22126,55 +17003,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            StateAnswer.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index"))
-                    if (!$util.isInteger(message.index) && !(message.index && $util.isInteger(message.index.low) && $util.isInteger(message.index.high)))
-                        return "index: integer|Long expected";
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level"))
-                    if (!$util.isInteger(message.level))
-                        return "level: integer expected";
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
-                    if (!$util.isString(message.version))
-                        return "version: string expected";
-                if (message.digests != null && $Object.hasOwnProperty.call(message, "digests")) {
-                    if (!$Array.isArray(message.digests))
-                        return "digests: array expected";
-                    for (let i = 0; i < message.digests.length; ++i) {
-                        let error = $root.skep.v1.StateDigest.verify(message.digests[i], _depth + 1);
-                        if (error)
-                            return "digests." + error;
-                    }
-                }
-                if (message.objects != null && $Object.hasOwnProperty.call(message, "objects")) {
-                    if (!$Array.isArray(message.objects))
-                        return "objects: array expected";
-                    for (let i = 0; i < message.objects.length; ++i) {
-                        let error = $root.skep.v1.ObjectFacts.verify(message.objects[i], _depth + 1);
-                        if (error)
-                            return "objects." + error;
-                    }
-                }
-                if (message.backup != null && $Object.hasOwnProperty.call(message, "backup"))
-                    if (!(message.backup && typeof message.backup.length === "number" || $util.isString(message.backup)))
-                        return "backup: buffer expected";
-                if (message.more != null && $Object.hasOwnProperty.call(message, "more"))
-                    if (typeof message.more !== "boolean")
-                        return "more: boolean expected";
-                return null;
-            };
-
-            StateAnswer.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.StateAnswer";
-            };
-
             return StateAnswer;
         })();
 
@@ -22190,10 +17018,6 @@ export const skep = $root.skep = (() => {
             StateDigest.prototype.key = "";
 
             StateDigest.prototype.hash = "";
-
-            StateDigest.create = function(properties) {
-                return new StateDigest(properties);
-            };
 
             StateDigest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -22274,28 +17098,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            StateDigest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
-                    if (!$util.isString(message.key))
-                        return "key: string expected";
-                if (message.hash != null && $Object.hasOwnProperty.call(message, "hash"))
-                    if (!$util.isString(message.hash))
-                        return "hash: string expected";
-                return null;
-            };
-
-            StateDigest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.StateDigest";
-            };
-
             return StateDigest;
         })();
 
@@ -22316,10 +17118,6 @@ export const skep = $root.skep = (() => {
             ObjectFacts.prototype.versionIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             ObjectFacts.prototype.fields = $util.emptyArray;
-
-            ObjectFacts.create = function(properties) {
-                return new ObjectFacts(properties);
-            };
 
             ObjectFacts.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -22422,40 +17220,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ObjectFacts.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
-                    if (!$util.isString(message.key))
-                        return "key: string expected";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.versionIndex != null && $Object.hasOwnProperty.call(message, "versionIndex"))
-                    if (!$util.isInteger(message.versionIndex) && !(message.versionIndex && $util.isInteger(message.versionIndex.low) && $util.isInteger(message.versionIndex.high)))
-                        return "versionIndex: integer|Long expected";
-                if (message.fields != null && $Object.hasOwnProperty.call(message, "fields")) {
-                    if (!$Array.isArray(message.fields))
-                        return "fields: array expected";
-                    for (let i = 0; i < message.fields.length; ++i) {
-                        let error = $root.skep.v1.StateDigest.verify(message.fields[i], _depth + 1);
-                        if (error)
-                            return "fields." + error;
-                    }
-                }
-                return null;
-            };
-
-            ObjectFacts.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ObjectFacts";
-            };
-
             return ObjectFacts;
         })();
 
@@ -22480,10 +17244,6 @@ export const skep = $root.skep = (() => {
             StateReport.prototype.differenceCount = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             StateReport.prototype.differences = $util.emptyArray;
-
-            StateReport.create = function(properties) {
-                return new StateReport(properties);
-            };
 
             StateReport.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -22597,53 +17357,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            StateReport.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index"))
-                    if (!$util.isInteger(message.index) && !(message.index && $util.isInteger(message.index.low) && $util.isInteger(message.index.high)))
-                        return "index: integer|Long expected";
-                if (message.compared != null && $Object.hasOwnProperty.call(message, "compared")) {
-                    if (!$Array.isArray(message.compared))
-                        return "compared: array expected";
-                    for (let i = 0; i < message.compared.length; ++i)
-                        if (!$util.isString(message.compared[i]))
-                            return "compared: string[] expected";
-                }
-                if (message.skipped != null && $Object.hasOwnProperty.call(message, "skipped")) {
-                    if (!$Array.isArray(message.skipped))
-                        return "skipped: array expected";
-                    for (let i = 0; i < message.skipped.length; ++i) {
-                        let error = $root.skep.v1.SkippedManager.verify(message.skipped[i], _depth + 1);
-                        if (error)
-                            return "skipped." + error;
-                    }
-                }
-                if (message.differenceCount != null && $Object.hasOwnProperty.call(message, "differenceCount"))
-                    if (!$util.isInteger(message.differenceCount) && !(message.differenceCount && $util.isInteger(message.differenceCount.low) && $util.isInteger(message.differenceCount.high)))
-                        return "differenceCount: integer|Long expected";
-                if (message.differences != null && $Object.hasOwnProperty.call(message, "differences")) {
-                    if (!$Array.isArray(message.differences))
-                        return "differences: array expected";
-                    for (let i = 0; i < message.differences.length; ++i) {
-                        let error = $root.skep.v1.StateDifference.verify(message.differences[i], _depth + 1);
-                        if (error)
-                            return "differences." + error;
-                    }
-                }
-                return null;
-            };
-
-            StateReport.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.StateReport";
-            };
-
             return StateReport;
         })();
 
@@ -22659,10 +17372,6 @@ export const skep = $root.skep = (() => {
             SkippedManager.prototype.nodeId = "";
 
             SkippedManager.prototype.reason = "";
-
-            SkippedManager.create = function(properties) {
-                return new SkippedManager(properties);
-            };
 
             SkippedManager.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -22743,28 +17452,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            SkippedManager.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason"))
-                    if (!$util.isString(message.reason))
-                        return "reason: string expected";
-                return null;
-            };
-
-            SkippedManager.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.SkippedManager";
-            };
-
             return SkippedManager;
         })();
 
@@ -22788,10 +17475,6 @@ export const skep = $root.skep = (() => {
             StateDifference.prototype.fields = $util.emptyArray;
 
             StateDifference.prototype.variants = $util.emptyArray;
-
-            StateDifference.create = function(properties) {
-                return new StateDifference(properties);
-            };
 
             StateDifference.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -22905,47 +17588,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            StateDifference.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind"))
-                    if (!$util.isString(message.kind))
-                        return "kind: string expected";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.fields != null && $Object.hasOwnProperty.call(message, "fields")) {
-                    if (!$Array.isArray(message.fields))
-                        return "fields: array expected";
-                    for (let i = 0; i < message.fields.length; ++i)
-                        if (!$util.isString(message.fields[i]))
-                            return "fields: string[] expected";
-                }
-                if (message.variants != null && $Object.hasOwnProperty.call(message, "variants")) {
-                    if (!$Array.isArray(message.variants))
-                        return "variants: array expected";
-                    for (let i = 0; i < message.variants.length; ++i) {
-                        let error = $root.skep.v1.ObjectVariant.verify(message.variants[i], _depth + 1);
-                        if (error)
-                            return "variants." + error;
-                    }
-                }
-                return null;
-            };
-
-            StateDifference.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.StateDifference";
-            };
-
             return StateDifference;
         })();
 
@@ -22967,10 +17609,6 @@ export const skep = $root.skep = (() => {
             ObjectVariant.prototype.versionIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             ObjectVariant.prototype.lacks = $util.emptyArray;
-
-            ObjectVariant.create = function(properties) {
-                return new ObjectVariant(properties);
-            };
 
             ObjectVariant.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -23073,42 +17711,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ObjectVariant.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.nodeIds != null && $Object.hasOwnProperty.call(message, "nodeIds")) {
-                    if (!$Array.isArray(message.nodeIds))
-                        return "nodeIds: array expected";
-                    for (let i = 0; i < message.nodeIds.length; ++i)
-                        if (!$util.isString(message.nodeIds[i]))
-                            return "nodeIds: string[] expected";
-                }
-                if (message.missing != null && $Object.hasOwnProperty.call(message, "missing"))
-                    if (typeof message.missing !== "boolean")
-                        return "missing: boolean expected";
-                if (message.versionIndex != null && $Object.hasOwnProperty.call(message, "versionIndex"))
-                    if (!$util.isInteger(message.versionIndex) && !(message.versionIndex && $util.isInteger(message.versionIndex.low) && $util.isInteger(message.versionIndex.high)))
-                        return "versionIndex: integer|Long expected";
-                if (message.lacks != null && $Object.hasOwnProperty.call(message, "lacks")) {
-                    if (!$Array.isArray(message.lacks))
-                        return "lacks: array expected";
-                    for (let i = 0; i < message.lacks.length; ++i)
-                        if (!$util.isString(message.lacks[i]))
-                            return "lacks: string[] expected";
-                }
-                return null;
-            };
-
-            ObjectVariant.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ObjectVariant";
-            };
-
             return ObjectVariant;
         })();
 
@@ -23125,10 +17727,6 @@ export const skep = $root.skep = (() => {
             RepairRequest.prototype.dryRun = false;
 
             RepairRequest.prototype.backedUp = $util.emptyArray;
-
-            RepairRequest.create = function(properties) {
-                return new RepairRequest(properties);
-            };
 
             RepairRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -23209,32 +17807,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RepairRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.dryRun != null && $Object.hasOwnProperty.call(message, "dryRun"))
-                    if (typeof message.dryRun !== "boolean")
-                        return "dryRun: boolean expected";
-                if (message.backedUp != null && $Object.hasOwnProperty.call(message, "backedUp")) {
-                    if (!$Array.isArray(message.backedUp))
-                        return "backedUp: array expected";
-                    for (let i = 0; i < message.backedUp.length; ++i)
-                        if (!$util.isString(message.backedUp[i]))
-                            return "backedUp: string[] expected";
-                }
-                return null;
-            };
-
-            RepairRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RepairRequest";
-            };
-
             return RepairRequest;
         })();
 
@@ -23250,10 +17822,6 @@ export const skep = $root.skep = (() => {
             RepairResponse.prototype.repaired = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             RepairResponse.prototype.report = null;
-
-            RepairResponse.create = function(properties) {
-                return new RepairResponse(properties);
-            };
 
             RepairResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -23331,30 +17899,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RepairResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.repaired != null && $Object.hasOwnProperty.call(message, "repaired"))
-                    if (!$util.isInteger(message.repaired) && !(message.repaired && $util.isInteger(message.repaired.low) && $util.isInteger(message.repaired.high)))
-                        return "repaired: integer|Long expected";
-                if (message.report != null && $Object.hasOwnProperty.call(message, "report")) {
-                    let error = $root.skep.v1.StateReport.verify(message.report, _depth + 1);
-                    if (error)
-                        return "report." + error;
-                }
-                return null;
-            };
-
-            RepairResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RepairResponse";
-            };
-
             return RepairResponse;
         })();
 
@@ -23376,10 +17920,6 @@ export const skep = $root.skep = (() => {
             CreateRequest.prototype.client = "";
 
             CreateRequest.prototype.caller = "";
-
-            CreateRequest.create = function(properties) {
-                return new CreateRequest(properties);
-            };
 
             CreateRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -23493,37 +18033,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            CreateRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind"))
-                    if (!$util.isString(message.kind))
-                        return "kind: string expected";
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                if (message.registryAuth != null && $Object.hasOwnProperty.call(message, "registryAuth"))
-                    if (!(message.registryAuth && typeof message.registryAuth.length === "number" || $util.isString(message.registryAuth)))
-                        return "registryAuth: buffer expected";
-                if (message.client != null && $Object.hasOwnProperty.call(message, "client"))
-                    if (!$util.isString(message.client))
-                        return "client: string expected";
-                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller"))
-                    if (!$util.isString(message.caller))
-                        return "caller: string expected";
-                return null;
-            };
-
-            CreateRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.CreateRequest";
-            };
-
             return CreateRequest;
         })();
 
@@ -23540,10 +18049,6 @@ export const skep = $root.skep = (() => {
             CreateResponse.prototype.id = "";
 
             CreateResponse.prototype.warnings = $util.emptyArray;
-
-            CreateResponse.create = function(properties) {
-                return new CreateResponse(properties);
-            };
 
             CreateResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -23624,32 +18129,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            CreateResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.warnings != null && $Object.hasOwnProperty.call(message, "warnings")) {
-                    if (!$Array.isArray(message.warnings))
-                        return "warnings: array expected";
-                    for (let i = 0; i < message.warnings.length; ++i)
-                        if (!$util.isString(message.warnings[i]))
-                            return "warnings: string[] expected";
-                }
-                return null;
-            };
-
-            CreateResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.CreateResponse";
-            };
-
             return CreateResponse;
         })();
 
@@ -23687,10 +18166,6 @@ export const skep = $root.skep = (() => {
             UpdateRequest.prototype.client = "";
 
             UpdateRequest.prototype.caller = "";
-
-            UpdateRequest.create = function(properties) {
-                return new UpdateRequest(properties);
-            };
 
             UpdateRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -23892,61 +18367,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            UpdateRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind"))
-                    if (!$util.isString(message.kind))
-                        return "kind: string expected";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.versionIndex != null && $Object.hasOwnProperty.call(message, "versionIndex"))
-                    if (!$util.isInteger(message.versionIndex) && !(message.versionIndex && $util.isInteger(message.versionIndex.low) && $util.isInteger(message.versionIndex.high)))
-                        return "versionIndex: integer|Long expected";
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                if (message.registryAuth != null && $Object.hasOwnProperty.call(message, "registryAuth"))
-                    if (!(message.registryAuth && typeof message.registryAuth.length === "number" || $util.isString(message.registryAuth)))
-                        return "registryAuth: buffer expected";
-                if (message.registryAuthFrom != null && $Object.hasOwnProperty.call(message, "registryAuthFrom"))
-                    if (!$util.isString(message.registryAuthFrom))
-                        return "registryAuthFrom: string expected";
-                if (message.rollback != null && $Object.hasOwnProperty.call(message, "rollback"))
-                    if (!$util.isString(message.rollback))
-                        return "rollback: string expected";
-                if (message.rotateWorkerToken != null && $Object.hasOwnProperty.call(message, "rotateWorkerToken"))
-                    if (typeof message.rotateWorkerToken !== "boolean")
-                        return "rotateWorkerToken: boolean expected";
-                if (message.rotateManagerToken != null && $Object.hasOwnProperty.call(message, "rotateManagerToken"))
-                    if (typeof message.rotateManagerToken !== "boolean")
-                        return "rotateManagerToken: boolean expected";
-                if (message.rotateManagerUnlockKey != null && $Object.hasOwnProperty.call(message, "rotateManagerUnlockKey"))
-                    if (typeof message.rotateManagerUnlockKey !== "boolean")
-                        return "rotateManagerUnlockKey: boolean expected";
-                if (message.replaceData != null && $Object.hasOwnProperty.call(message, "replaceData"))
-                    if (typeof message.replaceData !== "boolean")
-                        return "replaceData: boolean expected";
-                if (message.client != null && $Object.hasOwnProperty.call(message, "client"))
-                    if (!$util.isString(message.client))
-                        return "client: string expected";
-                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller"))
-                    if (!$util.isString(message.caller))
-                        return "caller: string expected";
-                return null;
-            };
-
-            UpdateRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.UpdateRequest";
-            };
-
             return UpdateRequest;
         })();
 
@@ -23961,10 +18381,6 @@ export const skep = $root.skep = (() => {
             };
 
             UpdateResponse.prototype.warnings = $util.emptyArray;
-
-            UpdateResponse.create = function(properties) {
-                return new UpdateResponse(properties);
-            };
 
             UpdateResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -24034,29 +18450,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            UpdateResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.warnings != null && $Object.hasOwnProperty.call(message, "warnings")) {
-                    if (!$Array.isArray(message.warnings))
-                        return "warnings: array expected";
-                    for (let i = 0; i < message.warnings.length; ++i)
-                        if (!$util.isString(message.warnings[i]))
-                            return "warnings: string[] expected";
-                }
-                return null;
-            };
-
-            UpdateResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.UpdateResponse";
-            };
-
             return UpdateResponse;
         })();
 
@@ -24078,10 +18471,6 @@ export const skep = $root.skep = (() => {
             RemoveRequest.prototype.client = "";
 
             RemoveRequest.prototype.caller = "";
-
-            RemoveRequest.create = function(properties) {
-                return new RemoveRequest(properties);
-            };
 
             RemoveRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -24195,37 +18584,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RemoveRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind"))
-                    if (!$util.isString(message.kind))
-                        return "kind: string expected";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.force != null && $Object.hasOwnProperty.call(message, "force"))
-                    if (typeof message.force !== "boolean")
-                        return "force: boolean expected";
-                if (message.client != null && $Object.hasOwnProperty.call(message, "client"))
-                    if (!$util.isString(message.client))
-                        return "client: string expected";
-                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller"))
-                    if (!$util.isString(message.caller))
-                        return "caller: string expected";
-                return null;
-            };
-
-            RemoveRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RemoveRequest";
-            };
-
             return RemoveRequest;
         })();
 
@@ -24236,10 +18594,6 @@ export const skep = $root.skep = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            RemoveResponse.create = function(properties) {
-                return new RemoveResponse(properties);
             };
 
             RemoveResponse.encode = function (message, writer, _depth) {
@@ -24296,22 +18650,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RemoveResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                return null;
-            };
-
-            RemoveResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RemoveResponse";
-            };
-
             return RemoveResponse;
         })();
 
@@ -24330,10 +18668,6 @@ export const skep = $root.skep = (() => {
             UsageQuery.prototype.untilMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             UsageQuery.prototype.taskIds = $util.emptyArray;
-
-            UsageQuery.create = function(properties) {
-                return new UsageQuery(properties);
-            };
 
             UsageQuery.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -24425,35 +18759,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            UsageQuery.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs"))
-                    if (!$util.isInteger(message.sinceMs) && !(message.sinceMs && $util.isInteger(message.sinceMs.low) && $util.isInteger(message.sinceMs.high)))
-                        return "sinceMs: integer|Long expected";
-                if (message.untilMs != null && $Object.hasOwnProperty.call(message, "untilMs"))
-                    if (!$util.isInteger(message.untilMs) && !(message.untilMs && $util.isInteger(message.untilMs.low) && $util.isInteger(message.untilMs.high)))
-                        return "untilMs: integer|Long expected";
-                if (message.taskIds != null && $Object.hasOwnProperty.call(message, "taskIds")) {
-                    if (!$Array.isArray(message.taskIds))
-                        return "taskIds: array expected";
-                    for (let i = 0; i < message.taskIds.length; ++i)
-                        if (!$util.isString(message.taskIds[i]))
-                            return "taskIds: string[] expected";
-                }
-                return null;
-            };
-
-            UsageQuery.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.UsageQuery";
-            };
-
             return UsageQuery;
         })();
 
@@ -24473,10 +18778,6 @@ export const skep = $root.skep = (() => {
             LiveUsageQuery.prototype.toMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             LiveUsageQuery.prototype.points = 0;
-
-            LiveUsageQuery.create = function(properties) {
-                return new LiveUsageQuery(properties);
-            };
 
             LiveUsageQuery.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -24579,34 +18880,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            LiveUsageQuery.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.serviceId != null && $Object.hasOwnProperty.call(message, "serviceId"))
-                    if (!$util.isString(message.serviceId))
-                        return "serviceId: string expected";
-                if (message.fromMs != null && $Object.hasOwnProperty.call(message, "fromMs"))
-                    if (!$util.isInteger(message.fromMs) && !(message.fromMs && $util.isInteger(message.fromMs.low) && $util.isInteger(message.fromMs.high)))
-                        return "fromMs: integer|Long expected";
-                if (message.toMs != null && $Object.hasOwnProperty.call(message, "toMs"))
-                    if (!$util.isInteger(message.toMs) && !(message.toMs && $util.isInteger(message.toMs.low) && $util.isInteger(message.toMs.high)))
-                        return "toMs: integer|Long expected";
-                if (message.points != null && $Object.hasOwnProperty.call(message, "points"))
-                    if (!$util.isInteger(message.points))
-                        return "points: integer expected";
-                return null;
-            };
-
-            LiveUsageQuery.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.LiveUsageQuery";
-            };
-
             return LiveUsageQuery;
         })();
 
@@ -24620,10 +18893,6 @@ export const skep = $root.skep = (() => {
             };
 
             UsageAnswer.prototype.json = $util.newBuffer([]);
-
-            UsageAnswer.create = function(properties) {
-                return new UsageAnswer(properties);
-            };
 
             UsageAnswer.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -24693,25 +18962,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            UsageAnswer.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.json != null && $Object.hasOwnProperty.call(message, "json"))
-                    if (!(message.json && typeof message.json.length === "number" || $util.isString(message.json)))
-                        return "json: buffer expected";
-                return null;
-            };
-
-            UsageAnswer.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.UsageAnswer";
-            };
-
             return UsageAnswer;
         })();
 
@@ -24725,10 +18975,6 @@ export const skep = $root.skep = (() => {
             };
 
             LeaveRequest.prototype.nodeId = "";
-
-            LeaveRequest.create = function(properties) {
-                return new LeaveRequest(properties);
-            };
 
             LeaveRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -24798,25 +19044,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            LeaveRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                return null;
-            };
-
-            LeaveRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.LeaveRequest";
-            };
-
             return LeaveRequest;
         })();
 
@@ -24827,10 +19054,6 @@ export const skep = $root.skep = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            LeaveResponse.create = function(properties) {
-                return new LeaveResponse(properties);
             };
 
             LeaveResponse.encode = function (message, writer, _depth) {
@@ -24887,22 +19110,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            LeaveResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                return null;
-            };
-
-            LeaveResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.LeaveResponse";
-            };
-
             return LeaveResponse;
         })();
 
@@ -24920,10 +19127,6 @@ export const skep = $root.skep = (() => {
             ReachTaskRequest.prototype.taskId = "";
 
             ReachTaskRequest.prototype.nodeId = "";
-
-            ReachTaskRequest.create = function(properties) {
-                return new ReachTaskRequest(properties);
-            };
 
             ReachTaskRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -25015,31 +19218,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ReachTaskRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.streamId != null && $Object.hasOwnProperty.call(message, "streamId"))
-                    if (!$util.isString(message.streamId))
-                        return "streamId: string expected";
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId"))
-                    if (!$util.isString(message.taskId))
-                        return "taskId: string expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                return null;
-            };
-
-            ReachTaskRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ReachTaskRequest";
-            };
-
             return ReachTaskRequest;
         })();
 
@@ -25050,10 +19228,6 @@ export const skep = $root.skep = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            ReachTaskResponse.create = function(properties) {
-                return new ReachTaskResponse(properties);
             };
 
             ReachTaskResponse.encode = function (message, writer, _depth) {
@@ -25110,22 +19284,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ReachTaskResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                return null;
-            };
-
-            ReachTaskResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ReachTaskResponse";
-            };
-
             return ReachTaskResponse;
         })();
 
@@ -25147,10 +19305,6 @@ export const skep = $root.skep = (() => {
             ServiceActionRequest.prototype.client = "";
 
             ServiceActionRequest.prototype.caller = "";
-
-            ServiceActionRequest.create = function(properties) {
-                return new ServiceActionRequest(properties);
-            };
 
             ServiceActionRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -25264,37 +19418,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ServiceActionRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.serviceId != null && $Object.hasOwnProperty.call(message, "serviceId"))
-                    if (!$util.isString(message.serviceId))
-                        return "serviceId: string expected";
-                if (message.action != null && $Object.hasOwnProperty.call(message, "action"))
-                    if (!$util.isString(message.action))
-                        return "action: string expected";
-                if (message.argumentsJson != null && $Object.hasOwnProperty.call(message, "argumentsJson"))
-                    if (!(message.argumentsJson && typeof message.argumentsJson.length === "number" || $util.isString(message.argumentsJson)))
-                        return "argumentsJson: buffer expected";
-                if (message.client != null && $Object.hasOwnProperty.call(message, "client"))
-                    if (!$util.isString(message.client))
-                        return "client: string expected";
-                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller"))
-                    if (!$util.isString(message.caller))
-                        return "caller: string expected";
-                return null;
-            };
-
-            ServiceActionRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ServiceActionRequest";
-            };
-
             return ServiceActionRequest;
         })();
 
@@ -25309,10 +19432,6 @@ export const skep = $root.skep = (() => {
             };
 
             ServiceActionResponse.prototype.warnings = $util.emptyArray;
-
-            ServiceActionResponse.create = function(properties) {
-                return new ServiceActionResponse(properties);
-            };
 
             ServiceActionResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -25382,29 +19501,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ServiceActionResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.warnings != null && $Object.hasOwnProperty.call(message, "warnings")) {
-                    if (!$Array.isArray(message.warnings))
-                        return "warnings: array expected";
-                    for (let i = 0; i < message.warnings.length; ++i)
-                        if (!$util.isString(message.warnings[i]))
-                            return "warnings: string[] expected";
-                }
-                return null;
-            };
-
-            ServiceActionResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ServiceActionResponse";
-            };
-
             return ServiceActionResponse;
         })();
 
@@ -25426,10 +19522,6 @@ export const skep = $root.skep = (() => {
             ClusterActionRequest.prototype.client = "";
 
             ClusterActionRequest.prototype.caller = "";
-
-            ClusterActionRequest.create = function(properties) {
-                return new ClusterActionRequest(properties);
-            };
 
             ClusterActionRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -25543,37 +19635,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ClusterActionRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.action != null && $Object.hasOwnProperty.call(message, "action"))
-                    if (!$util.isString(message.action))
-                        return "action: string expected";
-                if (message.argumentsJson != null && $Object.hasOwnProperty.call(message, "argumentsJson"))
-                    if (!(message.argumentsJson && typeof message.argumentsJson.length === "number" || $util.isString(message.argumentsJson)))
-                        return "argumentsJson: buffer expected";
-                if (message.subject != null && $Object.hasOwnProperty.call(message, "subject"))
-                    if (!$util.isString(message.subject))
-                        return "subject: string expected";
-                if (message.client != null && $Object.hasOwnProperty.call(message, "client"))
-                    if (!$util.isString(message.client))
-                        return "client: string expected";
-                if (message.caller != null && $Object.hasOwnProperty.call(message, "caller"))
-                    if (!$util.isString(message.caller))
-                        return "caller: string expected";
-                return null;
-            };
-
-            ClusterActionRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ClusterActionRequest";
-            };
-
             return ClusterActionRequest;
         })();
 
@@ -25590,10 +19651,6 @@ export const skep = $root.skep = (() => {
             ClusterActionResponse.prototype.warnings = $util.emptyArray;
 
             ClusterActionResponse.prototype.answerJson = $util.newBuffer([]);
-
-            ClusterActionResponse.create = function(properties) {
-                return new ClusterActionResponse(properties);
-            };
 
             ClusterActionResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -25674,32 +19731,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ClusterActionResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.warnings != null && $Object.hasOwnProperty.call(message, "warnings")) {
-                    if (!$Array.isArray(message.warnings))
-                        return "warnings: array expected";
-                    for (let i = 0; i < message.warnings.length; ++i)
-                        if (!$util.isString(message.warnings[i]))
-                            return "warnings: string[] expected";
-                }
-                if (message.answerJson != null && $Object.hasOwnProperty.call(message, "answerJson"))
-                    if (!(message.answerJson && typeof message.answerJson.length === "number" || $util.isString(message.answerJson)))
-                        return "answerJson: buffer expected";
-                return null;
-            };
-
-            ClusterActionResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ClusterActionResponse";
-            };
-
             return ClusterActionResponse;
         })();
 
@@ -25715,10 +19746,6 @@ export const skep = $root.skep = (() => {
             ManagerMemory.prototype.heapBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             ManagerMemory.prototype.totalBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            ManagerMemory.create = function(properties) {
-                return new ManagerMemory(properties);
-            };
 
             ManagerMemory.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -25799,28 +19826,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ManagerMemory.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.heapBytes != null && $Object.hasOwnProperty.call(message, "heapBytes"))
-                    if (!$util.isInteger(message.heapBytes) && !(message.heapBytes && $util.isInteger(message.heapBytes.low) && $util.isInteger(message.heapBytes.high)))
-                        return "heapBytes: integer|Long expected";
-                if (message.totalBytes != null && $Object.hasOwnProperty.call(message, "totalBytes"))
-                    if (!$util.isInteger(message.totalBytes) && !(message.totalBytes && $util.isInteger(message.totalBytes.low) && $util.isInteger(message.totalBytes.high)))
-                        return "totalBytes: integer|Long expected";
-                return null;
-            };
-
-            ManagerMemory.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ManagerMemory";
-            };
-
             return ManagerMemory;
         })();
 
@@ -25860,10 +19865,6 @@ export const skep = $root.skep = (() => {
                 get: $util.oneOfGetter($oneOfFields = ["hello", "heartbeat", "statuses", "usage", "description", "health", "assignmentsAck", "networkAck", "stopping", "reports"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
-
-            AgentMessage.create = function(properties) {
-                return new AgentMessage(properties);
-            };
 
             AgentMessage.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -26012,121 +20013,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            AgentMessage.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                let properties = {};
-                if (message.hello != null && $Object.hasOwnProperty.call(message, "hello")) {
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.AgentHello.verify(message.hello, _depth + 1);
-                        if (error)
-                            return "hello." + error;
-                    }
-                }
-                if (message.heartbeat != null && $Object.hasOwnProperty.call(message, "heartbeat")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.Heartbeat.verify(message.heartbeat, _depth + 1);
-                        if (error)
-                            return "heartbeat." + error;
-                    }
-                }
-                if (message.statuses != null && $Object.hasOwnProperty.call(message, "statuses")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.TaskStatusBatch.verify(message.statuses, _depth + 1);
-                        if (error)
-                            return "statuses." + error;
-                    }
-                }
-                if (message.usage != null && $Object.hasOwnProperty.call(message, "usage")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.UsageBatch.verify(message.usage, _depth + 1);
-                        if (error)
-                            return "usage." + error;
-                    }
-                }
-                if (message.description != null && $Object.hasOwnProperty.call(message, "description")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.NodeDescription.verify(message.description, _depth + 1);
-                        if (error)
-                            return "description." + error;
-                    }
-                }
-                if (message.health != null && $Object.hasOwnProperty.call(message, "health")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.HealthBatch.verify(message.health, _depth + 1);
-                        if (error)
-                            return "health." + error;
-                    }
-                }
-                if (message.assignmentsAck != null && $Object.hasOwnProperty.call(message, "assignmentsAck")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.AssignmentsAck.verify(message.assignmentsAck, _depth + 1);
-                        if (error)
-                            return "assignmentsAck." + error;
-                    }
-                }
-                if (message.networkAck != null && $Object.hasOwnProperty.call(message, "networkAck")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.NetworkAck.verify(message.networkAck, _depth + 1);
-                        if (error)
-                            return "networkAck." + error;
-                    }
-                }
-                if (message.stopping != null && $Object.hasOwnProperty.call(message, "stopping")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.Stopping.verify(message.stopping, _depth + 1);
-                        if (error)
-                            return "stopping." + error;
-                    }
-                }
-                if (message.reports != null && $Object.hasOwnProperty.call(message, "reports")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.TopicChanges.verify(message.reports, _depth + 1);
-                        if (error)
-                            return "reports." + error;
-                    }
-                }
-                return null;
-            };
-
-            AgentMessage.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.AgentMessage";
-            };
-
             return AgentMessage;
         })();
 
@@ -26152,10 +20038,6 @@ export const skep = $root.skep = (() => {
             AgentHello.prototype.metricsAddr = "";
 
             AgentHello.prototype.addressGone = false;
-
-            AgentHello.create = function(properties) {
-                return new AgentHello(properties);
-            };
 
             AgentHello.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -26288,45 +20170,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            AgentHello.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.protocolVersion != null && $Object.hasOwnProperty.call(message, "protocolVersion"))
-                    if (!$util.isInteger(message.protocolVersion))
-                        return "protocolVersion: integer expected";
-                if (message.skepVersion != null && $Object.hasOwnProperty.call(message, "skepVersion"))
-                    if (!$util.isString(message.skepVersion))
-                        return "skepVersion: string expected";
-                if (message.description != null && $Object.hasOwnProperty.call(message, "description")) {
-                    let error = $root.skep.v1.NodeDescription.verify(message.description, _depth + 1);
-                    if (error)
-                        return "description." + error;
-                }
-                if (message.previousSession != null && $Object.hasOwnProperty.call(message, "previousSession"))
-                    if (!$util.isString(message.previousSession))
-                        return "previousSession: string expected";
-                if (message.advertiseAddr != null && $Object.hasOwnProperty.call(message, "advertiseAddr"))
-                    if (!$util.isString(message.advertiseAddr))
-                        return "advertiseAddr: string expected";
-                if (message.metricsAddr != null && $Object.hasOwnProperty.call(message, "metricsAddr"))
-                    if (!$util.isString(message.metricsAddr))
-                        return "metricsAddr: string expected";
-                if (message.addressGone != null && $Object.hasOwnProperty.call(message, "addressGone"))
-                    if (typeof message.addressGone !== "boolean")
-                        return "addressGone: boolean expected";
-                return null;
-            };
-
-            AgentHello.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.AgentHello";
-            };
-
             return AgentHello;
         })();
 
@@ -26342,10 +20185,6 @@ export const skep = $root.skep = (() => {
             Heartbeat.prototype.seq = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             Heartbeat.prototype.loopLagMs = 0;
-
-            Heartbeat.create = function(properties) {
-                return new Heartbeat(properties);
-            };
 
             Heartbeat.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -26426,28 +20265,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Heartbeat.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.seq != null && $Object.hasOwnProperty.call(message, "seq"))
-                    if (!$util.isInteger(message.seq) && !(message.seq && $util.isInteger(message.seq.low) && $util.isInteger(message.seq.high)))
-                        return "seq: integer|Long expected";
-                if (message.loopLagMs != null && $Object.hasOwnProperty.call(message, "loopLagMs"))
-                    if (typeof message.loopLagMs !== "number")
-                        return "loopLagMs: number expected";
-                return null;
-            };
-
-            Heartbeat.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Heartbeat";
-            };
-
             return Heartbeat;
         })();
 
@@ -26461,10 +20278,6 @@ export const skep = $root.skep = (() => {
             };
 
             Stopping.prototype.tasksRunOn = false;
-
-            Stopping.create = function(properties) {
-                return new Stopping(properties);
-            };
 
             Stopping.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -26534,25 +20347,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Stopping.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.tasksRunOn != null && $Object.hasOwnProperty.call(message, "tasksRunOn"))
-                    if (typeof message.tasksRunOn !== "boolean")
-                        return "tasksRunOn: boolean expected";
-                return null;
-            };
-
-            Stopping.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Stopping";
-            };
-
             return Stopping;
         })();
 
@@ -26571,10 +20365,6 @@ export const skep = $root.skep = (() => {
             TaskStatusUpdate.prototype.status = null;
 
             TaskStatusUpdate.prototype.skipped = $util.emptyArray;
-
-            TaskStatusUpdate.create = function(properties) {
-                return new TaskStatusUpdate(properties);
-            };
 
             TaskStatusUpdate.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -26663,39 +20453,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            TaskStatusUpdate.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId"))
-                    if (!$util.isString(message.taskId))
-                        return "taskId: string expected";
-                if (message.status != null && $Object.hasOwnProperty.call(message, "status")) {
-                    let error = $root.skep.v1.TaskStatus.verify(message.status, _depth + 1);
-                    if (error)
-                        return "status." + error;
-                }
-                if (message.skipped != null && $Object.hasOwnProperty.call(message, "skipped")) {
-                    if (!$Array.isArray(message.skipped))
-                        return "skipped: array expected";
-                    for (let i = 0; i < message.skipped.length; ++i) {
-                        let error = $root.skep.v1.StateTime.verify(message.skipped[i], _depth + 1);
-                        if (error)
-                            return "skipped." + error;
-                    }
-                }
-                return null;
-            };
-
-            TaskStatusUpdate.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.TaskStatusUpdate";
-            };
-
             return TaskStatusUpdate;
         })();
 
@@ -26711,10 +20468,6 @@ export const skep = $root.skep = (() => {
             StateTime.prototype.state = 0;
 
             StateTime.prototype.timestampMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            StateTime.create = function(properties) {
-                return new StateTime(properties);
-            };
 
             StateTime.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -26795,28 +20548,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            StateTime.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state"))
-                    if (!$util.isInteger(message.state))
-                        return "state: integer expected";
-                if (message.timestampMs != null && $Object.hasOwnProperty.call(message, "timestampMs"))
-                    if (!$util.isInteger(message.timestampMs) && !(message.timestampMs && $util.isInteger(message.timestampMs.low) && $util.isInteger(message.timestampMs.high)))
-                        return "timestampMs: integer|Long expected";
-                return null;
-            };
-
-            StateTime.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.StateTime";
-            };
-
             return StateTime;
         })();
 
@@ -26833,10 +20564,6 @@ export const skep = $root.skep = (() => {
             TaskStatusBatch.prototype.seq = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             TaskStatusBatch.prototype.updates = $util.emptyArray;
-
-            TaskStatusBatch.create = function(properties) {
-                return new TaskStatusBatch(properties);
-            };
 
             TaskStatusBatch.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -26917,34 +20644,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            TaskStatusBatch.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.seq != null && $Object.hasOwnProperty.call(message, "seq"))
-                    if (!$util.isInteger(message.seq) && !(message.seq && $util.isInteger(message.seq.low) && $util.isInteger(message.seq.high)))
-                        return "seq: integer|Long expected";
-                if (message.updates != null && $Object.hasOwnProperty.call(message, "updates")) {
-                    if (!$Array.isArray(message.updates))
-                        return "updates: array expected";
-                    for (let i = 0; i < message.updates.length; ++i) {
-                        let error = $root.skep.v1.TaskStatusUpdate.verify(message.updates[i], _depth + 1);
-                        if (error)
-                            return "updates." + error;
-                    }
-                }
-                return null;
-            };
-
-            TaskStatusBatch.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.TaskStatusBatch";
-            };
-
             return TaskStatusBatch;
         })();
 
@@ -26976,10 +20675,6 @@ export const skep = $root.skep = (() => {
             TaskUsage.prototype.ioWriteBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             TaskUsage.prototype.pids = 0;
-
-            TaskUsage.create = function(properties) {
-                return new TaskUsage(properties);
-            };
 
             TaskUsage.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -27148,52 +20843,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            TaskUsage.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId"))
-                    if (!$util.isString(message.taskId))
-                        return "taskId: string expected";
-                if (message.cpuSeconds != null && $Object.hasOwnProperty.call(message, "cpuSeconds"))
-                    if (typeof message.cpuSeconds !== "number")
-                        return "cpuSeconds: number expected";
-                if (message.cpuRatio != null && $Object.hasOwnProperty.call(message, "cpuRatio"))
-                    if (typeof message.cpuRatio !== "number")
-                        return "cpuRatio: number expected";
-                if (message.memoryBytes != null && $Object.hasOwnProperty.call(message, "memoryBytes"))
-                    if (!$util.isInteger(message.memoryBytes) && !(message.memoryBytes && $util.isInteger(message.memoryBytes.low) && $util.isInteger(message.memoryBytes.high)))
-                        return "memoryBytes: integer|Long expected";
-                if (message.memoryLimitBytes != null && $Object.hasOwnProperty.call(message, "memoryLimitBytes"))
-                    if (!$util.isInteger(message.memoryLimitBytes) && !(message.memoryLimitBytes && $util.isInteger(message.memoryLimitBytes.low) && $util.isInteger(message.memoryLimitBytes.high)))
-                        return "memoryLimitBytes: integer|Long expected";
-                if (message.networkRxBytes != null && $Object.hasOwnProperty.call(message, "networkRxBytes"))
-                    if (!$util.isInteger(message.networkRxBytes) && !(message.networkRxBytes && $util.isInteger(message.networkRxBytes.low) && $util.isInteger(message.networkRxBytes.high)))
-                        return "networkRxBytes: integer|Long expected";
-                if (message.networkTxBytes != null && $Object.hasOwnProperty.call(message, "networkTxBytes"))
-                    if (!$util.isInteger(message.networkTxBytes) && !(message.networkTxBytes && $util.isInteger(message.networkTxBytes.low) && $util.isInteger(message.networkTxBytes.high)))
-                        return "networkTxBytes: integer|Long expected";
-                if (message.ioReadBytes != null && $Object.hasOwnProperty.call(message, "ioReadBytes"))
-                    if (!$util.isInteger(message.ioReadBytes) && !(message.ioReadBytes && $util.isInteger(message.ioReadBytes.low) && $util.isInteger(message.ioReadBytes.high)))
-                        return "ioReadBytes: integer|Long expected";
-                if (message.ioWriteBytes != null && $Object.hasOwnProperty.call(message, "ioWriteBytes"))
-                    if (!$util.isInteger(message.ioWriteBytes) && !(message.ioWriteBytes && $util.isInteger(message.ioWriteBytes.low) && $util.isInteger(message.ioWriteBytes.high)))
-                        return "ioWriteBytes: integer|Long expected";
-                if (message.pids != null && $Object.hasOwnProperty.call(message, "pids"))
-                    if (!$util.isInteger(message.pids))
-                        return "pids: integer expected";
-                return null;
-            };
-
-            TaskUsage.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.TaskUsage";
-            };
-
             return TaskUsage;
         })();
 
@@ -27216,10 +20865,6 @@ export const skep = $root.skep = (() => {
             UsageBatch.prototype.nodeMemoryBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             UsageBatch.prototype.nodeMemoryTotalBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            UsageBatch.create = function(properties) {
-                return new UsageBatch(properties);
-            };
 
             UsageBatch.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -27333,43 +20978,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            UsageBatch.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.timestampMs != null && $Object.hasOwnProperty.call(message, "timestampMs"))
-                    if (!$util.isInteger(message.timestampMs) && !(message.timestampMs && $util.isInteger(message.timestampMs.low) && $util.isInteger(message.timestampMs.high)))
-                        return "timestampMs: integer|Long expected";
-                if (message.tasks != null && $Object.hasOwnProperty.call(message, "tasks")) {
-                    if (!$Array.isArray(message.tasks))
-                        return "tasks: array expected";
-                    for (let i = 0; i < message.tasks.length; ++i) {
-                        let error = $root.skep.v1.TaskUsage.verify(message.tasks[i], _depth + 1);
-                        if (error)
-                            return "tasks." + error;
-                    }
-                }
-                if (message.nodeCpuRatio != null && $Object.hasOwnProperty.call(message, "nodeCpuRatio"))
-                    if (typeof message.nodeCpuRatio !== "number")
-                        return "nodeCpuRatio: number expected";
-                if (message.nodeMemoryBytes != null && $Object.hasOwnProperty.call(message, "nodeMemoryBytes"))
-                    if (!$util.isInteger(message.nodeMemoryBytes) && !(message.nodeMemoryBytes && $util.isInteger(message.nodeMemoryBytes.low) && $util.isInteger(message.nodeMemoryBytes.high)))
-                        return "nodeMemoryBytes: integer|Long expected";
-                if (message.nodeMemoryTotalBytes != null && $Object.hasOwnProperty.call(message, "nodeMemoryTotalBytes"))
-                    if (!$util.isInteger(message.nodeMemoryTotalBytes) && !(message.nodeMemoryTotalBytes && $util.isInteger(message.nodeMemoryTotalBytes.low) && $util.isInteger(message.nodeMemoryTotalBytes.high)))
-                        return "nodeMemoryTotalBytes: integer|Long expected";
-                return null;
-            };
-
-            UsageBatch.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.UsageBatch";
-            };
-
             return UsageBatch;
         })();
 
@@ -27391,10 +20999,6 @@ export const skep = $root.skep = (() => {
             HealthEvent.prototype.output = "";
 
             HealthEvent.prototype.exitCode = 0;
-
-            HealthEvent.create = function(properties) {
-                return new HealthEvent(properties);
-            };
 
             HealthEvent.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -27508,37 +21112,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            HealthEvent.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId"))
-                    if (!$util.isString(message.taskId))
-                        return "taskId: string expected";
-                if (message.timestampMs != null && $Object.hasOwnProperty.call(message, "timestampMs"))
-                    if (!$util.isInteger(message.timestampMs) && !(message.timestampMs && $util.isInteger(message.timestampMs.low) && $util.isInteger(message.timestampMs.high)))
-                        return "timestampMs: integer|Long expected";
-                if (message.status != null && $Object.hasOwnProperty.call(message, "status"))
-                    if (!$util.isString(message.status))
-                        return "status: string expected";
-                if (message.output != null && $Object.hasOwnProperty.call(message, "output"))
-                    if (!$util.isString(message.output))
-                        return "output: string expected";
-                if (message.exitCode != null && $Object.hasOwnProperty.call(message, "exitCode"))
-                    if (!$util.isInteger(message.exitCode))
-                        return "exitCode: integer expected";
-                return null;
-            };
-
-            HealthEvent.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.HealthEvent";
-            };
-
             return HealthEvent;
         })();
 
@@ -27553,10 +21126,6 @@ export const skep = $root.skep = (() => {
             };
 
             HealthBatch.prototype.events = $util.emptyArray;
-
-            HealthBatch.create = function(properties) {
-                return new HealthBatch(properties);
-            };
 
             HealthBatch.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -27626,31 +21195,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            HealthBatch.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.events != null && $Object.hasOwnProperty.call(message, "events")) {
-                    if (!$Array.isArray(message.events))
-                        return "events: array expected";
-                    for (let i = 0; i < message.events.length; ++i) {
-                        let error = $root.skep.v1.HealthEvent.verify(message.events[i], _depth + 1);
-                        if (error)
-                            return "events." + error;
-                    }
-                }
-                return null;
-            };
-
-            HealthBatch.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.HealthBatch";
-            };
-
             return HealthBatch;
         })();
 
@@ -27664,10 +21208,6 @@ export const skep = $root.skep = (() => {
             };
 
             AssignmentsAck.prototype.resultsIn = "";
-
-            AssignmentsAck.create = function(properties) {
-                return new AssignmentsAck(properties);
-            };
 
             AssignmentsAck.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -27737,25 +21277,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            AssignmentsAck.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.resultsIn != null && $Object.hasOwnProperty.call(message, "resultsIn"))
-                    if (!$util.isString(message.resultsIn))
-                        return "resultsIn: string expected";
-                return null;
-            };
-
-            AssignmentsAck.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.AssignmentsAck";
-            };
-
             return AssignmentsAck;
         })();
 
@@ -27795,10 +21316,6 @@ export const skep = $root.skep = (() => {
                 get: $util.oneOfGetter($oneOfFields = ["welcome", "heartbeatAck", "assignments", "statusAck", "cluster", "redirect", "logSubscription", "networkState", "taskStream", "orders"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
-
-            ManagerMessage.create = function(properties) {
-                return new ManagerMessage(properties);
-            };
 
             ManagerMessage.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -27947,121 +21464,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ManagerMessage.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                let properties = {};
-                if (message.welcome != null && $Object.hasOwnProperty.call(message, "welcome")) {
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.Welcome.verify(message.welcome, _depth + 1);
-                        if (error)
-                            return "welcome." + error;
-                    }
-                }
-                if (message.heartbeatAck != null && $Object.hasOwnProperty.call(message, "heartbeatAck")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.HeartbeatAck.verify(message.heartbeatAck, _depth + 1);
-                        if (error)
-                            return "heartbeatAck." + error;
-                    }
-                }
-                if (message.assignments != null && $Object.hasOwnProperty.call(message, "assignments")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.Assignments.verify(message.assignments, _depth + 1);
-                        if (error)
-                            return "assignments." + error;
-                    }
-                }
-                if (message.statusAck != null && $Object.hasOwnProperty.call(message, "statusAck")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.TaskStatusAck.verify(message.statusAck, _depth + 1);
-                        if (error)
-                            return "statusAck." + error;
-                    }
-                }
-                if (message.cluster != null && $Object.hasOwnProperty.call(message, "cluster")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.ClusterView.verify(message.cluster, _depth + 1);
-                        if (error)
-                            return "cluster." + error;
-                    }
-                }
-                if (message.redirect != null && $Object.hasOwnProperty.call(message, "redirect")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.Redirect.verify(message.redirect, _depth + 1);
-                        if (error)
-                            return "redirect." + error;
-                    }
-                }
-                if (message.logSubscription != null && $Object.hasOwnProperty.call(message, "logSubscription")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.LogSubscription.verify(message.logSubscription, _depth + 1);
-                        if (error)
-                            return "logSubscription." + error;
-                    }
-                }
-                if (message.networkState != null && $Object.hasOwnProperty.call(message, "networkState")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.NetworkState.verify(message.networkState, _depth + 1);
-                        if (error)
-                            return "networkState." + error;
-                    }
-                }
-                if (message.taskStream != null && $Object.hasOwnProperty.call(message, "taskStream")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.TaskStreamRequest.verify(message.taskStream, _depth + 1);
-                        if (error)
-                            return "taskStream." + error;
-                    }
-                }
-                if (message.orders != null && $Object.hasOwnProperty.call(message, "orders")) {
-                    if (properties.message === 1)
-                        return "message: multiple values";
-                    properties.message = 1;
-                    {
-                        let error = $root.skep.v1.TopicChanges.verify(message.orders, _depth + 1);
-                        if (error)
-                            return "orders." + error;
-                    }
-                }
-                return null;
-            };
-
-            ManagerMessage.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ManagerMessage";
-            };
-
             return ManagerMessage;
         })();
 
@@ -28081,10 +21483,6 @@ export const skep = $root.skep = (() => {
             TopicChanges.prototype.rows = $util.emptyArray;
 
             TopicChanges.prototype.more = false;
-
-            TopicChanges.create = function(properties) {
-                return new TopicChanges(properties);
-            };
 
             TopicChanges.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -28176,41 +21574,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            TopicChanges.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.replaced != null && $Object.hasOwnProperty.call(message, "replaced")) {
-                    if (!$Array.isArray(message.replaced))
-                        return "replaced: array expected";
-                    for (let i = 0; i < message.replaced.length; ++i)
-                        if (!$util.isString(message.replaced[i]))
-                            return "replaced: string[] expected";
-                }
-                if (message.rows != null && $Object.hasOwnProperty.call(message, "rows")) {
-                    if (!$Array.isArray(message.rows))
-                        return "rows: array expected";
-                    for (let i = 0; i < message.rows.length; ++i) {
-                        let error = $root.skep.v1.TopicRow.verify(message.rows[i], _depth + 1);
-                        if (error)
-                            return "rows." + error;
-                    }
-                }
-                if (message.more != null && $Object.hasOwnProperty.call(message, "more"))
-                    if (typeof message.more !== "boolean")
-                        return "more: boolean expected";
-                return null;
-            };
-
-            TopicChanges.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.TopicChanges";
-            };
-
             return TopicChanges;
         })();
 
@@ -28228,10 +21591,6 @@ export const skep = $root.skep = (() => {
             TopicRow.prototype.key = "";
 
             TopicRow.prototype.json = $util.newBuffer([]);
-
-            TopicRow.create = function(properties) {
-                return new TopicRow(properties);
-            };
 
             TopicRow.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -28323,31 +21682,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            TopicRow.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.topic != null && $Object.hasOwnProperty.call(message, "topic"))
-                    if (!$util.isString(message.topic))
-                        return "topic: string expected";
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
-                    if (!$util.isString(message.key))
-                        return "key: string expected";
-                if (message.json != null && $Object.hasOwnProperty.call(message, "json"))
-                    if (!(message.json && typeof message.json.length === "number" || $util.isString(message.json)))
-                        return "json: buffer expected";
-                return null;
-            };
-
-            TopicRow.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.TopicRow";
-            };
-
             return TopicRow;
         })();
 
@@ -28367,10 +21701,6 @@ export const skep = $root.skep = (() => {
             TaskStreamRequest.prototype.manager = null;
 
             TaskStreamRequest.prototype.taskName = "";
-
-            TaskStreamRequest.create = function(properties) {
-                return new TaskStreamRequest(properties);
-            };
 
             TaskStreamRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -28470,36 +21800,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            TaskStreamRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.streamId != null && $Object.hasOwnProperty.call(message, "streamId"))
-                    if (!$util.isString(message.streamId))
-                        return "streamId: string expected";
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId"))
-                    if (!$util.isString(message.taskId))
-                        return "taskId: string expected";
-                if (message.manager != null && $Object.hasOwnProperty.call(message, "manager")) {
-                    let error = $root.skep.v1.ManagerPeer.verify(message.manager, _depth + 1);
-                    if (error)
-                        return "manager." + error;
-                }
-                if (message.taskName != null && $Object.hasOwnProperty.call(message, "taskName"))
-                    if (!$util.isString(message.taskName))
-                        return "taskName: string expected";
-                return null;
-            };
-
-            TaskStreamRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.TaskStreamRequest";
-            };
-
             return TaskStreamRequest;
         })();
 
@@ -28523,10 +21823,6 @@ export const skep = $root.skep = (() => {
             Welcome.prototype.heartbeatTimeoutMs = 0;
 
             Welcome.prototype.cluster = null;
-
-            Welcome.create = function(properties) {
-                return new Welcome(properties);
-            };
 
             Welcome.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -28648,42 +21944,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Welcome.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.protocolVersion != null && $Object.hasOwnProperty.call(message, "protocolVersion"))
-                    if (!$util.isInteger(message.protocolVersion))
-                        return "protocolVersion: integer expected";
-                if (message.sessionId != null && $Object.hasOwnProperty.call(message, "sessionId"))
-                    if (!$util.isString(message.sessionId))
-                        return "sessionId: string expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.heartbeatPeriodMs != null && $Object.hasOwnProperty.call(message, "heartbeatPeriodMs"))
-                    if (!$util.isInteger(message.heartbeatPeriodMs))
-                        return "heartbeatPeriodMs: integer expected";
-                if (message.heartbeatTimeoutMs != null && $Object.hasOwnProperty.call(message, "heartbeatTimeoutMs"))
-                    if (!$util.isInteger(message.heartbeatTimeoutMs))
-                        return "heartbeatTimeoutMs: integer expected";
-                if (message.cluster != null && $Object.hasOwnProperty.call(message, "cluster")) {
-                    let error = $root.skep.v1.ClusterView.verify(message.cluster, _depth + 1);
-                    if (error)
-                        return "cluster." + error;
-                }
-                return null;
-            };
-
-            Welcome.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Welcome";
-            };
-
             return Welcome;
         })();
 
@@ -28701,10 +21961,6 @@ export const skep = $root.skep = (() => {
             ManagerPeer.prototype.addr = "";
 
             ManagerPeer.prototype.leader = false;
-
-            ManagerPeer.create = function(properties) {
-                return new ManagerPeer(properties);
-            };
 
             ManagerPeer.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -28796,31 +22052,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ManagerPeer.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.addr != null && $Object.hasOwnProperty.call(message, "addr"))
-                    if (!$util.isString(message.addr))
-                        return "addr: string expected";
-                if (message.leader != null && $Object.hasOwnProperty.call(message, "leader"))
-                    if (typeof message.leader !== "boolean")
-                        return "leader: boolean expected";
-                return null;
-            };
-
-            ManagerPeer.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ManagerPeer";
-            };
-
             return ManagerPeer;
         })();
 
@@ -28851,10 +22082,6 @@ export const skep = $root.skep = (() => {
             ClusterView.prototype.logDriverJson = $util.newBuffer([]);
 
             ClusterView.prototype.logLimitJson = $util.newBuffer([]);
-
-            ClusterView.create = function(properties) {
-                return new ClusterView(properties);
-            };
 
             ClusterView.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -29012,55 +22239,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ClusterView.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.managers != null && $Object.hasOwnProperty.call(message, "managers")) {
-                    if (!$Array.isArray(message.managers))
-                        return "managers: array expected";
-                    for (let i = 0; i < message.managers.length; ++i) {
-                        let error = $root.skep.v1.ManagerPeer.verify(message.managers[i], _depth + 1);
-                        if (error)
-                            return "managers." + error;
-                    }
-                }
-                if (message.rootCaPem != null && $Object.hasOwnProperty.call(message, "rootCaPem"))
-                    if (!(message.rootCaPem && typeof message.rootCaPem.length === "number" || $util.isString(message.rootCaPem)))
-                        return "rootCaPem: buffer expected";
-                if (message.desiredRole != null && $Object.hasOwnProperty.call(message, "desiredRole"))
-                    if (!$util.isString(message.desiredRole))
-                        return "desiredRole: string expected";
-                if (message.heartbeatPeriodMs != null && $Object.hasOwnProperty.call(message, "heartbeatPeriodMs"))
-                    if (!$util.isInteger(message.heartbeatPeriodMs))
-                        return "heartbeatPeriodMs: integer expected";
-                if (message.nodeSpecJson != null && $Object.hasOwnProperty.call(message, "nodeSpecJson"))
-                    if (!(message.nodeSpecJson && typeof message.nodeSpecJson.length === "number" || $util.isString(message.nodeSpecJson)))
-                        return "nodeSpecJson: buffer expected";
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId"))
-                    if (!$util.isString(message.clusterId))
-                        return "clusterId: string expected";
-                if (message.renewCertificate != null && $Object.hasOwnProperty.call(message, "renewCertificate"))
-                    if (typeof message.renewCertificate !== "boolean")
-                        return "renewCertificate: boolean expected";
-                if (message.logDriverJson != null && $Object.hasOwnProperty.call(message, "logDriverJson"))
-                    if (!(message.logDriverJson && typeof message.logDriverJson.length === "number" || $util.isString(message.logDriverJson)))
-                        return "logDriverJson: buffer expected";
-                if (message.logLimitJson != null && $Object.hasOwnProperty.call(message, "logLimitJson"))
-                    if (!(message.logLimitJson && typeof message.logLimitJson.length === "number" || $util.isString(message.logLimitJson)))
-                        return "logLimitJson: buffer expected";
-                return null;
-            };
-
-            ClusterView.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ClusterView";
-            };
-
             return ClusterView;
         })();
 
@@ -29074,10 +22252,6 @@ export const skep = $root.skep = (() => {
             };
 
             HeartbeatAck.prototype.seq = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            HeartbeatAck.create = function(properties) {
-                return new HeartbeatAck(properties);
-            };
 
             HeartbeatAck.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -29147,25 +22321,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            HeartbeatAck.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.seq != null && $Object.hasOwnProperty.call(message, "seq"))
-                    if (!$util.isInteger(message.seq) && !(message.seq && $util.isInteger(message.seq.low) && $util.isInteger(message.seq.high)))
-                        return "seq: integer|Long expected";
-                return null;
-            };
-
-            HeartbeatAck.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.HeartbeatAck";
-            };
-
             return HeartbeatAck;
         })();
 
@@ -29179,10 +22334,6 @@ export const skep = $root.skep = (() => {
             };
 
             TaskStatusAck.prototype.seq = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            TaskStatusAck.create = function(properties) {
-                return new TaskStatusAck(properties);
-            };
 
             TaskStatusAck.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -29252,25 +22403,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            TaskStatusAck.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.seq != null && $Object.hasOwnProperty.call(message, "seq"))
-                    if (!$util.isInteger(message.seq) && !(message.seq && $util.isInteger(message.seq.low) && $util.isInteger(message.seq.high)))
-                        return "seq: integer|Long expected";
-                return null;
-            };
-
-            TaskStatusAck.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.TaskStatusAck";
-            };
-
             return TaskStatusAck;
         })();
 
@@ -29289,10 +22421,6 @@ export const skep = $root.skep = (() => {
             Redirect.prototype.managers = $util.emptyArray;
 
             Redirect.prototype.reason = "";
-
-            Redirect.create = function(properties) {
-                return new Redirect(properties);
-            };
 
             Redirect.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -29381,39 +22509,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Redirect.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.leader != null && $Object.hasOwnProperty.call(message, "leader")) {
-                    let error = $root.skep.v1.ManagerPeer.verify(message.leader, _depth + 1);
-                    if (error)
-                        return "leader." + error;
-                }
-                if (message.managers != null && $Object.hasOwnProperty.call(message, "managers")) {
-                    if (!$Array.isArray(message.managers))
-                        return "managers: array expected";
-                    for (let i = 0; i < message.managers.length; ++i) {
-                        let error = $root.skep.v1.ManagerPeer.verify(message.managers[i], _depth + 1);
-                        if (error)
-                            return "managers." + error;
-                    }
-                }
-                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason"))
-                    if (!$util.isString(message.reason))
-                        return "reason: string expected";
-                return null;
-            };
-
-            Redirect.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Redirect";
-            };
-
             return Redirect;
         })();
 
@@ -29429,10 +22524,6 @@ export const skep = $root.skep = (() => {
             AssignedTask.prototype.task = null;
 
             AssignedTask.prototype.specRevision = "";
-
-            AssignedTask.create = function(properties) {
-                return new AssignedTask(properties);
-            };
 
             AssignedTask.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -29510,30 +22601,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            AssignedTask.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.task != null && $Object.hasOwnProperty.call(message, "task")) {
-                    let error = $root.skep.v1.Task.verify(message.task, _depth + 1);
-                    if (error)
-                        return "task." + error;
-                }
-                if (message.specRevision != null && $Object.hasOwnProperty.call(message, "specRevision"))
-                    if (!$util.isString(message.specRevision))
-                        return "specRevision: string expected";
-                return null;
-            };
-
-            AssignedTask.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.AssignedTask";
-            };
-
             return AssignedTask;
         })();
 
@@ -29556,10 +22623,6 @@ export const skep = $root.skep = (() => {
             AssignedSpec.prototype.serviceId = "";
 
             AssignedSpec.prototype.networks = $util.emptyArray;
-
-            AssignedSpec.create = function(properties) {
-                return new AssignedSpec(properties);
-            };
 
             AssignedSpec.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -29673,43 +22736,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            AssignedSpec.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                if (message.registryAuth != null && $Object.hasOwnProperty.call(message, "registryAuth"))
-                    if (!(message.registryAuth && typeof message.registryAuth.length === "number" || $util.isString(message.registryAuth)))
-                        return "registryAuth: buffer expected";
-                if (message.serviceId != null && $Object.hasOwnProperty.call(message, "serviceId"))
-                    if (!$util.isString(message.serviceId))
-                        return "serviceId: string expected";
-                if (message.networks != null && $Object.hasOwnProperty.call(message, "networks")) {
-                    if (!$Array.isArray(message.networks))
-                        return "networks: array expected";
-                    for (let i = 0; i < message.networks.length; ++i) {
-                        let error = $root.skep.v1.NodeLocalNetwork.verify(message.networks[i], _depth + 1);
-                        if (error)
-                            return "networks." + error;
-                    }
-                }
-                return null;
-            };
-
-            AssignedSpec.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.AssignedSpec";
-            };
-
             return AssignedSpec;
         })();
 
@@ -29725,10 +22751,6 @@ export const skep = $root.skep = (() => {
             NodeLocalNetwork.prototype.id = "";
 
             NodeLocalNetwork.prototype.specJson = $util.newBuffer([]);
-
-            NodeLocalNetwork.create = function(properties) {
-                return new NodeLocalNetwork(properties);
-            };
 
             NodeLocalNetwork.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -29809,28 +22831,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            NodeLocalNetwork.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson"))
-                    if (!(message.specJson && typeof message.specJson.length === "number" || $util.isString(message.specJson)))
-                        return "specJson: buffer expected";
-                return null;
-            };
-
-            NodeLocalNetwork.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.NodeLocalNetwork";
-            };
-
             return NodeLocalNetwork;
         })();
 
@@ -29874,10 +22874,6 @@ export const skep = $root.skep = (() => {
             Assignments.prototype.removedSpecs = $util.emptyArray;
 
             Assignments.prototype.keepsUnknownTasks = false;
-
-            Assignments.create = function(properties) {
-                return new Assignments(properties);
-            };
 
             Assignments.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -30068,98 +23064,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            Assignments.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.complete != null && $Object.hasOwnProperty.call(message, "complete"))
-                    if (typeof message.complete !== "boolean")
-                        return "complete: boolean expected";
-                if (message.appliesTo != null && $Object.hasOwnProperty.call(message, "appliesTo"))
-                    if (!$util.isString(message.appliesTo))
-                        return "appliesTo: string expected";
-                if (message.resultsIn != null && $Object.hasOwnProperty.call(message, "resultsIn"))
-                    if (!$util.isString(message.resultsIn))
-                        return "resultsIn: string expected";
-                if (message.specs != null && $Object.hasOwnProperty.call(message, "specs")) {
-                    if (!$Array.isArray(message.specs))
-                        return "specs: array expected";
-                    for (let i = 0; i < message.specs.length; ++i) {
-                        let error = $root.skep.v1.AssignedSpec.verify(message.specs[i], _depth + 1);
-                        if (error)
-                            return "specs." + error;
-                    }
-                }
-                if (message.tasks != null && $Object.hasOwnProperty.call(message, "tasks")) {
-                    if (!$Array.isArray(message.tasks))
-                        return "tasks: array expected";
-                    for (let i = 0; i < message.tasks.length; ++i) {
-                        let error = $root.skep.v1.AssignedTask.verify(message.tasks[i], _depth + 1);
-                        if (error)
-                            return "tasks." + error;
-                    }
-                }
-                if (message.removedTasks != null && $Object.hasOwnProperty.call(message, "removedTasks")) {
-                    if (!$Array.isArray(message.removedTasks))
-                        return "removedTasks: array expected";
-                    for (let i = 0; i < message.removedTasks.length; ++i)
-                        if (!$util.isString(message.removedTasks[i]))
-                            return "removedTasks: string[] expected";
-                }
-                if (message.secrets != null && $Object.hasOwnProperty.call(message, "secrets")) {
-                    if (!$Array.isArray(message.secrets))
-                        return "secrets: array expected";
-                    for (let i = 0; i < message.secrets.length; ++i) {
-                        let error = $root.skep.v1.Secret.verify(message.secrets[i], _depth + 1);
-                        if (error)
-                            return "secrets." + error;
-                    }
-                }
-                if (message.removedSecrets != null && $Object.hasOwnProperty.call(message, "removedSecrets")) {
-                    if (!$Array.isArray(message.removedSecrets))
-                        return "removedSecrets: array expected";
-                    for (let i = 0; i < message.removedSecrets.length; ++i)
-                        if (!$util.isString(message.removedSecrets[i]))
-                            return "removedSecrets: string[] expected";
-                }
-                if (message.configs != null && $Object.hasOwnProperty.call(message, "configs")) {
-                    if (!$Array.isArray(message.configs))
-                        return "configs: array expected";
-                    for (let i = 0; i < message.configs.length; ++i) {
-                        let error = $root.skep.v1.Config.verify(message.configs[i], _depth + 1);
-                        if (error)
-                            return "configs." + error;
-                    }
-                }
-                if (message.removedConfigs != null && $Object.hasOwnProperty.call(message, "removedConfigs")) {
-                    if (!$Array.isArray(message.removedConfigs))
-                        return "removedConfigs: array expected";
-                    for (let i = 0; i < message.removedConfigs.length; ++i)
-                        if (!$util.isString(message.removedConfigs[i]))
-                            return "removedConfigs: string[] expected";
-                }
-                if (message.removedSpecs != null && $Object.hasOwnProperty.call(message, "removedSpecs")) {
-                    if (!$Array.isArray(message.removedSpecs))
-                        return "removedSpecs: array expected";
-                    for (let i = 0; i < message.removedSpecs.length; ++i)
-                        if (!$util.isString(message.removedSpecs[i]))
-                            return "removedSpecs: string[] expected";
-                }
-                if (message.keepsUnknownTasks != null && $Object.hasOwnProperty.call(message, "keepsUnknownTasks"))
-                    if (typeof message.keepsUnknownTasks !== "boolean")
-                        return "keepsUnknownTasks: boolean expected";
-                return null;
-            };
-
-            Assignments.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.Assignments";
-            };
-
             return Assignments;
         })();
 
@@ -30206,10 +23110,6 @@ export const skep = $root.skep = (() => {
             NetworkState.prototype.more = false;
 
             NetworkState.prototype.knownWireguardKey = $util.newBuffer([]);
-
-            NetworkState.create = function(properties) {
-                return new NetworkState(properties);
-            };
 
             NetworkState.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -30411,105 +23311,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            NetworkState.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.complete != null && $Object.hasOwnProperty.call(message, "complete"))
-                    if (typeof message.complete !== "boolean")
-                        return "complete: boolean expected";
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
-                    if (!$util.isInteger(message.version) && !(message.version && $util.isInteger(message.version.low) && $util.isInteger(message.version.high)))
-                        return "version: integer|Long expected";
-                if (message.networks != null && $Object.hasOwnProperty.call(message, "networks")) {
-                    if (!$Array.isArray(message.networks))
-                        return "networks: array expected";
-                    for (let i = 0; i < message.networks.length; ++i) {
-                        let error = $root.skep.v1.OverlayNetwork.verify(message.networks[i], _depth + 1);
-                        if (error)
-                            return "networks." + error;
-                    }
-                }
-                if (message.removedNetworks != null && $Object.hasOwnProperty.call(message, "removedNetworks")) {
-                    if (!$Array.isArray(message.removedNetworks))
-                        return "removedNetworks: array expected";
-                    for (let i = 0; i < message.removedNetworks.length; ++i)
-                        if (!$util.isString(message.removedNetworks[i]))
-                            return "removedNetworks: string[] expected";
-                }
-                if (message.peers != null && $Object.hasOwnProperty.call(message, "peers")) {
-                    if (!$Array.isArray(message.peers))
-                        return "peers: array expected";
-                    for (let i = 0; i < message.peers.length; ++i) {
-                        let error = $root.skep.v1.NetworkPeer.verify(message.peers[i], _depth + 1);
-                        if (error)
-                            return "peers." + error;
-                    }
-                }
-                if (message.removedPeers != null && $Object.hasOwnProperty.call(message, "removedPeers")) {
-                    if (!$Array.isArray(message.removedPeers))
-                        return "removedPeers: array expected";
-                    for (let i = 0; i < message.removedPeers.length; ++i)
-                        if (!$util.isString(message.removedPeers[i]))
-                            return "removedPeers: string[] expected";
-                }
-                if (message.members != null && $Object.hasOwnProperty.call(message, "members")) {
-                    if (!$Array.isArray(message.members))
-                        return "members: array expected";
-                    for (let i = 0; i < message.members.length; ++i) {
-                        let error = $root.skep.v1.NetworkMember.verify(message.members[i], _depth + 1);
-                        if (error)
-                            return "members." + error;
-                    }
-                }
-                if (message.removedMembers != null && $Object.hasOwnProperty.call(message, "removedMembers")) {
-                    if (!$Array.isArray(message.removedMembers))
-                        return "removedMembers: array expected";
-                    for (let i = 0; i < message.removedMembers.length; ++i)
-                        if (!$util.isString(message.removedMembers[i]))
-                            return "removedMembers: string[] expected";
-                }
-                if (message.services != null && $Object.hasOwnProperty.call(message, "services")) {
-                    if (!$Array.isArray(message.services))
-                        return "services: array expected";
-                    for (let i = 0; i < message.services.length; ++i) {
-                        let error = $root.skep.v1.NetworkService.verify(message.services[i], _depth + 1);
-                        if (error)
-                            return "services." + error;
-                    }
-                }
-                if (message.removedServices != null && $Object.hasOwnProperty.call(message, "removedServices")) {
-                    if (!$Array.isArray(message.removedServices))
-                        return "removedServices: array expected";
-                    for (let i = 0; i < message.removedServices.length; ++i)
-                        if (!$util.isString(message.removedServices[i]))
-                            return "removedServices: string[] expected";
-                }
-                if (message.drainedTasks != null && $Object.hasOwnProperty.call(message, "drainedTasks")) {
-                    if (!$Array.isArray(message.drainedTasks))
-                        return "drainedTasks: array expected";
-                    for (let i = 0; i < message.drainedTasks.length; ++i)
-                        if (!$util.isString(message.drainedTasks[i]))
-                            return "drainedTasks: string[] expected";
-                }
-                if (message.more != null && $Object.hasOwnProperty.call(message, "more"))
-                    if (typeof message.more !== "boolean")
-                        return "more: boolean expected";
-                if (message.knownWireguardKey != null && $Object.hasOwnProperty.call(message, "knownWireguardKey"))
-                    if (!(message.knownWireguardKey && typeof message.knownWireguardKey.length === "number" || $util.isString(message.knownWireguardKey)))
-                        return "knownWireguardKey: buffer expected";
-                return null;
-            };
-
-            NetworkState.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.NetworkState";
-            };
-
             return NetworkState;
         })();
 
@@ -30529,10 +23330,6 @@ export const skep = $root.skep = (() => {
             NetworkAck.prototype.heldTasks = $util.emptyArray;
 
             NetworkAck.prototype.releasedTasks = $util.emptyArray;
-
-            NetworkAck.create = function(properties) {
-                return new NetworkAck(properties);
-            };
 
             NetworkAck.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -30624,39 +23421,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            NetworkAck.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version"))
-                    if (!$util.isInteger(message.version) && !(message.version && $util.isInteger(message.version.low) && $util.isInteger(message.version.high)))
-                        return "version: integer|Long expected";
-                if (message.heldTasks != null && $Object.hasOwnProperty.call(message, "heldTasks")) {
-                    if (!$Array.isArray(message.heldTasks))
-                        return "heldTasks: array expected";
-                    for (let i = 0; i < message.heldTasks.length; ++i)
-                        if (!$util.isString(message.heldTasks[i]))
-                            return "heldTasks: string[] expected";
-                }
-                if (message.releasedTasks != null && $Object.hasOwnProperty.call(message, "releasedTasks")) {
-                    if (!$Array.isArray(message.releasedTasks))
-                        return "releasedTasks: array expected";
-                    for (let i = 0; i < message.releasedTasks.length; ++i)
-                        if (!$util.isString(message.releasedTasks[i]))
-                            return "releasedTasks: string[] expected";
-                }
-                return null;
-            };
-
-            NetworkAck.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.NetworkAck";
-            };
-
             return NetworkAck;
         })();
 
@@ -30698,10 +23462,6 @@ export const skep = $root.skep = (() => {
             OverlayNetwork.prototype.furtherVnis = $util.emptyArray;
 
             OverlayNetwork.prototype.closed = false;
-
-            OverlayNetwork.create = function(properties) {
-                return new OverlayNetwork(properties);
-            };
 
             OverlayNetwork.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -30964,81 +23724,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            OverlayNetwork.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.vni != null && $Object.hasOwnProperty.call(message, "vni"))
-                    if (!$util.isInteger(message.vni))
-                        return "vni: integer expected";
-                if (message.subnets != null && $Object.hasOwnProperty.call(message, "subnets")) {
-                    if (!$Array.isArray(message.subnets))
-                        return "subnets: array expected";
-                    for (let i = 0; i < message.subnets.length; ++i) {
-                        let error = $root.skep.v1.NetworkSubnet.verify(message.subnets[i], _depth + 1);
-                        if (error)
-                            return "subnets." + error;
-                    }
-                }
-                if (message.internal != null && $Object.hasOwnProperty.call(message, "internal"))
-                    if (typeof message.internal !== "boolean")
-                        return "internal: boolean expected";
-                if (message.attachable != null && $Object.hasOwnProperty.call(message, "attachable"))
-                    if (typeof message.attachable !== "boolean")
-                        return "attachable: boolean expected";
-                if (message.ingress != null && $Object.hasOwnProperty.call(message, "ingress"))
-                    if (typeof message.ingress !== "boolean")
-                        return "ingress: boolean expected";
-                if (message.encrypted != null && $Object.hasOwnProperty.call(message, "encrypted"))
-                    if (typeof message.encrypted !== "boolean")
-                        return "encrypted: boolean expected";
-                if (message.options != null && $Object.hasOwnProperty.call(message, "options")) {
-                    if (!$util.isObject(message.options))
-                        return "options: object expected";
-                    let key = $Object.keys(message.options);
-                    for (let i = 0; i < key.length; ++i)
-                        if (!$util.isString(message.options[key[i]]))
-                            return "options: string{k:string} expected";
-                }
-                if (message.labels != null && $Object.hasOwnProperty.call(message, "labels")) {
-                    if (!$util.isObject(message.labels))
-                        return "labels: object expected";
-                    let key = $Object.keys(message.labels);
-                    for (let i = 0; i < key.length; ++i)
-                        if (!$util.isString(message.labels[key[i]]))
-                            return "labels: string{k:string} expected";
-                }
-                if (message.dataPathPort != null && $Object.hasOwnProperty.call(message, "dataPathPort"))
-                    if (!$util.isInteger(message.dataPathPort))
-                        return "dataPathPort: integer expected";
-                if (message.furtherVnis != null && $Object.hasOwnProperty.call(message, "furtherVnis")) {
-                    if (!$Array.isArray(message.furtherVnis))
-                        return "furtherVnis: array expected";
-                    for (let i = 0; i < message.furtherVnis.length; ++i)
-                        if (!$util.isInteger(message.furtherVnis[i]))
-                            return "furtherVnis: integer[] expected";
-                }
-                if (message.closed != null && $Object.hasOwnProperty.call(message, "closed"))
-                    if (typeof message.closed !== "boolean")
-                        return "closed: boolean expected";
-                return null;
-            };
-
-            OverlayNetwork.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.OverlayNetwork";
-            };
-
             return OverlayNetwork;
         })();
 
@@ -31056,10 +23741,6 @@ export const skep = $root.skep = (() => {
             NetworkSubnet.prototype.gateway = "";
 
             NetworkSubnet.prototype.sharedGateway = "";
-
-            NetworkSubnet.create = function(properties) {
-                return new NetworkSubnet(properties);
-            };
 
             NetworkSubnet.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -31151,31 +23832,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            NetworkSubnet.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.subnet != null && $Object.hasOwnProperty.call(message, "subnet"))
-                    if (!$util.isString(message.subnet))
-                        return "subnet: string expected";
-                if (message.gateway != null && $Object.hasOwnProperty.call(message, "gateway"))
-                    if (!$util.isString(message.gateway))
-                        return "gateway: string expected";
-                if (message.sharedGateway != null && $Object.hasOwnProperty.call(message, "sharedGateway"))
-                    if (!$util.isString(message.sharedGateway))
-                        return "sharedGateway: string expected";
-                return null;
-            };
-
-            NetworkSubnet.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.NetworkSubnet";
-            };
-
             return NetworkSubnet;
         })();
 
@@ -31206,10 +23862,6 @@ export const skep = $root.skep = (() => {
             NetworkPeer.prototype.wireguardNextPort = 0;
 
             NetworkPeer.prototype.edge = false;
-
-            NetworkPeer.create = function(properties) {
-                return new NetworkPeer(properties);
-            };
 
             NetworkPeer.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -31367,55 +24019,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            NetworkPeer.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.networkHost != null && $Object.hasOwnProperty.call(message, "networkHost"))
-                    if (!$util.isString(message.networkHost))
-                        return "networkHost: string expected";
-                if (message.addr != null && $Object.hasOwnProperty.call(message, "addr"))
-                    if (!$util.isString(message.addr))
-                        return "addr: string expected";
-                if (message.wireguardPublicKey != null && $Object.hasOwnProperty.call(message, "wireguardPublicKey"))
-                    if (!(message.wireguardPublicKey && typeof message.wireguardPublicKey.length === "number" || $util.isString(message.wireguardPublicKey)))
-                        return "wireguardPublicKey: buffer expected";
-                if (message.gateways != null && $Object.hasOwnProperty.call(message, "gateways")) {
-                    if (!$Array.isArray(message.gateways))
-                        return "gateways: array expected";
-                    for (let i = 0; i < message.gateways.length; ++i) {
-                        let error = $root.skep.v1.NetworkAttachment.verify(message.gateways[i], _depth + 1);
-                        if (error)
-                            return "gateways." + error;
-                    }
-                }
-                if (message.wireguardPort != null && $Object.hasOwnProperty.call(message, "wireguardPort"))
-                    if (!$util.isInteger(message.wireguardPort))
-                        return "wireguardPort: integer expected";
-                if (message.wireguardNextPublicKey != null && $Object.hasOwnProperty.call(message, "wireguardNextPublicKey"))
-                    if (!(message.wireguardNextPublicKey && typeof message.wireguardNextPublicKey.length === "number" || $util.isString(message.wireguardNextPublicKey)))
-                        return "wireguardNextPublicKey: buffer expected";
-                if (message.wireguardNextPort != null && $Object.hasOwnProperty.call(message, "wireguardNextPort"))
-                    if (!$util.isInteger(message.wireguardNextPort))
-                        return "wireguardNextPort: integer expected";
-                if (message.edge != null && $Object.hasOwnProperty.call(message, "edge"))
-                    if (typeof message.edge !== "boolean")
-                        return "edge: boolean expected";
-                return null;
-            };
-
-            NetworkPeer.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.NetworkPeer";
-            };
-
             return NetworkPeer;
         })();
 
@@ -31465,10 +24068,6 @@ export const skep = $root.skep = (() => {
             NetworkMember.prototype.leaving = false;
 
             NetworkMember.prototype.routedPorts = $util.emptyArray;
-
-            NetworkMember.create = function(properties) {
-                return new NetworkMember(properties);
-            };
 
             NetworkMember.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -31719,91 +24318,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            NetworkMember.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId"))
-                    if (!$util.isString(message.taskId))
-                        return "taskId: string expected";
-                if (message.networkId != null && $Object.hasOwnProperty.call(message, "networkId"))
-                    if (!$util.isString(message.networkId))
-                        return "networkId: string expected";
-                if (message.serviceId != null && $Object.hasOwnProperty.call(message, "serviceId"))
-                    if (!$util.isString(message.serviceId))
-                        return "serviceId: string expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.networkHost != null && $Object.hasOwnProperty.call(message, "networkHost"))
-                    if (!$util.isString(message.networkHost))
-                        return "networkHost: string expected";
-                if (message.addresses != null && $Object.hasOwnProperty.call(message, "addresses")) {
-                    if (!$Array.isArray(message.addresses))
-                        return "addresses: array expected";
-                    for (let i = 0; i < message.addresses.length; ++i)
-                        if (!$util.isString(message.addresses[i]))
-                            return "addresses: string[] expected";
-                }
-                if (message.aliases != null && $Object.hasOwnProperty.call(message, "aliases")) {
-                    if (!$Array.isArray(message.aliases))
-                        return "aliases: array expected";
-                    for (let i = 0; i < message.aliases.length; ++i)
-                        if (!$util.isString(message.aliases[i]))
-                            return "aliases: string[] expected";
-                }
-                if (message.taskName != null && $Object.hasOwnProperty.call(message, "taskName"))
-                    if (!$util.isString(message.taskName))
-                        return "taskName: string expected";
-                if (message.ready != null && $Object.hasOwnProperty.call(message, "ready"))
-                    if (typeof message.ready !== "boolean")
-                        return "ready: boolean expected";
-                if (message.hostAddr != null && $Object.hasOwnProperty.call(message, "hostAddr"))
-                    if (!$util.isString(message.hostAddr))
-                        return "hostAddr: string expected";
-                if (message.hostPorts != null && $Object.hasOwnProperty.call(message, "hostPorts")) {
-                    if (!$Array.isArray(message.hostPorts))
-                        return "hostPorts: array expected";
-                    for (let i = 0; i < message.hostPorts.length; ++i) {
-                        let error = $root.skep.v1.PortConfig.verify(message.hostPorts[i], _depth + 1);
-                        if (error)
-                            return "hostPorts." + error;
-                    }
-                }
-                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname"))
-                    if (!$util.isString(message.hostname))
-                        return "hostname: string expected";
-                if (message.hostnameFromNode != null && $Object.hasOwnProperty.call(message, "hostnameFromNode"))
-                    if (typeof message.hostnameFromNode !== "boolean")
-                        return "hostnameFromNode: boolean expected";
-                if (message.containerId != null && $Object.hasOwnProperty.call(message, "containerId"))
-                    if (!$util.isString(message.containerId))
-                        return "containerId: string expected";
-                if (message.leaving != null && $Object.hasOwnProperty.call(message, "leaving"))
-                    if (typeof message.leaving !== "boolean")
-                        return "leaving: boolean expected";
-                if (message.routedPorts != null && $Object.hasOwnProperty.call(message, "routedPorts")) {
-                    if (!$Array.isArray(message.routedPorts))
-                        return "routedPorts: array expected";
-                    for (let i = 0; i < message.routedPorts.length; ++i)
-                        if (!$util.isInteger(message.routedPorts[i]))
-                            return "routedPorts: integer[] expected";
-                }
-                return null;
-            };
-
-            NetworkMember.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.NetworkMember";
-            };
-
             return NetworkMember;
         })();
 
@@ -31842,10 +24356,6 @@ export const skep = $root.skep = (() => {
             NetworkService.prototype.routedPorts = $util.emptyArray;
 
             NetworkService.prototype.stack = "";
-
-            NetworkService.create = function(properties) {
-                return new NetworkService(properties);
-            };
 
             NetworkService.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -32047,89 +24557,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            NetworkService.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
-                    if (!$util.isString(message.name))
-                        return "name: string expected";
-                if (message.virtualIps != null && $Object.hasOwnProperty.call(message, "virtualIps")) {
-                    if (!$Array.isArray(message.virtualIps))
-                        return "virtualIps: array expected";
-                    for (let i = 0; i < message.virtualIps.length; ++i) {
-                        let error = $root.skep.v1.VirtualIp.verify(message.virtualIps[i], _depth + 1);
-                        if (error)
-                            return "virtualIps." + error;
-                    }
-                }
-                if (message.ports != null && $Object.hasOwnProperty.call(message, "ports")) {
-                    if (!$Array.isArray(message.ports))
-                        return "ports: array expected";
-                    for (let i = 0; i < message.ports.length; ++i) {
-                        let error = $root.skep.v1.PortConfig.verify(message.ports[i], _depth + 1);
-                        if (error)
-                            return "ports." + error;
-                    }
-                }
-                if (message.aliases != null && $Object.hasOwnProperty.call(message, "aliases")) {
-                    if (!$Array.isArray(message.aliases))
-                        return "aliases: array expected";
-                    for (let i = 0; i < message.aliases.length; ++i) {
-                        let error = $root.skep.v1.ServiceAliases.verify(message.aliases[i], _depth + 1);
-                        if (error)
-                            return "aliases." + error;
-                    }
-                }
-                if (message.labels != null && $Object.hasOwnProperty.call(message, "labels")) {
-                    if (!$util.isObject(message.labels))
-                        return "labels: object expected";
-                    let key = $Object.keys(message.labels);
-                    for (let i = 0; i < key.length; ++i)
-                        if (!$util.isString(message.labels[key[i]]))
-                            return "labels: string{k:string} expected";
-                }
-                if (message.networkIds != null && $Object.hasOwnProperty.call(message, "networkIds")) {
-                    if (!$Array.isArray(message.networkIds))
-                        return "networkIds: array expected";
-                    for (let i = 0; i < message.networkIds.length; ++i)
-                        if (!$util.isString(message.networkIds[i]))
-                            return "networkIds: string[] expected";
-                }
-                if (message.boundPorts != null && $Object.hasOwnProperty.call(message, "boundPorts")) {
-                    if (!$Array.isArray(message.boundPorts))
-                        return "boundPorts: array expected";
-                    for (let i = 0; i < message.boundPorts.length; ++i) {
-                        let error = $root.skep.v1.BoundPorts.verify(message.boundPorts[i], _depth + 1);
-                        if (error)
-                            return "boundPorts." + error;
-                    }
-                }
-                if (message.routedPorts != null && $Object.hasOwnProperty.call(message, "routedPorts")) {
-                    if (!$Array.isArray(message.routedPorts))
-                        return "routedPorts: array expected";
-                    for (let i = 0; i < message.routedPorts.length; ++i)
-                        if (!$util.isInteger(message.routedPorts[i]))
-                            return "routedPorts: integer[] expected";
-                }
-                if (message.stack != null && $Object.hasOwnProperty.call(message, "stack"))
-                    if (!$util.isString(message.stack))
-                        return "stack: string expected";
-                return null;
-            };
-
-            NetworkService.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.NetworkService";
-            };
-
             return NetworkService;
         })();
 
@@ -32146,10 +24573,6 @@ export const skep = $root.skep = (() => {
             BoundPorts.prototype.address = "";
 
             BoundPorts.prototype.ports = $util.emptyArray;
-
-            BoundPorts.create = function(properties) {
-                return new BoundPorts(properties);
-            };
 
             BoundPorts.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -32230,34 +24653,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            BoundPorts.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address"))
-                    if (!$util.isString(message.address))
-                        return "address: string expected";
-                if (message.ports != null && $Object.hasOwnProperty.call(message, "ports")) {
-                    if (!$Array.isArray(message.ports))
-                        return "ports: array expected";
-                    for (let i = 0; i < message.ports.length; ++i) {
-                        let error = $root.skep.v1.PortConfig.verify(message.ports[i], _depth + 1);
-                        if (error)
-                            return "ports." + error;
-                    }
-                }
-                return null;
-            };
-
-            BoundPorts.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.BoundPorts";
-            };
-
             return BoundPorts;
         })();
 
@@ -32274,10 +24669,6 @@ export const skep = $root.skep = (() => {
             ServiceAliases.prototype.networkId = "";
 
             ServiceAliases.prototype.names = $util.emptyArray;
-
-            ServiceAliases.create = function(properties) {
-                return new ServiceAliases(properties);
-            };
 
             ServiceAliases.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -32358,32 +24749,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ServiceAliases.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.networkId != null && $Object.hasOwnProperty.call(message, "networkId"))
-                    if (!$util.isString(message.networkId))
-                        return "networkId: string expected";
-                if (message.names != null && $Object.hasOwnProperty.call(message, "names")) {
-                    if (!$Array.isArray(message.names))
-                        return "names: array expected";
-                    for (let i = 0; i < message.names.length; ++i)
-                        if (!$util.isString(message.names[i]))
-                            return "names: string[] expected";
-                }
-                return null;
-            };
-
-            ServiceAliases.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ServiceAliases";
-            };
-
             return ServiceAliases;
         })();
 
@@ -32404,10 +24769,6 @@ export const skep = $root.skep = (() => {
             LogSubscription.prototype.taskIds = $util.emptyArray;
 
             LogSubscription.prototype.options = null;
-
-            LogSubscription.create = function(properties) {
-                return new LogSubscription(properties);
-            };
 
             LogSubscription.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -32507,40 +24868,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            LogSubscription.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
-                    if (!$util.isString(message.id))
-                        return "id: string expected";
-                if (message.close != null && $Object.hasOwnProperty.call(message, "close"))
-                    if (typeof message.close !== "boolean")
-                        return "close: boolean expected";
-                if (message.taskIds != null && $Object.hasOwnProperty.call(message, "taskIds")) {
-                    if (!$Array.isArray(message.taskIds))
-                        return "taskIds: array expected";
-                    for (let i = 0; i < message.taskIds.length; ++i)
-                        if (!$util.isString(message.taskIds[i]))
-                            return "taskIds: string[] expected";
-                }
-                if (message.options != null && $Object.hasOwnProperty.call(message, "options")) {
-                    let error = $root.skep.v1.LogOptions.verify(message.options, _depth + 1);
-                    if (error)
-                        return "options." + error;
-                }
-                return null;
-            };
-
-            LogSubscription.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.LogSubscription";
-            };
-
             return LogSubscription;
         })();
 
@@ -32564,10 +24891,6 @@ export const skep = $root.skep = (() => {
             LogOptions.prototype.sinceMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             LogOptions.prototype.untilMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            LogOptions.create = function(properties) {
-                return new LogOptions(properties);
-            };
 
             LogOptions.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -32692,40 +25015,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            LogOptions.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.stdout != null && $Object.hasOwnProperty.call(message, "stdout"))
-                    if (typeof message.stdout !== "boolean")
-                        return "stdout: boolean expected";
-                if (message.stderr != null && $Object.hasOwnProperty.call(message, "stderr"))
-                    if (typeof message.stderr !== "boolean")
-                        return "stderr: boolean expected";
-                if (message.follow != null && $Object.hasOwnProperty.call(message, "follow"))
-                    if (typeof message.follow !== "boolean")
-                        return "follow: boolean expected";
-                if (message.tail != null && $Object.hasOwnProperty.call(message, "tail"))
-                    if (!$util.isInteger(message.tail) && !(message.tail && $util.isInteger(message.tail.low) && $util.isInteger(message.tail.high)))
-                        return "tail: integer|Long expected";
-                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs"))
-                    if (!$util.isInteger(message.sinceMs) && !(message.sinceMs && $util.isInteger(message.sinceMs.low) && $util.isInteger(message.sinceMs.high)))
-                        return "sinceMs: integer|Long expected";
-                if (message.untilMs != null && $Object.hasOwnProperty.call(message, "untilMs"))
-                    if (!$util.isInteger(message.untilMs) && !(message.untilMs && $util.isInteger(message.untilMs.low) && $util.isInteger(message.untilMs.high)))
-                        return "untilMs: integer|Long expected";
-                return null;
-            };
-
-            LogOptions.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.LogOptions";
-            };
-
             return LogOptions;
         })();
 
@@ -32753,10 +25042,6 @@ export const skep = $root.skep = (() => {
             LogLine.prototype.serviceId = "";
 
             LogLine.prototype.attributes = "";
-
-            LogLine.create = function(properties) {
-                return new LogLine(properties);
-            };
 
             LogLine.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -32903,46 +25188,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            LogLine.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId"))
-                    if (!$util.isString(message.taskId))
-                        return "taskId: string expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.timestampMs != null && $Object.hasOwnProperty.call(message, "timestampMs"))
-                    if (!$util.isInteger(message.timestampMs) && !(message.timestampMs && $util.isInteger(message.timestampMs.low) && $util.isInteger(message.timestampMs.high)))
-                        return "timestampMs: integer|Long expected";
-                if (message.timestampNanos != null && $Object.hasOwnProperty.call(message, "timestampNanos"))
-                    if (!$util.isInteger(message.timestampNanos))
-                        return "timestampNanos: integer expected";
-                if (message.stream != null && $Object.hasOwnProperty.call(message, "stream"))
-                    if (!$util.isInteger(message.stream))
-                        return "stream: integer expected";
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data"))
-                    if (!(message.data && typeof message.data.length === "number" || $util.isString(message.data)))
-                        return "data: buffer expected";
-                if (message.serviceId != null && $Object.hasOwnProperty.call(message, "serviceId"))
-                    if (!$util.isString(message.serviceId))
-                        return "serviceId: string expected";
-                if (message.attributes != null && $Object.hasOwnProperty.call(message, "attributes"))
-                    if (!$util.isString(message.attributes))
-                        return "attributes: string expected";
-                return null;
-            };
-
-            LogLine.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.LogLine";
-            };
-
             return LogLine;
         })();
 
@@ -32963,10 +25208,6 @@ export const skep = $root.skep = (() => {
             PublishLogsMessage.prototype.error = "";
 
             PublishLogsMessage.prototype.done = false;
-
-            PublishLogsMessage.create = function(properties) {
-                return new PublishLogsMessage(properties);
-            };
 
             PublishLogsMessage.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -33069,40 +25310,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            PublishLogsMessage.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.subscriptionId != null && $Object.hasOwnProperty.call(message, "subscriptionId"))
-                    if (!$util.isString(message.subscriptionId))
-                        return "subscriptionId: string expected";
-                if (message.lines != null && $Object.hasOwnProperty.call(message, "lines")) {
-                    if (!$Array.isArray(message.lines))
-                        return "lines: array expected";
-                    for (let i = 0; i < message.lines.length; ++i) {
-                        let error = $root.skep.v1.LogLine.verify(message.lines[i], _depth + 1);
-                        if (error)
-                            return "lines." + error;
-                    }
-                }
-                if (message.error != null && $Object.hasOwnProperty.call(message, "error"))
-                    if (!$util.isString(message.error))
-                        return "error: string expected";
-                if (message.done != null && $Object.hasOwnProperty.call(message, "done"))
-                    if (typeof message.done !== "boolean")
-                        return "done: boolean expected";
-                return null;
-            };
-
-            PublishLogsMessage.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.PublishLogsMessage";
-            };
-
             return PublishLogsMessage;
         })();
 
@@ -33113,10 +25320,6 @@ export const skep = $root.skep = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            PublishLogsResponse.create = function(properties) {
-                return new PublishLogsResponse(properties);
             };
 
             PublishLogsResponse.encode = function (message, writer, _depth) {
@@ -33173,22 +25376,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            PublishLogsResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                return null;
-            };
-
-            PublishLogsResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.PublishLogsResponse";
-            };
-
             return PublishLogsResponse;
         })();
 
@@ -33208,10 +25395,6 @@ export const skep = $root.skep = (() => {
             ReadLogsRequest.prototype.taskIds = $util.emptyArray;
 
             ReadLogsRequest.prototype.options = null;
-
-            ReadLogsRequest.create = function(properties) {
-                return new ReadLogsRequest(properties);
-            };
 
             ReadLogsRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -33300,41 +25483,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ReadLogsRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.serviceIds != null && $Object.hasOwnProperty.call(message, "serviceIds")) {
-                    if (!$Array.isArray(message.serviceIds))
-                        return "serviceIds: array expected";
-                    for (let i = 0; i < message.serviceIds.length; ++i)
-                        if (!$util.isString(message.serviceIds[i]))
-                            return "serviceIds: string[] expected";
-                }
-                if (message.taskIds != null && $Object.hasOwnProperty.call(message, "taskIds")) {
-                    if (!$Array.isArray(message.taskIds))
-                        return "taskIds: array expected";
-                    for (let i = 0; i < message.taskIds.length; ++i)
-                        if (!$util.isString(message.taskIds[i]))
-                            return "taskIds: string[] expected";
-                }
-                if (message.options != null && $Object.hasOwnProperty.call(message, "options")) {
-                    let error = $root.skep.v1.LogOptions.verify(message.options, _depth + 1);
-                    if (error)
-                        return "options." + error;
-                }
-                return null;
-            };
-
-            ReadLogsRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ReadLogsRequest";
-            };
-
             return ReadLogsRequest;
         })();
 
@@ -33351,10 +25499,6 @@ export const skep = $root.skep = (() => {
             ReadLogsMessage.prototype.lines = $util.emptyArray;
 
             ReadLogsMessage.prototype.warning = "";
-
-            ReadLogsMessage.create = function(properties) {
-                return new ReadLogsMessage(properties);
-            };
 
             ReadLogsMessage.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -33435,34 +25579,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ReadLogsMessage.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.lines != null && $Object.hasOwnProperty.call(message, "lines")) {
-                    if (!$Array.isArray(message.lines))
-                        return "lines: array expected";
-                    for (let i = 0; i < message.lines.length; ++i) {
-                        let error = $root.skep.v1.LogLine.verify(message.lines[i], _depth + 1);
-                        if (error)
-                            return "lines." + error;
-                    }
-                }
-                if (message.warning != null && $Object.hasOwnProperty.call(message, "warning"))
-                    if (!$util.isString(message.warning))
-                        return "warning: string expected";
-                return null;
-            };
-
-            ReadLogsMessage.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ReadLogsMessage";
-            };
-
             return ReadLogsMessage;
         })();
 
@@ -33490,10 +25606,6 @@ export const skep = $root.skep = (() => {
             RaftEntry.prototype.type = 0;
 
             RaftEntry.prototype.data = $util.newBuffer([]);
-
-            RaftEntry.create = function(properties) {
-                return new RaftEntry(properties);
-            };
 
             RaftEntry.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -33596,34 +25708,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftEntry.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term"))
-                    if (!$util.isInteger(message.term) && !(message.term && $util.isInteger(message.term.low) && $util.isInteger(message.term.high)))
-                        return "term: integer|Long expected";
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index"))
-                    if (!$util.isInteger(message.index) && !(message.index && $util.isInteger(message.index.low) && $util.isInteger(message.index.high)))
-                        return "index: integer|Long expected";
-                if (message.type != null && $Object.hasOwnProperty.call(message, "type"))
-                    if (typeof message.type !== "number" || (message.type | 0) !== message.type)
-                        return "type: enum value expected";
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data"))
-                    if (!(message.data && typeof message.data.length === "number" || $util.isString(message.data)))
-                        return "data: buffer expected";
-                return null;
-            };
-
-            RaftEntry.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftEntry";
-            };
-
             return RaftEntry;
         })();
 
@@ -33649,10 +25733,6 @@ export const skep = $root.skep = (() => {
             RaftConfState.prototype.learnersNext = $util.emptyArray;
 
             RaftConfState.prototype.autoLeave = false;
-
-            RaftConfState.create = function(properties) {
-                return new RaftConfState(properties);
-            };
 
             RaftConfState.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -33786,53 +25866,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftConfState.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.voters != null && $Object.hasOwnProperty.call(message, "voters")) {
-                    if (!$Array.isArray(message.voters))
-                        return "voters: array expected";
-                    for (let i = 0; i < message.voters.length; ++i)
-                        if (!$util.isInteger(message.voters[i]) && !(message.voters[i] && $util.isInteger(message.voters[i].low) && $util.isInteger(message.voters[i].high)))
-                            return "voters: integer|Long[] expected";
-                }
-                if (message.learners != null && $Object.hasOwnProperty.call(message, "learners")) {
-                    if (!$Array.isArray(message.learners))
-                        return "learners: array expected";
-                    for (let i = 0; i < message.learners.length; ++i)
-                        if (!$util.isInteger(message.learners[i]) && !(message.learners[i] && $util.isInteger(message.learners[i].low) && $util.isInteger(message.learners[i].high)))
-                            return "learners: integer|Long[] expected";
-                }
-                if (message.votersOutgoing != null && $Object.hasOwnProperty.call(message, "votersOutgoing")) {
-                    if (!$Array.isArray(message.votersOutgoing))
-                        return "votersOutgoing: array expected";
-                    for (let i = 0; i < message.votersOutgoing.length; ++i)
-                        if (!$util.isInteger(message.votersOutgoing[i]) && !(message.votersOutgoing[i] && $util.isInteger(message.votersOutgoing[i].low) && $util.isInteger(message.votersOutgoing[i].high)))
-                            return "votersOutgoing: integer|Long[] expected";
-                }
-                if (message.learnersNext != null && $Object.hasOwnProperty.call(message, "learnersNext")) {
-                    if (!$Array.isArray(message.learnersNext))
-                        return "learnersNext: array expected";
-                    for (let i = 0; i < message.learnersNext.length; ++i)
-                        if (!$util.isInteger(message.learnersNext[i]) && !(message.learnersNext[i] && $util.isInteger(message.learnersNext[i].low) && $util.isInteger(message.learnersNext[i].high)))
-                            return "learnersNext: integer|Long[] expected";
-                }
-                if (message.autoLeave != null && $Object.hasOwnProperty.call(message, "autoLeave"))
-                    if (typeof message.autoLeave !== "boolean")
-                        return "autoLeave: boolean expected";
-                return null;
-            };
-
-            RaftConfState.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftConfState";
-            };
-
             return RaftConfState;
         })();
 
@@ -33850,10 +25883,6 @@ export const skep = $root.skep = (() => {
             RaftSnapshotMeta.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             RaftSnapshotMeta.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            RaftSnapshotMeta.create = function(properties) {
-                return new RaftSnapshotMeta(properties);
-            };
 
             RaftSnapshotMeta.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -33942,33 +25971,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftSnapshotMeta.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.confState != null && $Object.hasOwnProperty.call(message, "confState")) {
-                    let error = $root.skep.v1.RaftConfState.verify(message.confState, _depth + 1);
-                    if (error)
-                        return "confState." + error;
-                }
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index"))
-                    if (!$util.isInteger(message.index) && !(message.index && $util.isInteger(message.index.low) && $util.isInteger(message.index.high)))
-                        return "index: integer|Long expected";
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term"))
-                    if (!$util.isInteger(message.term) && !(message.term && $util.isInteger(message.term.low) && $util.isInteger(message.term.high)))
-                        return "term: integer|Long expected";
-                return null;
-            };
-
-            RaftSnapshotMeta.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftSnapshotMeta";
-            };
-
             return RaftSnapshotMeta;
         })();
 
@@ -33984,10 +25986,6 @@ export const skep = $root.skep = (() => {
             RaftSnapshot.prototype.meta = null;
 
             RaftSnapshot.prototype.data = $util.newBuffer([]);
-
-            RaftSnapshot.create = function(properties) {
-                return new RaftSnapshot(properties);
-            };
 
             RaftSnapshot.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -34065,30 +26063,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftSnapshot.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta")) {
-                    let error = $root.skep.v1.RaftSnapshotMeta.verify(message.meta, _depth + 1);
-                    if (error)
-                        return "meta." + error;
-                }
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data"))
-                    if (!(message.data && typeof message.data.length === "number" || $util.isString(message.data)))
-                        return "data: buffer expected";
-                return null;
-            };
-
-            RaftSnapshot.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftSnapshot";
-            };
-
             return RaftSnapshot;
         })();
 
@@ -34106,10 +26080,6 @@ export const skep = $root.skep = (() => {
             RaftHardState.prototype.vote = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             RaftHardState.prototype.commit = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            RaftHardState.create = function(properties) {
-                return new RaftHardState(properties);
-            };
 
             RaftHardState.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -34201,31 +26171,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftHardState.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term"))
-                    if (!$util.isInteger(message.term) && !(message.term && $util.isInteger(message.term.low) && $util.isInteger(message.term.high)))
-                        return "term: integer|Long expected";
-                if (message.vote != null && $Object.hasOwnProperty.call(message, "vote"))
-                    if (!$util.isInteger(message.vote) && !(message.vote && $util.isInteger(message.vote.low) && $util.isInteger(message.vote.high)))
-                        return "vote: integer|Long expected";
-                if (message.commit != null && $Object.hasOwnProperty.call(message, "commit"))
-                    if (!$util.isInteger(message.commit) && !(message.commit && $util.isInteger(message.commit.low) && $util.isInteger(message.commit.high)))
-                        return "commit: integer|Long expected";
-                return null;
-            };
-
-            RaftHardState.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftHardState";
-            };
-
             return RaftHardState;
         })();
 
@@ -34264,10 +26209,6 @@ export const skep = $root.skep = (() => {
             RaftMessage.prototype.context = $util.newBuffer([]);
 
             RaftMessage.prototype.vote = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            RaftMessage.create = function(properties) {
-                return new RaftMessage(properties);
-            };
 
             RaftMessage.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -34466,69 +26407,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftMessage.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.type != null && $Object.hasOwnProperty.call(message, "type"))
-                    if (!$util.isInteger(message.type))
-                        return "type: integer expected";
-                if (message.to != null && $Object.hasOwnProperty.call(message, "to"))
-                    if (!$util.isInteger(message.to) && !(message.to && $util.isInteger(message.to.low) && $util.isInteger(message.to.high)))
-                        return "to: integer|Long expected";
-                if (message.from != null && $Object.hasOwnProperty.call(message, "from"))
-                    if (!$util.isInteger(message.from) && !(message.from && $util.isInteger(message.from.low) && $util.isInteger(message.from.high)))
-                        return "from: integer|Long expected";
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term"))
-                    if (!$util.isInteger(message.term) && !(message.term && $util.isInteger(message.term.low) && $util.isInteger(message.term.high)))
-                        return "term: integer|Long expected";
-                if (message.logTerm != null && $Object.hasOwnProperty.call(message, "logTerm"))
-                    if (!$util.isInteger(message.logTerm) && !(message.logTerm && $util.isInteger(message.logTerm.low) && $util.isInteger(message.logTerm.high)))
-                        return "logTerm: integer|Long expected";
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index"))
-                    if (!$util.isInteger(message.index) && !(message.index && $util.isInteger(message.index.low) && $util.isInteger(message.index.high)))
-                        return "index: integer|Long expected";
-                if (message.entries != null && $Object.hasOwnProperty.call(message, "entries")) {
-                    if (!$Array.isArray(message.entries))
-                        return "entries: array expected";
-                    for (let i = 0; i < message.entries.length; ++i) {
-                        let error = $root.skep.v1.RaftEntry.verify(message.entries[i], _depth + 1);
-                        if (error)
-                            return "entries." + error;
-                    }
-                }
-                if (message.commit != null && $Object.hasOwnProperty.call(message, "commit"))
-                    if (!$util.isInteger(message.commit) && !(message.commit && $util.isInteger(message.commit.low) && $util.isInteger(message.commit.high)))
-                        return "commit: integer|Long expected";
-                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot")) {
-                    let error = $root.skep.v1.RaftSnapshot.verify(message.snapshot, _depth + 1);
-                    if (error)
-                        return "snapshot." + error;
-                }
-                if (message.reject != null && $Object.hasOwnProperty.call(message, "reject"))
-                    if (typeof message.reject !== "boolean")
-                        return "reject: boolean expected";
-                if (message.rejectHint != null && $Object.hasOwnProperty.call(message, "rejectHint"))
-                    if (!$util.isInteger(message.rejectHint) && !(message.rejectHint && $util.isInteger(message.rejectHint.low) && $util.isInteger(message.rejectHint.high)))
-                        return "rejectHint: integer|Long expected";
-                if (message.context != null && $Object.hasOwnProperty.call(message, "context"))
-                    if (!(message.context && typeof message.context.length === "number" || $util.isString(message.context)))
-                        return "context: buffer expected";
-                if (message.vote != null && $Object.hasOwnProperty.call(message, "vote"))
-                    if (!$util.isInteger(message.vote) && !(message.vote && $util.isInteger(message.vote.low) && $util.isInteger(message.vote.high)))
-                        return "vote: integer|Long expected";
-                return null;
-            };
-
-            RaftMessage.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftMessage";
-            };
-
             return RaftMessage;
         })();
 
@@ -34544,10 +26422,6 @@ export const skep = $root.skep = (() => {
             RaftConfChangeSingle.prototype.type = 0;
 
             RaftConfChangeSingle.prototype.nodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            RaftConfChangeSingle.create = function(properties) {
-                return new RaftConfChangeSingle(properties);
-            };
 
             RaftConfChangeSingle.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -34628,28 +26502,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftConfChangeSingle.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.type != null && $Object.hasOwnProperty.call(message, "type"))
-                    if (!$util.isInteger(message.type))
-                        return "type: integer expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isInteger(message.nodeId) && !(message.nodeId && $util.isInteger(message.nodeId.low) && $util.isInteger(message.nodeId.high)))
-                        return "nodeId: integer|Long expected";
-                return null;
-            };
-
-            RaftConfChangeSingle.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftConfChangeSingle";
-            };
-
             return RaftConfChangeSingle;
         })();
 
@@ -34668,10 +26520,6 @@ export const skep = $root.skep = (() => {
             RaftConfChange.prototype.changes = $util.emptyArray;
 
             RaftConfChange.prototype.context = $util.newBuffer([]);
-
-            RaftConfChange.create = function(properties) {
-                return new RaftConfChange(properties);
-            };
 
             RaftConfChange.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -34763,37 +26611,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftConfChange.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.transition != null && $Object.hasOwnProperty.call(message, "transition"))
-                    if (!$util.isInteger(message.transition))
-                        return "transition: integer expected";
-                if (message.changes != null && $Object.hasOwnProperty.call(message, "changes")) {
-                    if (!$Array.isArray(message.changes))
-                        return "changes: array expected";
-                    for (let i = 0; i < message.changes.length; ++i) {
-                        let error = $root.skep.v1.RaftConfChangeSingle.verify(message.changes[i], _depth + 1);
-                        if (error)
-                            return "changes." + error;
-                    }
-                }
-                if (message.context != null && $Object.hasOwnProperty.call(message, "context"))
-                    if (!(message.context && typeof message.context.length === "number" || $util.isString(message.context)))
-                        return "context: buffer expected";
-                return null;
-            };
-
-            RaftConfChange.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftConfChange";
-            };
-
             return RaftConfChange;
         })();
 
@@ -34813,10 +26630,6 @@ export const skep = $root.skep = (() => {
             RaftMember.prototype.addr = "";
 
             RaftMember.prototype.raftPort = 0;
-
-            RaftMember.create = function(properties) {
-                return new RaftMember(properties);
-            };
 
             RaftMember.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -34919,34 +26732,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftMember.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.raftId != null && $Object.hasOwnProperty.call(message, "raftId"))
-                    if (!$util.isInteger(message.raftId) && !(message.raftId && $util.isInteger(message.raftId.low) && $util.isInteger(message.raftId.high)))
-                        return "raftId: integer|Long expected";
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
-                    if (!$util.isString(message.nodeId))
-                        return "nodeId: string expected";
-                if (message.addr != null && $Object.hasOwnProperty.call(message, "addr"))
-                    if (!$util.isString(message.addr))
-                        return "addr: string expected";
-                if (message.raftPort != null && $Object.hasOwnProperty.call(message, "raftPort"))
-                    if (!$util.isInteger(message.raftPort))
-                        return "raftPort: integer expected";
-                return null;
-            };
-
-            RaftMember.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftMember";
-            };
-
             return RaftMember;
         })();
 
@@ -34974,10 +26759,6 @@ export const skep = $root.skep = (() => {
                 get: $util.oneOfGetter($oneOfFields = ["hello", "batch", "chunk", "members"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
-
-            RaftFrame.create = function(properties) {
-                return new RaftFrame(properties);
-            };
 
             RaftFrame.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -35072,61 +26853,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftFrame.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                let properties = {};
-                if (message.hello != null && $Object.hasOwnProperty.call(message, "hello")) {
-                    properties.frame = 1;
-                    {
-                        let error = $root.skep.v1.RaftHello.verify(message.hello, _depth + 1);
-                        if (error)
-                            return "hello." + error;
-                    }
-                }
-                if (message.batch != null && $Object.hasOwnProperty.call(message, "batch")) {
-                    if (properties.frame === 1)
-                        return "frame: multiple values";
-                    properties.frame = 1;
-                    {
-                        let error = $root.skep.v1.RaftMessageBatch.verify(message.batch, _depth + 1);
-                        if (error)
-                            return "batch." + error;
-                    }
-                }
-                if (message.chunk != null && $Object.hasOwnProperty.call(message, "chunk")) {
-                    if (properties.frame === 1)
-                        return "frame: multiple values";
-                    properties.frame = 1;
-                    {
-                        let error = $root.skep.v1.RaftSnapshotChunk.verify(message.chunk, _depth + 1);
-                        if (error)
-                            return "chunk." + error;
-                    }
-                }
-                if (message.members != null && $Object.hasOwnProperty.call(message, "members")) {
-                    if (properties.frame === 1)
-                        return "frame: multiple values";
-                    properties.frame = 1;
-                    {
-                        let error = $root.skep.v1.RaftMembers.verify(message.members, _depth + 1);
-                        if (error)
-                            return "members." + error;
-                    }
-                }
-                return null;
-            };
-
-            RaftFrame.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftFrame";
-            };
-
             return RaftFrame;
         })();
 
@@ -35146,10 +26872,6 @@ export const skep = $root.skep = (() => {
             RaftHello.prototype.from = null;
 
             RaftHello.prototype.toRaftId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            RaftHello.create = function(properties) {
-                return new RaftHello(properties);
-            };
 
             RaftHello.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -35249,36 +26971,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftHello.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.protocolVersion != null && $Object.hasOwnProperty.call(message, "protocolVersion"))
-                    if (!$util.isInteger(message.protocolVersion))
-                        return "protocolVersion: integer expected";
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId"))
-                    if (!$util.isString(message.clusterId))
-                        return "clusterId: string expected";
-                if (message.from != null && $Object.hasOwnProperty.call(message, "from")) {
-                    let error = $root.skep.v1.RaftMember.verify(message.from, _depth + 1);
-                    if (error)
-                        return "from." + error;
-                }
-                if (message.toRaftId != null && $Object.hasOwnProperty.call(message, "toRaftId"))
-                    if (!$util.isInteger(message.toRaftId) && !(message.toRaftId && $util.isInteger(message.toRaftId.low) && $util.isInteger(message.toRaftId.high)))
-                        return "toRaftId: integer|Long expected";
-                return null;
-            };
-
-            RaftHello.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftHello";
-            };
-
             return RaftHello;
         })();
 
@@ -35293,10 +26985,6 @@ export const skep = $root.skep = (() => {
             };
 
             RaftMembers.prototype.members = $util.emptyArray;
-
-            RaftMembers.create = function(properties) {
-                return new RaftMembers(properties);
-            };
 
             RaftMembers.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -35366,31 +27054,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftMembers.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.members != null && $Object.hasOwnProperty.call(message, "members")) {
-                    if (!$Array.isArray(message.members))
-                        return "members: array expected";
-                    for (let i = 0; i < message.members.length; ++i) {
-                        let error = $root.skep.v1.RaftMember.verify(message.members[i], _depth + 1);
-                        if (error)
-                            return "members." + error;
-                    }
-                }
-                return null;
-            };
-
-            RaftMembers.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftMembers";
-            };
-
             return RaftMembers;
         })();
 
@@ -35405,10 +27068,6 @@ export const skep = $root.skep = (() => {
             };
 
             RaftMessageBatch.prototype.messages = $util.emptyArray;
-
-            RaftMessageBatch.create = function(properties) {
-                return new RaftMessageBatch(properties);
-            };
 
             RaftMessageBatch.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -35478,31 +27137,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftMessageBatch.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.messages != null && $Object.hasOwnProperty.call(message, "messages")) {
-                    if (!$Array.isArray(message.messages))
-                        return "messages: array expected";
-                    for (let i = 0; i < message.messages.length; ++i) {
-                        let error = $root.skep.v1.RaftMessage.verify(message.messages[i], _depth + 1);
-                        if (error)
-                            return "messages." + error;
-                    }
-                }
-                return null;
-            };
-
-            RaftMessageBatch.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftMessageBatch";
-            };
-
             return RaftMessageBatch;
         })();
 
@@ -35520,10 +27154,6 @@ export const skep = $root.skep = (() => {
             RaftSnapshotChunk.prototype.data = $util.newBuffer([]);
 
             RaftSnapshotChunk.prototype.last = false;
-
-            RaftSnapshotChunk.create = function(properties) {
-                return new RaftSnapshotChunk(properties);
-            };
 
             RaftSnapshotChunk.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -35612,33 +27242,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftSnapshotChunk.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message")) {
-                    let error = $root.skep.v1.RaftMessage.verify(message.message, _depth + 1);
-                    if (error)
-                        return "message." + error;
-                }
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data"))
-                    if (!(message.data && typeof message.data.length === "number" || $util.isString(message.data)))
-                        return "data: buffer expected";
-                if (message.last != null && $Object.hasOwnProperty.call(message, "last"))
-                    if (typeof message.last !== "boolean")
-                        return "last: boolean expected";
-                return null;
-            };
-
-            RaftSnapshotChunk.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftSnapshotChunk";
-            };
-
             return RaftSnapshotChunk;
         })();
 
@@ -35658,10 +27261,6 @@ export const skep = $root.skep = (() => {
             RaftJoinRequest.prototype.raftId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             RaftJoinRequest.prototype.raftPort = 0;
-
-            RaftJoinRequest.create = function(properties) {
-                return new RaftJoinRequest(properties);
-            };
 
             RaftJoinRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -35764,34 +27363,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftJoinRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.protocolVersion != null && $Object.hasOwnProperty.call(message, "protocolVersion"))
-                    if (!$util.isInteger(message.protocolVersion))
-                        return "protocolVersion: integer expected";
-                if (message.addr != null && $Object.hasOwnProperty.call(message, "addr"))
-                    if (!$util.isString(message.addr))
-                        return "addr: string expected";
-                if (message.raftId != null && $Object.hasOwnProperty.call(message, "raftId"))
-                    if (!$util.isInteger(message.raftId) && !(message.raftId && $util.isInteger(message.raftId.low) && $util.isInteger(message.raftId.high)))
-                        return "raftId: integer|Long expected";
-                if (message.raftPort != null && $Object.hasOwnProperty.call(message, "raftPort"))
-                    if (!$util.isInteger(message.raftPort))
-                        return "raftPort: integer expected";
-                return null;
-            };
-
-            RaftJoinRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftJoinRequest";
-            };
-
             return RaftJoinRequest;
         })();
 
@@ -35810,10 +27381,6 @@ export const skep = $root.skep = (() => {
             RaftJoinResponse.prototype.members = $util.emptyArray;
 
             RaftJoinResponse.prototype.clusterId = "";
-
-            RaftJoinResponse.create = function(properties) {
-                return new RaftJoinResponse(properties);
-            };
 
             RaftJoinResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -35905,37 +27472,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            RaftJoinResponse.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.raftId != null && $Object.hasOwnProperty.call(message, "raftId"))
-                    if (!$util.isInteger(message.raftId) && !(message.raftId && $util.isInteger(message.raftId.low) && $util.isInteger(message.raftId.high)))
-                        return "raftId: integer|Long expected";
-                if (message.members != null && $Object.hasOwnProperty.call(message, "members")) {
-                    if (!$Array.isArray(message.members))
-                        return "members: array expected";
-                    for (let i = 0; i < message.members.length; ++i) {
-                        let error = $root.skep.v1.RaftMember.verify(message.members[i], _depth + 1);
-                        if (error)
-                            return "members." + error;
-                    }
-                }
-                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId"))
-                    if (!$util.isString(message.clusterId))
-                        return "clusterId: string expected";
-                return null;
-            };
-
-            RaftJoinResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.RaftJoinResponse";
-            };
-
             return RaftJoinResponse;
         })();
 
@@ -35953,10 +27489,6 @@ export const skep = $root.skep = (() => {
             SuccessionNote.prototype.signature = $util.newBuffer([]);
 
             SuccessionNote.prototype.hadQuorum = "";
-
-            SuccessionNote.create = function(properties) {
-                return new SuccessionNote(properties);
-            };
 
             SuccessionNote.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -36048,31 +27580,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            SuccessionNote.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.claimJson != null && $Object.hasOwnProperty.call(message, "claimJson"))
-                    if (!(message.claimJson && typeof message.claimJson.length === "number" || $util.isString(message.claimJson)))
-                        return "claimJson: buffer expected";
-                if (message.signature != null && $Object.hasOwnProperty.call(message, "signature"))
-                    if (!(message.signature && typeof message.signature.length === "number" || $util.isString(message.signature)))
-                        return "signature: buffer expected";
-                if (message.hadQuorum != null && $Object.hasOwnProperty.call(message, "hadQuorum"))
-                    if (!$util.isString(message.hadQuorum))
-                        return "hadQuorum: string expected";
-                return null;
-            };
-
-            SuccessionNote.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.SuccessionNote";
-            };
-
             return SuccessionNote;
         })();
 
@@ -36086,10 +27593,6 @@ export const skep = $root.skep = (() => {
             };
 
             ReadApiRequest.prototype.target = "";
-
-            ReadApiRequest.create = function(properties) {
-                return new ReadApiRequest(properties);
-            };
 
             ReadApiRequest.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -36159,25 +27662,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ReadApiRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.target != null && $Object.hasOwnProperty.call(message, "target"))
-                    if (!$util.isString(message.target))
-                        return "target: string expected";
-                return null;
-            };
-
-            ReadApiRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ReadApiRequest";
-            };
-
             return ReadApiRequest;
         })();
 
@@ -36193,10 +27677,6 @@ export const skep = $root.skep = (() => {
             ReadApiChunk.prototype.data = $util.newBuffer([]);
 
             ReadApiChunk.prototype.end = false;
-
-            ReadApiChunk.create = function(properties) {
-                return new ReadApiChunk(properties);
-            };
 
             ReadApiChunk.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -36277,28 +27757,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ReadApiChunk.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data"))
-                    if (!(message.data && typeof message.data.length === "number" || $util.isString(message.data)))
-                        return "data: buffer expected";
-                if (message.end != null && $Object.hasOwnProperty.call(message, "end"))
-                    if (typeof message.end !== "boolean")
-                        return "end: boolean expected";
-                return null;
-            };
-
-            ReadApiChunk.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ReadApiChunk";
-            };
-
             return ReadApiChunk;
         })();
 
@@ -36320,10 +27778,6 @@ export const skep = $root.skep = (() => {
             TaskStreamChunk.prototype.transferId = "";
 
             TaskStreamChunk.prototype.end = false;
-
-            TaskStreamChunk.create = function(properties) {
-                return new TaskStreamChunk(properties);
-            };
 
             TaskStreamChunk.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -36435,37 +27889,6 @@ export const skep = $root.skep = (() => {
                 if (_end !== $undefined)
                     throw $Error("missing end group");
                 return message;
-            };
-
-            TaskStreamChunk.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.streamId != null && $Object.hasOwnProperty.call(message, "streamId"))
-                    if (!$util.isString(message.streamId))
-                        return "streamId: string expected";
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data"))
-                    if (!(message.data && typeof message.data.length === "number" || $util.isString(message.data)))
-                        return "data: buffer expected";
-                if (message.images != null && $Object.hasOwnProperty.call(message, "images"))
-                    if (typeof message.images !== "boolean")
-                        return "images: boolean expected";
-                if (message.transferId != null && $Object.hasOwnProperty.call(message, "transferId"))
-                    if (!$util.isString(message.transferId))
-                        return "transferId: string expected";
-                if (message.end != null && $Object.hasOwnProperty.call(message, "end"))
-                    if (typeof message.end !== "boolean")
-                        return "end: boolean expected";
-                return null;
-            };
-
-            TaskStreamChunk.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.TaskStreamChunk";
             };
 
             return TaskStreamChunk;
