@@ -25,6 +25,7 @@ import type {
   Task,
   Volume,
   VolumeBackup,
+  UploadedImage,
   VolumeCopy,
   VolumeHome,
   VolumeMove,
@@ -55,6 +56,7 @@ export interface Tables {
   readonly access: Access;
   readonly ownedStack: OwnedStack;
   readonly ownedVolume: OwnedVolume;
+  readonly uploadedImage: UploadedImage;
   readonly auditRecord: AuditRecord;
 }
 
@@ -93,6 +95,7 @@ export interface Indexes {
   readonly access: "name";
   readonly ownedStack: never;
   readonly ownedVolume: never;
+  readonly uploadedImage: "owner";
   readonly auditRecord: never;
 }
 

@@ -13295,6 +13295,189 @@ export const skep = $root.skep = (() => {
             return OwnedVolume;
         })();
 
+        v1.UploadedImage = (function() {
+
+            const UploadedImage = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            UploadedImage.prototype.id = "";
+
+            UploadedImage.prototype.meta = null;
+
+            UploadedImage.prototype.owner = "";
+
+            UploadedImage.prototype.name = "";
+
+            UploadedImage.prototype.digest = "";
+
+            UploadedImage.prototype.number = 0;
+
+            UploadedImage.prototype.engineId = "";
+
+            UploadedImage.prototype.os = "";
+
+            UploadedImage.prototype.architecture = "";
+
+            UploadedImage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.owner);
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.name);
+                if (message.digest != null && $Object.hasOwnProperty.call(message, "digest") && message.digest !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.digest);
+                if (message.number != null && $Object.hasOwnProperty.call(message, "number") && message.number !== 0)
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.number);
+                if (message.engineId != null && $Object.hasOwnProperty.call(message, "engineId") && message.engineId !== "")
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.engineId);
+                if (message.os != null && $Object.hasOwnProperty.call(message, "os") && message.os !== "")
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.os);
+                if (message.architecture != null && $Object.hasOwnProperty.call(message, "architecture") && message.architecture !== "")
+                    writer.uint32(/* id 9, wireType 2 =*/74).string(message.architecture);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            UploadedImage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.UploadedImage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.owner = value;
+                            else
+                                delete message.owner;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.digest = value;
+                            else
+                                delete message.digest;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.number = value;
+                            else
+                                delete message.number;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.engineId = value;
+                            else
+                                delete message.engineId;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.os = value;
+                            else
+                                delete message.os;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.architecture = value;
+                            else
+                                delete message.architecture;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return UploadedImage;
+        })();
+
         v1.AuditRecord = (function() {
 
             const AuditRecord = function (properties) {
@@ -14742,13 +14925,15 @@ export const skep = $root.skep = (() => {
 
             StoreObject.prototype.auditRecord = null;
 
+            StoreObject.prototype.uploadedImage = null;
+
             StoreObject.prototype.level = 0;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             $Object.defineProperty(StoreObject.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy", "lastingVolume", "backupRepository", "clusterBackup", "backupDrill", "access", "ownedStack", "ownedVolume", "auditRecord"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy", "lastingVolume", "backupRepository", "clusterBackup", "backupDrill", "access", "ownedStack", "ownedVolume", "auditRecord", "uploadedImage"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -14807,6 +14992,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.OwnedVolume.encode(message.ownedVolume, writer.uint32(/* id 23, wireType 2 =*/186).fork(), _depth + 1).ldelim();
                 if (message.auditRecord != null && $Object.hasOwnProperty.call(message, "auditRecord"))
                     $root.skep.v1.AuditRecord.encode(message.auditRecord, writer.uint32(/* id 24, wireType 2 =*/194).fork(), _depth + 1).ldelim();
+                if (message.uploadedImage != null && $Object.hasOwnProperty.call(message, "uploadedImage"))
+                    $root.skep.v1.UploadedImage.encode(message.uploadedImage, writer.uint32(/* id 30, wireType 2 =*/242).fork(), _depth + 1).ldelim();
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
                     writer.uint32(/* id 40, wireType 0 =*/320).uint32(message.level);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -15008,6 +15195,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.auditRecord = $root.skep.v1.AuditRecord.decode(reader, reader.size(), $undefined, _depth + 1, message.auditRecord);
                             message.object = "auditRecord";
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            message.uploadedImage = $root.skep.v1.UploadedImage.decode(reader, reader.size(), $undefined, _depth + 1, message.uploadedImage);
+                            message.object = "uploadedImage";
                             continue;
                         }
                     case 40: {

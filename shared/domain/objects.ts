@@ -84,6 +84,7 @@ export type {
   Volume,
   VolumeBackup,
   VolumeCheck,
+  UploadedImage,
   VolumeCopy,
   VolumeHome,
   VolumeMove,

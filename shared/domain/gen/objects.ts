@@ -1360,6 +1360,54 @@ export function decodeAuditRecord(wire: skep.v1.AuditRecord.$Properties): AuditR
   return value;
 }
 
+/** An image that was uploaded to a team's stack. The managers keep its content outside Raft. */
+export interface UploadedImage {
+  readonly id: string;
+  readonly meta: Meta;
+  /** OwnedStack.owner */
+  readonly owner: string;
+  /** with its tag */
+  readonly name: string;
+  /** of the manifest */
+  readonly digest: string;
+  /** counts the stack's uploads; a name means its upload with the highest */
+  readonly number: number;
+  /** the image's id in the client's engine, as the client claims */
+  readonly engineId: string;
+  readonly os: string;
+  readonly architecture: string;
+}
+
+export function encodeUploadedImage(value: UploadedImage): skep.v1.UploadedImage.$Properties {
+  const wire: skep.v1.UploadedImage.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    owner: value.owner,
+    name: value.name,
+    digest: value.digest,
+    number: value.number,
+    engineId: value.engineId,
+    os: value.os,
+    architecture: value.architecture,
+  };
+  return wire;
+}
+
+export function decodeUploadedImage(wire: skep.v1.UploadedImage.$Properties): UploadedImage {
+  const value: Draft<UploadedImage> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    owner: wire.owner ?? "",
+    name: wire.name ?? "",
+    digest: wire.digest ?? "",
+    number: wire.number ?? 0,
+    engineId: wire.engineId ?? "",
+    os: wire.os ?? "",
+    architecture: wire.architecture ?? "",
+  };
+  return value;
+}
+
 export interface ReadLogsRequest {
   /** includes old tasks; with `follow` also future ones */
   readonly serviceIds: readonly string[];
