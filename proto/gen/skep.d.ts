@@ -4316,6 +4316,10 @@ export namespace skep {
 
             owner: string;
 
+            removedServices: string[];
+
+            removedRuns: string[];
+
             static encode(message: skep.v1.OwnedStack.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OwnedStack & skep.v1.OwnedStack.$Shape;
@@ -4330,6 +4334,10 @@ export namespace skep {
                 meta?: (skep.v1.Meta.$Properties|null);
 
                 owner?: (string|null);
+
+                removedServices?: (string[]|null);
+
+                removedRuns?: (string[]|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -13088,6 +13088,8 @@ export const skep = $root.skep = (() => {
         v1.OwnedStack = (function() {
 
             const OwnedStack = function (properties) {
+                this.removedServices = [];
+                this.removedRuns = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -13099,6 +13101,10 @@ export const skep = $root.skep = (() => {
             OwnedStack.prototype.meta = null;
 
             OwnedStack.prototype.owner = "";
+
+            OwnedStack.prototype.removedServices = $util.emptyArray;
+
+            OwnedStack.prototype.removedRuns = $util.emptyArray;
 
             OwnedStack.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -13113,6 +13119,12 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.owner);
+                if (message.removedServices != null && message.removedServices.length)
+                    for (let i = 0; i < message.removedServices.length; ++i)
+                        writer.uint32(/* id 10, wireType 2 =*/82).string(message.removedServices[i]);
+                if (message.removedRuns != null && message.removedRuns.length)
+                    for (let i = 0; i < message.removedRuns.length; ++i)
+                        writer.uint32(/* id 11, wireType 2 =*/90).string(message.removedRuns[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13168,6 +13180,22 @@ export const skep = $root.skep = (() => {
                                 message.owner = value;
                             else
                                 delete message.owner;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.removedServices && message.removedServices.length))
+                                message.removedServices = [];
+                            message.removedServices.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.removedRuns && message.removedRuns.length))
+                                message.removedRuns = [];
+                            message.removedRuns.push(reader.stringVerify());
                             continue;
                         }
                     }

@@ -1257,6 +1257,10 @@ export interface OwnedStack {
   readonly meta: Meta;
   /** random, so that a later stack of that name has another one */
   readonly owner: string;
+  /** the last ids, oldest first, for their logs */
+  readonly removedServices?: readonly string[];
+  /** likewise, of one-off runs */
+  readonly removedRuns?: readonly string[];
 }
 
 export function encodeOwnedStack(value: OwnedStack): skep.v1.OwnedStack.$Properties {
@@ -1265,6 +1269,8 @@ export function encodeOwnedStack(value: OwnedStack): skep.v1.OwnedStack.$Propert
     meta: encodeMeta(value.meta),
     owner: value.owner,
   };
+  if (value.removedServices !== undefined) wire.removedServices = value.removedServices.slice();
+  if (value.removedRuns !== undefined) wire.removedRuns = value.removedRuns.slice();
   return wire;
 }
 
@@ -1274,6 +1280,8 @@ export function decodeOwnedStack(wire: skep.v1.OwnedStack.$Properties): OwnedSta
     meta: decodeMeta(wire.meta ?? {}),
     owner: wire.owner ?? "",
   };
+  if (wire.removedServices?.length) value.removedServices = decodeList(wire.removedServices);
+  if (wire.removedRuns?.length) value.removedRuns = decodeList(wire.removedRuns);
   return value;
 }
 
