@@ -4360,6 +4360,10 @@ export namespace skep {
 
             owner: string;
 
+            isNew: boolean;
+
+            hasOptions: boolean;
+
             static encode(message: skep.v1.OwnedVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OwnedVolume & skep.v1.OwnedVolume.$Shape;
@@ -4374,6 +4378,10 @@ export namespace skep {
                 meta?: (skep.v1.Meta.$Properties|null);
 
                 owner?: (string|null);
+
+                isNew?: (boolean|null);
+
+                hasOptions?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -7670,6 +7678,8 @@ export namespace skep {
 
             networks: skep.v1.NodeLocalNetwork.$Properties[];
 
+            newVolumeMounts: number[];
+
             static encode(message: skep.v1.AssignedSpec.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AssignedSpec & skep.v1.AssignedSpec.$Shape;
@@ -7688,6 +7698,8 @@ export namespace skep {
                 serviceId?: (string|null);
 
                 networks?: (skep.v1.NodeLocalNetwork.$Properties[]|null);
+
+                newVolumeMounts?: (number[]|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -13233,6 +13233,10 @@ export const skep = $root.skep = (() => {
 
             OwnedVolume.prototype.owner = "";
 
+            OwnedVolume.prototype.isNew = false;
+
+            OwnedVolume.prototype.hasOptions = false;
+
             OwnedVolume.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -13246,6 +13250,10 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.owner);
+                if (message.isNew != null && $Object.hasOwnProperty.call(message, "isNew") && message.isNew !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.isNew);
+                if (message.hasOptions != null && $Object.hasOwnProperty.call(message, "hasOptions") && message.hasOptions !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.hasOptions);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13301,6 +13309,24 @@ export const skep = $root.skep = (() => {
                                 message.owner = value;
                             else
                                 delete message.owner;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isNew = value;
+                            else
+                                delete message.isNew;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasOptions = value;
+                            else
+                                delete message.hasOptions;
                             continue;
                         }
                     }
@@ -22830,6 +22856,7 @@ export const skep = $root.skep = (() => {
 
             const AssignedSpec = function (properties) {
                 this.networks = [];
+                this.newVolumeMounts = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -22845,6 +22872,8 @@ export const skep = $root.skep = (() => {
             AssignedSpec.prototype.serviceId = "";
 
             AssignedSpec.prototype.networks = $util.emptyArray;
+
+            AssignedSpec.prototype.newVolumeMounts = $util.emptyArray;
 
             AssignedSpec.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -22864,6 +22893,8 @@ export const skep = $root.skep = (() => {
                 if (message.networks != null && message.networks.length)
                     for (let i = 0; i < message.networks.length; ++i)
                         $root.skep.v1.NodeLocalNetwork.encode(message.networks[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.newVolumeMounts != null && message.newVolumeMounts.length)
+                    writer.uint32(/* id 10, wireType 2 =*/82).uint32s(message.newVolumeMounts);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22939,6 +22970,20 @@ export const skep = $root.skep = (() => {
                             if (!(message.networks && message.networks.length))
                                 message.networks = [];
                             message.networks.push($root.skep.v1.NodeLocalNetwork.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType === 2) {
+                                if (!(message.newVolumeMounts && message.newVolumeMounts.length))
+                                    message.newVolumeMounts = [];
+                                reader.uint32s(message.newVolumeMounts);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.newVolumeMounts && message.newVolumeMounts.length))
+                                message.newVolumeMounts = [];
+                            message.newVolumeMounts.push(reader.uint32());
                             continue;
                         }
                     }

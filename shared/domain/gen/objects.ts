@@ -1287,11 +1287,15 @@ export function decodeOwnedStack(wire: skep.v1.OwnedStack.$Properties): OwnedSta
 
 /** A local volume of a team's stack. It outlives the stack, as the data do. */
 export interface OwnedVolume {
-  /** the volume's name */
+  /** the volume's name, with # for a template's slot or id */
   readonly id: string;
   readonly meta: Meta;
   /** OwnedStack.owner */
   readonly owner: string;
+  /** no admin has named it, so a node accepts only one that Skep has made */
+  readonly isNew?: boolean;
+  /** a mount has had a driver or options, which engines keep */
+  readonly hasOptions?: boolean;
 }
 
 export function encodeOwnedVolume(value: OwnedVolume): skep.v1.OwnedVolume.$Properties {
@@ -1300,6 +1304,8 @@ export function encodeOwnedVolume(value: OwnedVolume): skep.v1.OwnedVolume.$Prop
     meta: encodeMeta(value.meta),
     owner: value.owner,
   };
+  if (value.isNew !== undefined) wire.isNew = value.isNew;
+  if (value.hasOptions !== undefined) wire.hasOptions = value.hasOptions;
   return wire;
 }
 
@@ -1309,6 +1315,8 @@ export function decodeOwnedVolume(wire: skep.v1.OwnedVolume.$Properties): OwnedV
     meta: decodeMeta(wire.meta ?? {}),
     owner: wire.owner ?? "",
   };
+  if (wire.isNew) value.isNew = wire.isNew;
+  if (wire.hasOptions) value.hasOptions = wire.hasOptions;
   return value;
 }
 
