@@ -26,6 +26,7 @@ import { registerCompletion } from "./completion/command.ts";
 import type { CliContext } from "./context.ts";
 import { type Choice, chooseEndpoint, type GlobalOptions } from "./endpoint.ts";
 import { CliError, EXIT } from "./exit.ts";
+import { registerAudit } from "./features/audit/command.ts";
 import { registerScale } from "./features/autoscale/command.ts";
 import { registerBackup } from "./features/cluster-backups/backup.ts";
 import { registerRecover } from "./features/cluster-backups/recover/command.ts";
@@ -69,6 +70,7 @@ const COMMANDS: Readonly<Record<string, readonly Register[]>> = {
     registerPlan,
     registerTrace,
     registerObserve,
+    registerAudit,
     registerRaft,
     registerUi,
   ],

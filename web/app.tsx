@@ -79,6 +79,11 @@ const VIEWS: Readonly<Record<string, View>> = {
     icon: "usage",
     load: async () => (await import("./views/usage.tsx")).UsageView,
   },
+  audit: {
+    title: "Audit",
+    icon: "audit",
+    load: async () => (await import("./views/audit.tsx")).AuditView,
+  },
   console: {
     title: "Console",
     load: async () => (await import("./views/console.tsx")).ConsoleView,

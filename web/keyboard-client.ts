@@ -15,6 +15,7 @@ export const VIEW_KEYS: Readonly<Record<string, readonly [path: string, name: st
   t: ["/timeline", "timeline"],
   l: ["/logs", "logs"],
   u: ["/usage", "usage"],
+  a: ["/audit", "audit"],
 };
 
 export const helpOpen: Signal<boolean> = signal(false);

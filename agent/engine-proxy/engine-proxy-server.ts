@@ -35,6 +35,7 @@ import { describeFailure, forwardUpgrade } from "../http/upgrade-driver.ts";
 import { Upstream } from "../http/upstream-driver.ts";
 import { refusalOfSwarmRoute } from "../membership/swarm-refusal.ts";
 import { answerAttachedCall } from "./adapters/attached-calls.ts";
+import { auditCall } from "./adapters/audit-notes.ts";
 import { answerListening, forwardToContainer } from "./adapters/container-port.ts";
 import {
   announce,
@@ -267,6 +268,7 @@ async function forwardMalformed(parts: ProxyParts, exchange: Exchange): Promise<
 
 async function toEngine(parts: ProxyParts, exchange: Exchange, body?: Uint8Array): Promise<void> {
   const { incoming, response, target, signal } = exchange;
+  await auditCall(parts, incoming, target.path);
   if (await answerRemoteCall(parts, exchange)) return;
   const call = incoming.method === "GET" ? containerCallOf(target.path) : undefined;
   if (call?.kind === "container" && call.action === "listening") {
@@ -358,6 +360,7 @@ async function handleUpgrade(
     return withoutUpgrade(parts, incoming, socket, head);
   }
   const { closed: signal } = parts;
+  await auditCall(parts, incoming, target.path);
   if (await upgradeRemoteCall(parts, { incoming, target, signal }, socket, head)) return;
   const call = containerCallOf(target.path);
   if (call?.kind === "container" && call.action === "forward") {

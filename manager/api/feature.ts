@@ -21,6 +21,7 @@ import type { ClusterAction, ServiceAction } from "./action.ts";
 import type { EventAttributes, FeatureEvent } from "./event.ts";
 import type { GatewayPorts } from "./ports.ts";
 import type { ProblemSource } from "./problem-source.ts";
+import type { LeaderRequests } from "./requests.ts";
 import type { ApiAnswer, ApiRequest, Route } from "./route.ts";
 import type { UsageReader } from "./usage.ts";
 
@@ -178,6 +179,7 @@ export interface ActingPorts extends DutyPorts {
 
 export interface StandingPorts extends DutyOptions {
   readonly consensus: Consensus;
+  readonly control: LeaderRequests;
   readonly rng: Rng;
   readonly views: DutyViews;
   readonly problems: ProblemSource;

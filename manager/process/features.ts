@@ -9,6 +9,7 @@ import { labelsOf, type ManagerFeature } from "../api/feature.ts";
 import { ACCESS } from "../features/access/feature.ts";
 import { ADDRESSES } from "../features/addresses/feature.ts";
 import { API_SOCKETS } from "../features/api-sockets/feature.ts";
+import { AUDIT } from "../features/audit/feature.ts";
 import { AUTOSCALE } from "../features/autoscale/feature.ts";
 import { BACKUP_DRILLS } from "../features/cluster-backups/drill/feature.ts";
 import { CLUSTER_BACKUPS } from "../features/cluster-backups/feature.ts";
@@ -48,6 +49,7 @@ const CORE: ManagerFeature = {
 /** Checks run, and warnings appear, in this order. */
 export const FEATURES: readonly ManagerFeature[] = [
   CORE,
+  AUDIT,
   ACCESS,
   ADDRESSES,
   SITES,

@@ -244,7 +244,8 @@ class Manager implements RunningManager {
     this.#sealed = followUnlockKey(keys, signal);
     followLogPolicy(store, consensus, signal);
     runDutiesWhileLeading(base, services);
-    const standing = { ...services.common, problems: services.problems, stateDir: start.stateDir };
+    const { common, control, problems } = services;
+    const standing = { ...common, control, problems, stateDir: start.stateDir };
     for (const { standingDuty } of standing.features) standingDuty?.(standing, signal);
     this.#live?.start();
   }

@@ -16,7 +16,7 @@ import { type FeaturesByTable, newFeature } from "./new-feature.ts";
 import { encodeStoreObject, TABLE_NAMES } from "./schema.ts";
 import type { State } from "./state.ts";
 import { TableIndexes } from "./table-indexes.ts";
-import type { IdOf, Indexes, TableName, Tables, WriteTx } from "./types.ts";
+import type { Change, IdOf, Indexes, TableName, Tables, WriteTx } from "./types.ts";
 
 export class WriteTooLarge extends ClusterError {
   constructor(bytes: number, maxBytes: number) {
@@ -120,6 +120,18 @@ export class OverlayTx implements WriteTx {
       this.#layers[table].added -= added;
       this.#set(table, id, written);
     }
+  }
+
+  changes(): readonly Change[] {
+    const seen = new Set<string>();
+    return this.#undo.flatMap(({ table, id, written }) => {
+      if (seen.has(`${table} ${id}`)) return [];
+      seen.add(`${table} ${id}`);
+      const before = written === undefined ? this.#base.get(table, id) : (written ?? undefined);
+      const after = this.get(table, id);
+      const kind = before === undefined ? "create" : after === undefined ? "remove" : "update";
+      return before === after ? [] : ({ table, kind, before, after } as Change);
+    });
   }
 
   get<T extends TableName>(table: T, id: IdOf<T>): Tables[T] | undefined {

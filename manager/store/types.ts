@@ -137,6 +137,8 @@ export interface WriteTx extends ReadTx {
    * @param isGood the changes stay if this returns true
    */
   rehearse<R>(write: () => R, isGood?: (result: R) => boolean): R;
+  /** What this closure has written so far: one change for each object, in the order of first writes. */
+  changes(): readonly Change[];
 }
 
 export type Change = {

@@ -109,6 +109,17 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
     await region("Runs").getByText("exit code 2").waitFor();
   });
 
+  test("lists the audit's records, the newest first, and finds one by a field", async () => {
+    await open("/audit");
+    await page.getByText("Records stay for 90 days").waitFor();
+    const rows = page.locator("tbody tr");
+    expect(await rows.first().textContent()).toMatch(/jane.*<b>swarm<\/b>.*expected admin/);
+    expect(await seriousProblems(page)).toEqual([]);
+    await page.getByLabel("Find records").fill("env.mode");
+    await expect.poll(() => rows.count()).toBe(1);
+    expect(await rows.textContent()).toContain("update service shop_web: Env.MODE");
+  });
+
   test("changes nothing in the past, and says where it shows the present", async () => {
     await open(`/schedules?at=${Date.now() - 3 * 3_600_000}`);
     await page.getByText("so it shows the present").waitFor();

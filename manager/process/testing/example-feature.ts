@@ -40,6 +40,7 @@ export const EXPIRY: ManagerFeature = {
     {
       method: "GET",
       path: "/skep/v1/expiries",
+      access: "read",
       handler: ({ signal }, ports) => read(ports, signal, (tx) => json(deadlines(tx))),
       page: "read-only",
       plan: true,

@@ -44,6 +44,8 @@ export function answerViewsGet(cluster: FakeCluster, path: string, query: URLSea
       return { Bytes: 0.25 * GIB };
     case "volume-moves":
       return moves();
+    case "audit":
+      return audit();
     case "schedules":
       return [...cluster.services.values()].flatMap((one) => scheduleOf(one) ?? []);
     case "schedules/*":
@@ -51,6 +53,16 @@ export function answerViewsGet(cluster: FakeCluster, path: string, query: URLSea
     default:
       return undefined;
   }
+}
+
+function audit() {
+  const head = { Who: "jane", From: "198.51.100.7", Stacks: ["shop"], Changes: [] };
+  const change = { Verb: "update", Kind: "service", Name: "shop_web", Fields: ["Env.MODE"] };
+  const Records = [
+    { Time: ago(HOUR), Action: "deploy-stack", Subject: "shop", Changes: [change] },
+    { Time: ago(MINUTE), Action: "GET", Subject: "/<b>swarm</b>", Refusal: "expected admin" },
+  ].map((record, ID) => ({ ...head, ...record, ID: String(ID) }));
+  return { KeepSeconds: 90 * 86_400, Records, Older: 0 };
 }
 
 /** Waves of requests, with a few bad minutes. */

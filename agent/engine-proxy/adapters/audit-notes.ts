@@ -1,0 +1,61 @@
+/** Tells the manager's audit of the calls that skepd answers without the manager. */
+import type { IncomingMessage } from "node:http";
+import { AGENT_HEADER } from "../../../shared/domain/docker-api.ts";
+import { type AgentNote, AUDIT_NOTE_PATH } from "../../../shared/features/audit/api.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import { containerCallOf } from "../../engine/container-calls.ts";
+import { readDocument } from "../../http/messages-driver.ts";
+import { clientHeader, type ProxyParts } from "./exchange.ts";
+
+const NOTE_TIMEOUT_MS = 10_000;
+
+/** The calls that enter a container or disturb it, and the audit's word for each. */
+const NOTED_CALLS: ReadonlyMap<string, string> = new Map([
+  ["archive", "cp"],
+  ...["exec", "attach", "forward", "export"].map((call) => [call, call] as const),
+  ...["kill", "stop", "restart", "pause", "unpause"].map((call) => [call, call] as const),
+]);
+
+/** Notes an admin's call on a container of any node. Only a manager's skepd has an audit. */
+export async function auditCall(
+  parts: ProxyParts,
+  incoming: IncomingMessage,
+  path: string,
+): Promise<void> {
+  if (!parts.reachesTasks || !parts.life.status().controlAvailable) return;
+  const note = await noteOfCall(incoming, path);
+  if (note !== undefined) auditNote(parts, incoming, note);
+}
+
+async function noteOfCall(incoming: IncomingMessage, path: string): Promise<AgentNote | undefined> {
+  const call = incoming.method === "HEAD" ? undefined : containerCallOf(path);
+  const Action = call && NOTED_CALLS.get(call.action);
+  if (call?.kind !== "container" || Action === undefined) return undefined;
+  const note = { Action, Container: call.name };
+  if (Action !== "exec" || incoming.headers.upgrade !== undefined) return note;
+  // The engine refuses a body that is no JSON.
+  const { document } = await readDocument(incoming).catch(() => ({ document: undefined }));
+  const { Cmd: command } = Object(document) as { readonly Cmd?: unknown };
+  // The arguments may hold a password.
+  return Array.isArray(command) ? { ...note, Subject: String(command[0]) } : note;
+}
+
+/** Nobody waits for the note, and the log has it if the manager does not. */
+export function auditNote(parts: ProxyParts, incoming: IncomingMessage, note: AgentNote): void {
+  const caller = clientHeader(parts, incoming);
+  const send = async (): Promise<void> => {
+    const body = Buffer.from(JSON.stringify(note));
+    const json = { "content-type": "application/json", "content-length": body.length };
+    const { status } = await parts.manager().json({
+      method: "POST",
+      target: AUDIT_NOTE_PATH,
+      headers: { ...caller, ...json, [AGENT_HEADER]: "1" },
+      body,
+      signal: AbortSignal.timeout(NOTE_TIMEOUT_MS),
+    });
+    if (status >= 300) throw new Error(`the manager answered with ${status}`);
+  };
+  send().catch((error: unknown) => {
+    parts.logger.info({ ...caller, ...note, error: messageOf(error) }, "the audit lacks this call");
+  });
+}

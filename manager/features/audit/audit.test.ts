@@ -1,0 +1,207 @@
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { CALLER_HEADER, formatApiCaller } from "../../../shared/domain/api-caller.ts";
+import { AGENT_HEADER } from "../../../shared/domain/docker-api.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
+import { seededRng } from "../../../shared/util/rng.ts";
+import { HandClock } from "../../../test/lib/hand-clock.ts";
+import { createGateway } from "../../gateway/gateway-server.ts";
+import { listen } from "../../gateway/testing/http-client.ts";
+import { gatewayForTest } from "../../gateway/testing/gateway.ts";
+import { newMeta } from "../../store/new-meta.ts";
+import { DutyViews } from "../../topics/duty-views.ts";
+import { leavingRecords } from "./expiry.ts";
+import { expireRecords } from "./expiry-loop.ts";
+import { NOTES, NOTES_PER_WINDOW, Notes, WINDOW_MS } from "./notes-loop.ts";
+
+const DAY_MS = 86_400_000;
+const ROOT = { name: "ops", from: "192.0.2.9" };
+const JANE = { name: "jane", from: "198.51.100.7", accessId: "jane-id" };
+const IN_SHOP = { "com.docker.stack.namespace": "shop" };
+
+let gateway;
+let client;
+let clock;
+let life;
+/** What happens to the notes on their way to the leader. */
+let link: "up" | "down" | "loses answers";
+
+beforeEach(async () => {
+  gateway = await gatewayForTest();
+  [clock, life, link] = [new HandClock(gateway.ports.now()), new AbortController(), "up"];
+  const control = {
+    async actOnCluster(request, signal) {
+      const answer =
+        link === "down" ? undefined : await gateway.control.actOnCluster(request, signal);
+      if (link !== "up") throw new ClusterError("UNAVAILABLE", "no leader");
+      return answer;
+    },
+  };
+  const views = new DutyViews();
+  const ports = { clock, control, logger: silentLogger, rng: seededRng(2) };
+  views.publish(NOTES, new Notes(ports, life.signal), life.signal);
+  client = await listen(createGateway({ ...gateway.ports, views }));
+});
+afterEach(async () => {
+  life.abort();
+  await client.close();
+});
+
+const ask = (caller, method, path, body?, more = {}) =>
+  client.ask(method, path, body, { [CALLER_HEADER]: formatApiCaller(caller), ...more });
+const records = async (query = "", caller = ROOT) =>
+  (await ask(caller, "GET", `/skep/v1/audit?${query}`)).json.Records;
+const turnOn = () => ask(ROOT, "POST", "/skep/v1/audit", { KeepSeconds: 90 * 86_400 });
+const exec = (Container) =>
+  ask(ROOT, "POST", "/agent/audit", { Action: "exec", Container }, { [AGENT_HEADER]: "1" });
+const specOf = (Name, Env, Labels = {}) => ({
+  Name,
+  Labels,
+  TaskTemplate: { ContainerSpec: { Image: "busybox", Env } },
+});
+
+async function update(name, spec) {
+  const { Version } = (await ask(ROOT, "GET", `/services/${name}`)).json;
+  return ask(ROOT, "POST", `/services/${name}/update?version=${Version.Index}`, spec);
+}
+
+const passes = (ms) => clock.advance(ms);
+
+function addJane() {
+  return gateway.store.update((tx) => {
+    tx.create("ownedStack", { id: "shop", meta: newMeta(), owner: "shop-owner" });
+    const rights = { role: "deploy", stacks: ["shop"], grants: [], expiresMs: 2e12 };
+    tx.create("access", { id: JANE.accessId, meta: newMeta(), name: "jane", ...rights });
+  });
+}
+
+test("stores nothing, and keeps the way back, until it is turned on", async () => {
+  await ask(ROOT, "POST", "/services/create", specOf("web", []));
+  await exec("web.1");
+  expect((await ask(ROOT, "GET", "/skep/v1/audit")).json).toEqual({ Records: [], Older: 0 });
+  expect(gateway.store.view((tx) => tx.level)).toBeLessThan(4);
+});
+
+test("writes a change and its record in one entry, with the fields and without their values", async () => {
+  await turnOn();
+  const hook = (value) => ({ "skep.post-start": `[{"Cmd":["true"],"Env":["KEY=${value}"]}]` });
+  await ask(ROOT, "POST", "/services/create", specOf("web", ["KEY=hidden1"], hook("hidden2")));
+  const entries = [];
+  gateway.store.watch(
+    () => {},
+    ({ changes }) => entries.push(changes.map(({ table }) => table)),
+  );
+  expect((await update("web", specOf("web", ["KEY=hidden3"], hook("hidden4")))).status).toBe(200);
+  expect(entries).toEqual([expect.arrayContaining(["service", "auditRecord"])]);
+  const all = await records();
+  expect(all.map(({ Action }) => Action)).toEqual([
+    "set-audit",
+    "create service",
+    "update service",
+  ]);
+  expect(all[2]).toMatchObject({ Who: "ops", From: "192.0.2.9", Subject: "web" });
+  expect(all[2].Changes[0].Fields).toEqual(
+    expect.arrayContaining(["Env.KEY", "Labels.skep.post-start"]),
+  );
+  expect(JSON.stringify(all)).not.toContain("hidden");
+});
+
+test("names a secret's new data, and holds none of them", async () => {
+  await turnOn();
+  const withData = (text) => ({ Name: "key", Data: Buffer.from(text).toString("base64") });
+  await ask(ROOT, "POST", "/secrets/create", withData("hidden1"));
+  const { Version } = (await ask(ROOT, "GET", "/secrets/key")).json;
+  await ask(
+    ROOT,
+    "POST",
+    `/skep/v1/secrets/key/update?version=${Version.Index}`,
+    withData("hidden2"),
+  );
+  const all = await records();
+  expect(all.at(-1).Changes).toEqual([
+    { Verb: "update", Kind: "secret", Name: "key", Fields: ["Data"] },
+  ]);
+  expect(JSON.stringify(all)).not.toMatch(/hidden|aGlkZGVu/);
+});
+
+test("has one record for a stack's deploy, and none for its check, a repeat or a bad request", async () => {
+  await turnOn();
+  const Spec = { Services: ["a", "b"].map((name) => specOf(`shop_${name}`, [], IN_SHOP)) };
+  const deploy = (more) => ask(ROOT, "POST", "/skep/v1/stacks/shop/deploy", { Spec, ...more });
+  expect((await deploy({ Check: true })).json.Changes).toHaveLength(2);
+  expect(await records("stack=shop")).toEqual([]);
+  await deploy({});
+  await deploy({});
+  expect((await ask(ROOT, "POST", "/services/create", specOf("shop_a", [], IN_SHOP))).status).toBe(
+    409,
+  );
+  expect(await records("stack=shop")).toMatchObject([
+    { Action: "deploy-stack", Subject: "shop", Changes: [{ Name: "shop_a" }, { Name: "shop_b" }] },
+  ]);
+});
+
+test("records a refusal, and shows a team only what is its own", async () => {
+  await turnOn();
+  await addJane();
+  await ask(ROOT, "POST", "/services/create", specOf("shop_web", [], IN_SHOP));
+  await ask(ROOT, "POST", "/services/create", specOf("blog", []));
+  await ask(ROOT, "POST", "/skep/v1/stop", { Services: ["shop_web", "blog"] });
+  expect((await ask(JANE, "GET", "/v1.47/swarm?token=hidden")).status).toBe(403);
+  await passes(0);
+  expect(await records("refused=1")).toMatchObject([
+    { Who: "jane", Action: "GET", Subject: "/swarm", Stacks: ["shop"], Refusal: /expected admin/ },
+  ]);
+  expect(await records("stack=shop")).toHaveLength(3);
+  expect((await records("", JANE)).map(({ Subject }) => Subject)).toEqual(["shop_web", "/swarm"]);
+});
+
+test.each(["down", "loses answers"])(
+  "stores an exec once when the link to the leader %s",
+  async (fault) => {
+    await turnOn();
+    link = fault;
+    expect((await exec("web.1")).status).toBe(204);
+    await passes(1_000);
+    await passes(1_000);
+    link = "up";
+    await passes(1_000);
+    expect((await records()).filter(({ Action }) => Action === "exec")).toHaveLength(1);
+  },
+);
+
+test("counts the calls beyond the rate limit, and records the last of them", async () => {
+  await turnOn();
+  for (let i = 0; i < NOTES_PER_WINDOW + 10; i++) await exec(`web.${i}`);
+  await passes(0);
+  expect(await records()).toHaveLength(1 + NOTES_PER_WINDOW);
+  await passes(WINDOW_MS);
+  expect((await records()).at(-1)).toMatchObject({
+    Subject: `web.${NOTES_PER_WINDOW + 9}`,
+    Omitted: 9,
+  });
+});
+
+test("removes the records whose time is over", async () => {
+  await turnOn();
+  expireRecords({ store: gateway.store, clock, logger: silentLogger }, life.signal);
+  await passes(0);
+  await passes(89 * DAY_MS);
+  expect(await records()).toHaveLength(1);
+  await passes(2 * DAY_MS);
+  expect(await records()).toEqual([]);
+});
+
+test("makes room at the cost of the caller with the most records", () => {
+  const record = (who, atMs) => ({ id: `${atMs}`, who, atMs, stacks: [], changes: [] });
+  const all = [record("quiet", 1), ...Array.from({ length: 99 }, (_, i) => record("loud", 2 + i))];
+  const leaving = leavingRecords(all, 0, 10_000);
+  expect(leaving.length).toBeGreaterThan(60);
+  expect(leaving).toEqual(all.slice(1, 1 + leaving.length));
+});
+
+test.each(["limit=0", "limit=x", "since=yesterday", "refused=maybe"])(
+  "refuses %s",
+  async (query) => {
+    expect((await ask(ROOT, "GET", `/skep/v1/audit?${query}`)).status).toBe(400);
+  },
+);
