@@ -1,5 +1,9 @@
-import { expect, test } from "vitest";
+import { getEventListeners } from "node:events";
+import { expect, test, vi } from "vitest";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import { on, ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
+import { HandClock } from "../../../test/lib/hand-clock.ts";
+import { TaskOutputs } from "./output-driver.ts";
 
 test("the end of a long log line is kept", async () => {
   const cluster = await ProblemCluster.withManagers();
@@ -10,4 +14,16 @@ test("the end of a long log line is kept", async () => {
   expect(cluster.problems()[0].evidence.logLines).toEqual([
     expect.stringMatching(/^FATAL .{300,400}….{600,700}Access denied$/),
   ]);
+});
+
+test("reading the output of many tasks at once prints no warning of a leak", () => {
+  const warn = vi.spyOn(process, "emitWarning");
+  const { signal } = new AbortController();
+  const outputs = { logs: { async *read() {} }, telemetry: { health: async () => [] } };
+  new TaskOutputs({ ...outputs, clock: new HandClock(), logger: silentLogger }, [], signal).want([
+    ..."abcdefgh",
+  ]);
+  expect(getEventListeners(signal, "abort").length).toBeGreaterThan(10);
+  expect(warn).not.toHaveBeenCalled();
+  warn.mockRestore();
 });

@@ -1,5 +1,6 @@
 /** Fetches what failed tasks and their health checks have printed. */
 
+import { setMaxListeners } from "node:events";
 import type { Problem } from "../../../shared/features/problems/problem.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
@@ -38,6 +39,8 @@ export class TaskOutputs {
   constructor(ports: OutputPorts, inherited: readonly Problem[], signal: AbortSignal) {
     this.#ports = ports;
     this.#signal = signal;
+    // Each of the reads that run at once listens.
+    setMaxListeners(0, signal);
     for (const { task, logLines, healthOutput } of inherited.map(({ evidence }) => evidence)) {
       if (task === undefined) continue;
       const output = { ...(logLines && { logLines }), ...(healthOutput && { healthOutput }) };
