@@ -1,5 +1,6 @@
 /** One seed of each play of the verdict. `npm run scenario -- sim-verdict` plays others. */
 import { expect, test } from "vitest";
+import { LONG } from "../lib/later.ts";
 import { playFaults } from "./verdict-faults.ts";
 import { playHealthy } from "./verdict-healthy.ts";
 import type { Played } from "./verdict-stage.ts";
@@ -13,6 +14,10 @@ test("lasting faults become problems, and nothing short is well", async () => {
   expectSafe(played);
   expect(played.seen.overdue).toBeGreaterThan(0);
   expect(played.seen.allWell).toBeGreaterThan(0);
+});
+
+test("a skepd that restarts beside a silent engine does not end its problem", LONG, async () => {
+  expectSafe(await playFaults({ seed: 11 }));
 });
 
 test("slow deploys, drains and elections raise no problem, and then all is well", async () => {

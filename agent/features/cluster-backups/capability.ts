@@ -3,7 +3,10 @@ import {
   CLUSTER_BACKUPS_TOPIC,
   type ClusterBackupOrder,
 } from "../../../shared/features/cluster-backups/backups-topic.ts";
-import { LOCAL_BACKUPS_TOPIC } from "../../../shared/features/cluster-backups/local-backups-topic.ts";
+import {
+  LOCAL_BACKUPS_TOPIC,
+  NOT_TRIED,
+} from "../../../shared/features/cluster-backups/local-backups-topic.ts";
 import { every } from "../../../shared/util/clock.ts";
 import type { Capability } from "../../capability/capability.ts";
 import type { Images } from "../../images/images-driver.ts";
@@ -21,6 +24,7 @@ export function clusterBackups(images: Images, apiSocket: () => string): Capabil
     start(node) {
       const { session, membership, clock, signal } = node;
       const local = session.topics.follow(LOCAL_BACKUPS_TOPIC, () => {});
+      local.report("error", { error: NOT_TRIED });
       const looks = every(clock, LOOK_MS, () => {
         const error = membership.backupError?.();
         local.report("error", error === undefined ? undefined : { error });

@@ -1,7 +1,10 @@
 /** Offers the list of problems and the nodes' disks. README.md has the picture. */
 
 import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
-import { LOCAL_BACKUPS_TOPIC } from "../../../shared/features/cluster-backups/local-backups-topic.ts";
+import {
+  LOCAL_BACKUPS_TOPIC,
+  NOT_TRIED,
+} from "../../../shared/features/cluster-backups/local-backups-topic.ts";
 import { DISKS_TOPIC, type DiskList } from "../../../shared/features/problems/disks-topic.ts";
 import { SILENT_ENGINE_TOPIC } from "../../../shared/features/problems/engine-topic.ts";
 import {
@@ -77,8 +80,10 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
   });
   views.publish(SILENT_MOUNTS, silentMounts, signal);
   const local = topics.open(LOCAL_BACKUPS_TOPIC, () => {});
-  const errorOf = (nodeId: NodeId): string | undefined =>
-    local.reportsOf(nodeId)?.get("error")?.error;
+  const errorOf = (nodeId: NodeId): string | undefined => {
+    const reports = local.reportsOf(nodeId);
+    return reports === undefined ? NOT_TRIED : reports.get("error")?.error;
+  };
   views.publish(LOCAL_BACKUP_ERRORS, errorOf, signal);
   const symptomsOf = (nodeId: NodeId): Symptoms | undefined => {
     const disks = topic.reportsOf(nodeId)?.values();

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { NOT_TRIED } from "../../../shared/features/cluster-backups/local-backups-topic.ts";
 import { newNode } from "../../ca/issuance.ts";
 import { State } from "../../store/state.ts";
 import { localBackupFindings } from "./local-backups.ts";
@@ -12,4 +13,15 @@ test.each([
   tx.put("node", newNode("n", "manager", "active", { addr: "" }));
   const scene = { tx, now: 0, views: { read: () => () => error }, hasLasted: () => hasLasted };
   expect(localBackupFindings(scene).map(({ cause }) => cause)).toEqual(causes);
+});
+
+test.each([
+  [true, 1],
+  [false, 0],
+])("a restarted manager that has not tried keeps a problem that is open (%s)", (isOpen, count) => {
+  const tx = new State();
+  tx.put("node", newNode("n", "manager", "active", { addr: "" }));
+  const hasLasted = (_kind, _key, graceMs) => isOpen || graceMs < 3_600_000;
+  const scene = { tx, now: 0, views: { read: () => () => NOT_TRIED }, hasLasted };
+  expect(localBackupFindings(scene)).toHaveLength(count);
 });

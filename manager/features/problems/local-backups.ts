@@ -1,4 +1,5 @@
 /** Finds the managers whose local backups keep failing. */
+import { NOT_TRIED } from "../../../shared/features/cluster-backups/local-backups-topic.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
@@ -11,12 +12,19 @@ export const LOCAL_BACKUP_ERRORS: DutyView<(nodeId: NodeId) => string | undefine
 
 /** A manager tries once a minute. */
 const FAILING_MS = 150_000;
+const NO_NEWS = "The last known try failed, and the manager has not reported another one yet.";
 
 export function localBackupFindings(scene: Scene): readonly Finding[] {
   const errorOf = scene.views.read(LOCAL_BACKUP_ERRORS);
   return scene.tx.by("node", "role", "manager").flatMap((node): readonly Finding[] => {
     const [key, error] = [`local-backup ${node.id}`, errorOf?.(node.id)];
-    if (error === undefined || !scene.hasLasted("failed-backup", key, FAILING_MS)) return [];
+    if (error === undefined || node.status.state === "down") return [];
+    // A manager that has not tried keeps a problem open, and begins none.
+    const hasLasted =
+      error === NOT_TRIED
+        ? scene.hasLasted("failed-backup", key, Number.POSITIVE_INFINITY, "not tried")
+        : scene.hasLasted("failed-backup", key, FAILING_MS);
+    if (!hasLasted) return [];
     const subject = nodeSubject(node);
     const finding: Finding = {
       key,
@@ -24,7 +32,7 @@ export function localBackupFindings(scene: Scene): readonly Finding[] {
       kind: "failed-backup",
       severity: "warning",
       title: `The local backups of ${subject.name} fail`,
-      cause: `The last try failed: ${reasonText(error)}`,
+      cause: error === NOT_TRIED ? NO_NEWS : `The last try failed: ${reasonText(error)}`,
       startedMs: scene.now - FAILING_MS,
       evidence: {},
       consequences: [{ text: "The backups on that manager lack the latest changes" }],

@@ -41,7 +41,9 @@ export function diagnose(
 ): Sickness | undefined {
   const stored = sicknessOf(node);
   const limit = stored === "disk" ? USABLE_PERCENT : FULL_PERCENT;
-  const has = { engine: isEngineSilent, disk: disks.some((disk) => fullnessOf(disk) >= limit) };
+  const isFull =
+    disks.length === 0 ? stored === "disk" : disks.some((disk) => fullnessOf(disk) >= limit);
+  const has = { engine: isEngineSilent, disk: isFull };
   const lasting = (["engine", "disk"] as const).filter(
     (kind) => has[kind] && (heldMs(kind) >= SICK_AFTER_MS[kind] || kind === stored),
   );

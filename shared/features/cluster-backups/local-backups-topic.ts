@@ -3,6 +3,9 @@ import type { Topic } from "../../domain/topic.ts";
 import { conform, object, string } from "../../util/document.ts";
 import { plainLine } from "../../util/plain-text.ts";
 
+/** The error of a node that has just started, and can't tell yet whether its backups work. */
+export const NOT_TRIED = "";
+
 const MAX_ERROR = 300;
 const REPORT = object({ error: string });
 

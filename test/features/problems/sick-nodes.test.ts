@@ -80,7 +80,7 @@ async function start() {
   const service = (name: string) => cluster.store.view((tx) => tx.by("service", "name", name)[0]);
   const consequences = () =>
     cluster.problems().flatMap((one) => one.consequences.map(({ text }) => text));
-  return { cluster, elect, fill, hang, node, createOnA, service, consequences };
+  return { cluster, elect, report, fill, hang, node, createOnA, service, consequences };
 }
 
 describe("a node is sick", () => {
@@ -111,6 +111,15 @@ describe("a node is sick", () => {
       seen.push(sicknessOf(node("a")) === "disk");
     }
     expect(seen).toEqual([false, true, true, true, true, false, false]);
+  });
+
+  test("also while its restarted skepd has not measured the disk", async () => {
+    const { cluster, report, fill, node } = await start();
+    fill("a", 99);
+    await cluster.run(6);
+    report(DISKS_TOPIC, "a");
+    await cluster.run(2);
+    expect(sicknessOf(node("a"))).toBe("disk");
   });
 
   test("also after it has connected again, and keeps what else its message says", async () => {

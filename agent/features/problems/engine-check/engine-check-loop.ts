@@ -10,6 +10,8 @@ export async function checkEngine(
   { runtime, clock, signal }: CapabilityNode,
   tell: (isUp: boolean) => void,
 ): Promise<void> {
+  // The engine counts as silent until its first answer, or a restart of skepd would end its problem.
+  tell(false);
   while (!signal.aborted) {
     const isUp = await bounded(clock, PERIOD_MS, signal, async (limit) =>
       runtime.ping?.(limit),

@@ -4,11 +4,16 @@ import { HandClock } from "../../../../test/lib/hand-clock.ts";
 import { MountCheck } from "./mount-check-loop.ts";
 
 /** The tasks whose names begin with "nfs" share one mount that has a server. */
-async function start(...running: string[]) {
+function start(...running: string[]) {
+  return startWith({}, running);
+}
+
+async function startWith(given: object, running: string[]) {
   const clock = new HandClock();
   const life = new AbortController();
   onTestFinished(() => life.abort());
-  const node = { passes: 0, looks: 0, answer: Promise.resolve(true), reports: new Map() };
+  const answer = Promise.resolve(true);
+  const node = { passes: 0, looks: 0, pid: 7, answer, reports: new Map(), ...given };
   let onStatus = (_id, _status) => {};
   const worker = {
     statuses() {
@@ -20,7 +25,7 @@ async function start(...running: string[]) {
       return { close() {} };
     },
     mountsOf: (id) => [{ Source: id }],
-    pidOf: () => 7,
+    pidOf: () => node.pid,
   };
   await new MountCheck({
     worker,
@@ -74,4 +79,17 @@ test("a mount that fails is reported until its last task has ended", async () =>
   running.pop();
   await run(300);
   expect([node.reports.size, node.passes]).toEqual([0, 3]);
+});
+
+test("after a restart of skepd, a mount that hangs is reported as soon as its task's process is known", async () => {
+  const { node, run } = await startWith({ pid: 0, answer: new Promise(() => {}) }, ["nfs1"]);
+  node.pid = 7;
+  await run(1);
+  expect([...node.reports.values()]).toEqual([{ path: "/mnt/nfs", tasks: ["nfs1"] }]);
+});
+
+test("a mount at which skepd may not look is not reported", async () => {
+  const { node, run } = await startWith({ answer: Promise.reject(new Error("EACCES")) }, ["nfs1"]);
+  await run(1);
+  expect([node.looks, node.reports.size]).toEqual([1, 0]);
 });

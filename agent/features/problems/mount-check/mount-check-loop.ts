@@ -22,6 +22,8 @@ interface MountPorts extends Pick<CapabilityNode, "worker" | "clock" | "logger" 
 type Use = ServedMount & { readonly task: TaskId };
 
 const PERIOD_MS = 30_000;
+/** A skepd that has just started learns its tasks' processes in a moment. Each retry doubles this. */
+const FIRST_RETRY_MS = 250;
 
 export class MountCheck {
   readonly #ports: MountPorts;
@@ -31,6 +33,7 @@ export class MountCheck {
   readonly #asked = new Set<string>();
   readonly #silent = new Set<string>();
   #timer: Timer | undefined;
+  #retryMs = FIRST_RETRY_MS;
 
   constructor(ports: MountPorts) {
     this.#ports = ports;
@@ -49,9 +52,9 @@ export class MountCheck {
     return this.#pass();
   }
 
-  #passLater(): void {
+  #passLater(delayMs = PERIOD_MS): void {
     if (this.#ports.signal.aborted) return;
-    this.#timer ??= this.#ports.clock.after(PERIOD_MS, () => {
+    this.#timer ??= this.#ports.clock.after(delayMs, () => {
       this.#timer = undefined;
       void this.#pass();
     });
@@ -59,19 +62,31 @@ export class MountCheck {
 
   async #pass(): Promise<void> {
     const ofTasks = new Map<TaskId, readonly ServedMount[]>();
+    let lacksProcess = false;
     for (const [id, { state }] of [...this.#ports.worker.statuses()]) {
       if (state !== "running") continue;
       const mounts = this.#ofTasks.get(id) ?? (await this.#find(id));
       if (mounts === undefined || mounts.length > 0) this.#passLater();
-      if (mounts !== undefined) ofTasks.set(id, mounts);
+      if (mounts === undefined) lacksProcess = true;
+      else ofTasks.set(id, mounts);
     }
+    if (lacksProcess) this.#retrySoon();
     this.#ofTasks = ofTasks;
     const uses = [...ofTasks].flatMap(([task, all]) => all.map((one) => ({ ...one, task })));
+    const before = this.#uses;
     this.#uses = groupBy(uses, ({ device }) => device);
     for (const device of this.#silent) this.#tell(device, true);
     for (const [device, [use]] of this.#uses) {
-      if (use !== undefined && !this.#asked.has(device)) void this.#ask(use);
+      if (use !== undefined && !this.#asked.has(device)) void this.#ask(use, !before.has(device));
     }
+  }
+
+  #retrySoon(): void {
+    if (this.#retryMs >= PERIOD_MS) return;
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#passLater(this.#retryMs);
+    this.#retryMs *= 2;
   }
 
   /** Undefined while the task's process is not known. */
@@ -83,15 +98,17 @@ export class MountCheck {
     return pid ? await servedMountsOf(pid, mounts).catch(this.#failed) : undefined;
   }
 
-  async #ask({ device, path, entrance }: Use): Promise<void> {
+  async #ask({ device, path, entrance }: Use, isFirst: boolean): Promise<void> {
     const { answers, clock, signal } = this.#ports;
     this.#asked.add(device);
+    // A mount counts as silent until its first answer, or a restart of skepd would end its problem.
+    if (isFirst) this.#tell(device, true);
     const look = answers(entrance, signal).catch(this.#failed);
     await awaitAnswer(clock, path, look, (reason) => reason && this.#tell(device, true));
     this.#asked.delete(device);
     // A look that has failed, as when its task has just ended, says nothing of the server.
     const isUp = await look;
-    if (isUp !== undefined) this.#tell(device, !isUp);
+    if (isUp !== undefined || isFirst) this.#tell(device, isUp === false);
   }
 
   #tell(device: string, isSilent: boolean): void {
