@@ -14,6 +14,7 @@ import { type CliContext, filtersQuery, warn } from "../../context.ts";
 import { waitUntilConverged } from "../../converge.ts";
 import { CliError, EXIT } from "../../exit.ts";
 import { isWanted } from "../../rollout.ts";
+import { runsOfStack } from "../run/stack-runs.ts";
 import { awaitStack } from "../stacks/await-stack.ts";
 import { DEFAULT_TIMEOUT_MS } from "../stacks/compose/convert/lifecycle.ts";
 import { isFromOlderManager } from "../stacks/stack-api.ts";
@@ -168,17 +169,38 @@ export async function awaitStarted(
   }
 }
 
+interface StackToStop {
+  readonly stack: string;
+  readonly services: readonly ApiService[];
+  /** The user has confirmed with `--home-is-off` that the nodes that are down run no task. */
+  readonly isOff: boolean;
+}
+
+/** A node that is only cut off from the managers still runs its tasks, and they may write. */
+async function requireOff(context: CliContext, { stack, services }: StackToStop): Promise<void> {
+  const { unseen } = await readLeft(context, [...services, ...(await runsOfStack(context, stack))]);
+  if (unseen.length === 0) return;
+  const next = "Make sure that the node is off, and add --home-is-off";
+  const message = `${unseen.join(", ")} may still run and write, because the node is down. ${next}`;
+  throw new CliError(EXIT.failed, message);
+}
+
 /** Starts the services again that were running. After a failure of `work`, they stay stopped. */
 export async function whileStopped(
   context: CliContext,
-  stack: string,
-  services: readonly ApiService[],
+  subject: StackToStop,
   work: () => Promise<void>,
 ): Promise<void> {
+  const { stack, services, isOff } = subject;
+  if (!isOff) await requireOff(context, subject);
   const running = services.filter(({ SkepStoppedAt }) => SkepStoppedAt === undefined);
   await keepVolumes(context, await findUnkept(context, running, "stop"));
   try {
-    await stopGroups(context, running, DEFAULT_TIMEOUT_MS);
+    const unseen = await stopGroups(context, running, DEFAULT_TIMEOUT_MS);
+    // A node may have gone down during the stop.
+    if (!isOff) await requireOff(context, subject);
+    else if (unseen.length > 0)
+      warn(context, `${unseen.join(", ")}: taken as ended (--home-is-off)`);
     await work();
   } catch (error) {
     warn(context, `services of ${stack} may be stopped. \`skep start -p ${stack}\` starts them`);

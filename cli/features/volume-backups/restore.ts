@@ -225,8 +225,7 @@ async function restoreStack(
     // Otherwise the application would run with one home's old data and another one's new data.
     await whileStopped(
       json ? { ...context, write: context.note } : context,
-      name,
-      services,
+      { stack: name, services, isOff: options.homeIsOff === true },
       restoreAll,
     );
   }

@@ -7,6 +7,7 @@ import { confirm } from "../../../confirm-driver.ts";
 import { type CliContext, parsed } from "../../../context.ts";
 import { CliError, EXIT } from "../../../exit.ts";
 import { usageError } from "../../../units.ts";
+import { runsOfStack } from "../../run/stack-runs.ts";
 import {
   type DiscardOption,
   discardOption,
@@ -115,7 +116,8 @@ async function down(
     throw needsFile(stack);
   const kinds = ["network", "secret", "config"] as const;
   const others = await Promise.all(kinds.map((kind) => listMembers(context, kind, stack)));
-  const exists = services.length + others.flat().length > 0;
+  const members = [...services, ...(await runsOfStack(context, stack))];
+  const exists = members.length + others.flat().length > 0;
   const discards = deletes || discardAnonVolumes === true;
   const unkept = discards ? [] : await findUnkept(context, services, "down");
   const read = (): Promise<StackVolumes> =>
@@ -123,12 +125,12 @@ async function down(
   let listed = await read();
   const doomed = deletes ? listed.Volumes.filter(({ Kept }) => Kept === undefined) : [];
   if (!yes && (exists || doomed.length > 0)) {
-    const names = exists ? services.map(({ Spec }) => Spec.Name ?? "") : undefined;
+    const names = exists ? members.map(({ Spec }) => Spec.Name ?? "") : undefined;
     await ask(context, questionText(stack, names, doomed, discards && exists));
   }
   await keepVolumes(context, unkept, true);
   if (unkept.length > 0) listed = await read();
-  const { unseen } = await readLeft(context, services);
+  const { unseen } = await readLeft(context, members);
   const order = stopOrder(services).map((group) => group.map(({ ID }) => ID));
   if (exists) await removeStack(context, stack, timeoutMs, order);
   else
