@@ -6,7 +6,7 @@ import { MOUNT_SPEC } from "../../../shared/domain/spec.ts";
 import { imageOf } from "../../../shared/domain/spec-parts.ts";
 import { isHeldForMigration } from "../../../shared/features/migration/stage.ts";
 import type { CreatedRun, RunRequest } from "../../../shared/features/run/api.ts";
-import { RUN_ENDS, RUN_ID_LENGTH, runOf } from "../../../shared/features/run/label.ts";
+import { RUN_ENDS, RUN_ID_LENGTH, RUN_LABEL, runOf } from "../../../shared/features/run/label.ts";
 import {
   boolean,
   choice,
@@ -25,7 +25,8 @@ import { lookUp } from "../../api/lookup.ts";
 import { FILE_KINDS } from "../../control/file-versions.ts";
 import { parseFile } from "../../control/file-writes.ts";
 import { parseNetworkSpec } from "../../control/network-rules.ts";
-import { checkNameIsFree, checkReferences } from "../../control/service-references.ts";
+import { checkService } from "../../control/service-checks.ts";
+import { checkNameIsFree } from "../../control/service-references.ts";
 import { parseServiceSpec } from "../../control/service-spec.ts";
 import { askedBy } from "../../control/service-writes.ts";
 import { keepRevision } from "../../orchestrator/history.ts";
@@ -88,7 +89,9 @@ function createRun(
   const spec = parseServiceSpec(derived, labelsOf(features), origin.spec);
   const { Name = "" } = spec;
   checkNameIsFree(tx, Name);
-  checkReferences(tx, spec);
+  // This feature's own check refuses every run. What the stored service has already is accepted.
+  const others = features.filter(({ labels }) => !labels?.includes(RUN_LABEL));
+  checkService(tx, spec, tx.get("service", origin.id), others, now);
   for (const { name } of localVolumesOf(spec, id, data.slot)) {
     const move = tx.by("volumeMove", "volume", name).find(isUnderWay);
     if (move !== undefined) refuse("", underWayText(name, move), "FAILED_PRECONDITION");

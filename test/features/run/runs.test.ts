@@ -338,3 +338,10 @@ describe("a run's data", () => {
     ]);
   });
 });
+
+test("a run gets the checks of a service, and a refused one stores nothing", async () => {
+  const cluster = await clusterWith({ app: mounting([], { Labels: { "skep.api": "read" } }) });
+  const Mounts = [{ Type: "bind", Source: "/var/run", Target: "/host" }];
+  await expect(cluster.begin("app", { Mounts })).rejects.toThrow(/Mounts\[0\].*\/var\/run/);
+  expect(cluster.runs).toEqual([]);
+});
