@@ -1,4 +1,5 @@
 /** Says which tasks have a log, and what is recorded about them. */
+import { isBeingRemoved, keepsNoLog } from "../../../shared/features/logs/engine-errors.ts";
 import type { LogTask } from "../../../shared/features/logs/search.ts";
 import { runOf, stackOrRunsStack } from "../../../shared/features/run/label.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
@@ -23,12 +24,11 @@ export function logTaskOf({ task, spec }: KnownTask): LogTask {
   };
 }
 
-/** True if the engine's log driver keeps nothing to read, in Docker's words or in Podman's. */
 export function isWithoutLog(error: unknown): boolean {
-  return /does not support reading|cannot read logs/.test(messageOf(error));
+  return keepsNoLog(messageOf(error));
 }
 
 export function isContainerGone(error: unknown): boolean {
   const isMissing = error instanceof ClusterError && error.code === "NOT_FOUND";
-  return isMissing || messageOf(error).includes("marked for removal");
+  return isMissing || isBeingRemoved(messageOf(error));
 }

@@ -2,6 +2,7 @@
  * The text that a node keeps and searches. Each line is a time, `o` or `e` for its stream, and the
  * task's text: `2026-12-24T03:12:00.123456789Z o listening`.
  */
+import { ENGINE_ERROR } from "../../../shared/features/logs/engine-errors.ts";
 import { logTime } from "../../../shared/features/logs/search.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { LogChunk } from "../../runtime/runtime.ts";
@@ -11,8 +12,6 @@ export const HEAD_BYTES: number = TIME_BYTES + " o ".length;
 export const NEWLINE = 10;
 /** Engines cut a line every 16 KB. The pieces are joined again, up to about this size. */
 const MAX_LINE_BYTES = 256 << 10;
-/** Docker sends this in place of the rest of a damaged log. */
-const ENGINE_ERROR = "Error grabbing logs";
 const LINE_END = Buffer.from("\n");
 
 /** Whole lines. */

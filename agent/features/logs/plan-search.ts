@@ -14,7 +14,8 @@ export interface NodeLogs {
   /** The tasks that have a container, or may have one. */
   readonly containers: readonly LogTask[];
   readonly kept: readonly KeptLog[];
-  readonly damagedTasks: readonly string[];
+  /** The kept logs whose record is damaged, by task. Each may be of any service. */
+  readonly damagedTasks: ReadonlyMap<string, { readonly endedMs: Instant }>;
   readonly maxBytes: number;
   readonly lifeMs: number;
 }
@@ -49,14 +50,15 @@ export function planSearch(search: LogSearch, node: NodeLogs, now: Instant): Sea
   const read = new Set(containers.map(({ id }) => id));
   const kept = all.filter(({ task }) => !read.has(task.id));
   const limits = names.size > 0 ? limitsOf(search, node, now) : [];
-  const damaged = node.damagedTasks
+  const damaged = [...node.damagedTasks]
+    .filter(([id, { endedMs }]) => endedMs >= search.sinceMs && !read.has(id))
     .slice(0, 3)
-    .map((id) => `the kept log of task ${id} is damaged`);
+    .map(([id]) => missing(`the kept log of task ${id} is damaged`));
   return {
     names: [...names],
     containers,
     kept: kept.filter(({ parts }) => parts.some((part) => overlaps(search, part))),
-    remarks: [...limits, ...lossesOf(search, kept), ...damaged].map(dropped),
+    remarks: [...[...limits, ...lossesOf(search, kept)].map(dropped), ...damaged],
   };
 }
 
@@ -127,4 +129,8 @@ export function timeText(ms: Instant): string {
 
 export function dropped(text: string): LogRemark {
   return { kind: "dropped", text };
+}
+
+export function missing(text: string): LogRemark {
+  return { kind: "missing", text };
 }

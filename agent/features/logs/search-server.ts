@@ -36,6 +36,7 @@ import {
   dropped,
   lacksStart,
   lossesOf,
+  missing,
   overlaps,
   planSearch,
   rotationText,
@@ -224,8 +225,4 @@ async function* containerText(
     const text = `cannot read the log of ${taskText(task)}: ${messageOf(error)}`;
     remarks.push(isWithoutLog(error) ? dropped(text) : missing(text));
   }
-}
-
-function missing(text: string): LogRemark {
-  return { kind: "missing", text };
 }

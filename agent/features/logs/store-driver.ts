@@ -68,8 +68,8 @@ export class LogStore {
     return diskBytesOf([...this.#logs.values()]);
   }
 
-  get damagedTasks(): readonly string[] {
-    return [...this.#damaged.keys()];
+  get damagedTasks(): ReadonlyMap<string, { readonly endedMs: Instant }> {
+    return this.#damaged;
   }
 
   get(taskId: string): KeptLog | undefined {

@@ -142,10 +142,11 @@ describe("a search", () => {
     writeFileSync(join(node.folder, "a.0.gz"), "");
     writeFileSync(join(node.folder, "b.json"), "{");
     expect(await search(await open(node))).toEqual([
-      "dropped: the kept log of task b is damaged",
+      "missing: the kept log of task b is damaged",
       "a2",
       expect.stringMatching(/^missing: lines of web\.1 \(task a\) .*a\.0\.gz is damaged/),
     ]);
+    expect(await search(await open(node), { sinceMs: Date.now() + 60_000 })).toEqual([]);
   });
 });
 

@@ -20,14 +20,12 @@ import {
   withPrefix,
 } from "./log-line.ts";
 import { openSearch, printSearch } from "./search-driver.ts";
+import { warningOf } from "./stream-warning.ts";
 import { TaskNames } from "./task-names.ts";
 
 interface StreamLine extends LogLine {
   readonly isError: boolean;
 }
-
-/** The API ends a log with these words if a node has failed. */
-const INCOMPLETE = "warning: incomplete log stream";
 
 function withLogOptions(command: Command): Command {
   return command
@@ -156,10 +154,10 @@ async function printRunning(
   let isWhole = true;
   const show = async (lines: AsyncIterable<LogLine>): Promise<void> => {
     for await (const line of lines) {
-      if (line.taskId === "" && line.text.startsWith(INCOMPLETE)) {
-        // A log driver that keeps nothing is no failure.
-        isWhole &&= !line.text.includes(" is not available");
-        warn(context, line.text.slice("warning: ".length));
+      const warning = warningOf(line);
+      if (warning !== undefined) {
+        isWhole &&= !warning.lacksLines;
+        warn(context, warning.text);
       } else if (matches(line.text)) {
         const prefix = options.raw === true ? "" : await tasks.prefixOf(line);
         context.raw(shownLine(prefix, line, options, context.screen));
