@@ -23,7 +23,6 @@ import { shortSnapshotId } from "../../../../shared/features/volume-backups/back
 import { hostRoot } from "../../../../shared/node/host-root.ts";
 import type { ContentStore } from "../../../../shared/node/images/content-store.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
-import { isSame } from "../../../../shared/util/is-same.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { Arrivals } from "../../../images/arrivals-driver.ts";
 import { ImageContents } from "../../../images/image-contents-driver.ts";
@@ -43,7 +42,7 @@ import {
   readState,
 } from "../recover/read-backup-driver.ts";
 import type { ClusterSnapshot } from "../snapshots.ts";
-import { reportOf } from "./report.ts";
+import { reportOf, volumeResult } from "./report.ts";
 
 /** Raft's log and the tasks may be on the same disk. */
 const RESERVE_BYTES = 1 << 30;
@@ -217,14 +216,10 @@ class Drill {
     if (isFaulty) throw refusal(doubt);
     if (snapshot === undefined || repository === undefined)
       return { ...NOTHING, result: "no backup", note: doubt };
-    const isKnown = saved?.repositories.some(({ access }) => isSame(access, repository.access));
-    const note = [
-      !isKnown && "the backup of the state lacks it or its secrets; `skep backup now` adds them",
+    const notes = [
       doubt && `a recovery would ask, because ${doubt}`,
-      volume.dump && "only its dump is reliable",
-    ]
-      .filter(Boolean)
-      .join("; ");
+      volume.dump ? "only its dump is reliable" : "",
+    ];
     await this.#requireRoom(snapshot.bytes);
     const restic = await Restic.open(this.#host, repository.access);
     const startMs = clock.now();
@@ -235,11 +230,10 @@ class Drill {
     const restoreMs = Math.max(0, Math.round(clock.now() - startMs));
     await this.#check(restic);
     return {
-      result: "restored",
+      ...volumeResult(saved, repository.access, notes),
       takenMs: snapshot.takenMs,
       bytes: snapshot.bytes,
       restoreMs,
-      note,
     };
   }
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { MAX_REPORT_BYTES } from "../../../../shared/domain/topic.ts";
 import { DRILLS } from "../../../../shared/features/cluster-backups/drills-topic.ts";
-import { reportOf } from "./report.ts";
+import { reportOf, volumeResult } from "./report.ts";
 
 const part = (name: string, result = "restored", note = "") => ({
   name,
@@ -23,4 +23,14 @@ test("a report of many volumes fits, and keeps the state and the failures", () =
 
 test("a volume without a backup fails no drill", () => {
   expect(reportOf([part(""), part("cache", "no backup")]).state).toBe("done");
+});
+
+test.each([
+  ["has the volume", { repositories: [{ access: { password: "new" } }] }, "done"],
+  ["has its old secrets", { repositories: [{ access: { password: "old" } }] }, "failed"],
+  ["lacks the volume", undefined, "failed"],
+])("a drill when the backup of the state %s", (_, saved, state) => {
+  const data = { ...part("data"), ...volumeResult(saved, { password: "new" }, [""]) };
+  const message = state === "done" ? "" : expect.stringMatching(/data.*`skep backup now`/);
+  expect(reportOf([part(""), data])).toMatchObject({ state, message });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
-import { chooseBackup, chooseForVolume, refuseNewer } from "./choose.ts";
+import { chooseBackup, chooseForVolume, chooseRepository, refuseNewer } from "./choose.ts";
 
 const snapshot = (letter: string, takenMs: number, more = {}) => ({
   id: letter.repeat(64),
@@ -78,4 +78,21 @@ test.each([
 ])("a person chooses after %s", (_, volume, history, facts, choices, isFaulty) => {
   const choice = chooseForVolume(volume, history, { backupMs: 15, now: NOW, ...facts });
   expect([choice.choices, choice.isFaulty]).toEqual([choices, isFaulty]);
+});
+
+const UNREAD = { note: "cannot read its backups", isFaulty: true };
+
+test.each([
+  ["the new one's later snapshot", { snapshot: B }, undefined, { snapshot: B }],
+  ["the old one's if that is later", { snapshot: snapshot("c", 5) }, undefined, { snapshot: A }],
+  ["a named snapshot of the old one", UNREAD, "aaaa", { snapshot: A }],
+  ["a named snapshot of the new one", { snapshot: B }, "bbbb", { snapshot: B }],
+  [
+    "a question if the new one can't be read",
+    UNREAD,
+    undefined,
+    { snapshot: A, choices: [A], isFaulty: true, note: expect.stringContaining("new repository") },
+  ],
+])("a volume whose repository has changed gets %s", (_, present, wanted, expected) => {
+  expect(chooseRepository({ snapshot: A }, present, wanted)).toEqual(expected);
 });

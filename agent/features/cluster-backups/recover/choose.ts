@@ -193,3 +193,24 @@ export function chooseForVolume(
     ...(faults.length > 0 && { isFaulty: true }),
   };
 }
+
+/**
+ * Chooses for a volume whose repository has changed since the last backup that the state knows.
+ *
+ * @param former from the repository of that backup
+ * @param present from the repository that its service names now
+ */
+export function chooseRepository<Choice extends VolumeChoice>(
+  former: Choice | undefined,
+  present: Choice,
+  wanted: string | undefined,
+): Choice {
+  if (former === undefined) return present;
+  if (wanted !== undefined) return present.snapshot === undefined ? former : present;
+  const timeOf = ({ snapshot }: Choice): number => snapshot?.takenMs ?? 0;
+  const newer = timeOf(present) > timeOf(former) ? present : former;
+  if (present.note === undefined) return newer;
+  const offered = [present, former].flatMap(({ choices, snapshot }) => choices ?? snapshot ?? []);
+  const note = `it has a new repository, which may have later snapshots: ${present.note}`;
+  return { ...newer, choices: offered, note, ...(present.isFaulty && { isFaulty: true }) };
+}

@@ -21,8 +21,6 @@ import { Restic, type ResticHost } from "../../volume-backups/restic-driver.ts";
 import { restoreSnapshot, unwrap } from "../../volume-backups/restore-driver.ts";
 
 export interface FolderRestore {
-  /** Each service has its own for a path, with its own snapshots of the same files. */
-  readonly name: string;
   readonly path: string;
   readonly access: RepositoryAccess;
   readonly snapshot: Pick<Snapshot, "id" | "bytes">;
@@ -35,7 +33,6 @@ export interface FolderRestore {
 }
 
 interface Note {
-  readonly name: string;
   readonly snapshot: string;
   readonly origin: string;
   readonly staging: string;
@@ -74,7 +71,7 @@ export async function restoreFolder(
   job: FolderRestore,
   signal: AbortSignal,
 ): Promise<void> {
-  const { name, path, origin, snapshot } = job;
+  const { path, origin, snapshot } = job;
   const place = await reach(hostRoot(), path, signal);
   const key = createHash("sha256").update(path).digest("hex");
   const noteFile = join(job.notes, key);
@@ -84,14 +81,15 @@ export async function restoreFolder(
     const remedy = "Join another machine as a manager, and run `skep recover` there";
     throw refusal(`${path} on this machine holds the folder of another node. ${remedy}`);
   }
-  if (note?.name === name && note.snapshot !== snapshot.id) note = undefined;
+  // Also the snapshot of another service with this path has other files.
+  if (note?.snapshot !== snapshot.id) note = undefined;
   const entries = await entriesOf(place, signal);
   const hasFiles = entries?.some((one) => one !== STAGING && one !== "lost+found") === true;
   const isStaged = note !== undefined && ((await entriesOf(note.staging, signal)) ?? []).length > 0;
   if (note === undefined && hasFiles) {
     const remedy = `Move them away, or go on with them: \`skep volume forget ${shellWord(path)}\``;
     throw refusal(
-      `${path} has files on this machine, which may be newer than the backup. ${remedy}`,
+      `${path} has files on this machine, which may be newer than the backup, or from another snapshot. ${remedy}`,
     );
   }
   if (note === undefined || !(isStaged || hasFiles)) {
@@ -101,7 +99,7 @@ export async function restoreFolder(
       ? join(place, STAGING)
       : join(dirname(place), `${STAGING}-${key.slice(0, 12)}`);
     await fill(host, job, staging, signal);
-    note = { name, snapshot: snapshot.id, origin, staging };
+    note = { snapshot: snapshot.id, origin, staging };
     await HOST_DISK.writeText(noteFile, JSON.stringify(note));
   }
   const [inner] = (await entriesOf(note.staging)) ?? [];

@@ -12,7 +12,10 @@ import {
   type SavedImage,
   STATE_FILE,
 } from "../../../../shared/features/cluster-backups/layout.ts";
-import { shortSnapshotId } from "../../../../shared/features/volume-backups/backups-topic.ts";
+import {
+  type Snapshot,
+  shortSnapshotId,
+} from "../../../../shared/features/volume-backups/backups-topic.ts";
 import type { RepositoryAccess } from "../../../../shared/features/volume-backups/repository.ts";
 import { ContentStore } from "../../../../shared/node/images/content-store.ts";
 import { packageFile } from "../../../../shared/node/package-file.ts";
@@ -27,7 +30,13 @@ import {
 import { listingOf, type ResticSnapshot } from "../../volume-backups/restic-output.ts";
 import { restoreSnapshot } from "../../volume-backups/restore-driver.ts";
 import { type ClusterSnapshot, clusterSnapshots } from "../snapshots.ts";
-import { chooseForVolume, refuseNewer, type VolumeChoice, type VolumeFacts } from "./choose.ts";
+import {
+  chooseForVolume,
+  chooseRepository,
+  refuseNewer,
+  type VolumeChoice,
+  type VolumeFacts,
+} from "./choose.ts";
 
 const INVENTORY_MODULE = "dist/manager/features/cluster-backups/recover/inventory-main.js";
 const INVENTORY_LIMIT_MS = 600_000;
@@ -132,29 +141,44 @@ export async function fetchImages(
   return { images: JSON.parse(await readFile(join(folder, IMAGES_INDEX), "utf8")), store };
 }
 
+type Found = VolumeChoice & { readonly repository?: VolumeRepository };
+
 /** A repository that can't be read is a finding about its volume, and keeps no other volume away. */
 export async function findSnapshot(
   host: ResticHost,
   volume: InventoryVolume,
   facts: Pick<VolumeFacts, "backupMs" | "wanted">,
   signal: AbortSignal,
-): Promise<VolumeChoice & { readonly repository?: VolumeRepository }> {
+): Promise<Found> {
   const { repositories, accessError, last, isExternal } = volume;
+  const isAfterLast = ({ takenMs }: Snapshot): boolean => takenMs > (last?.endedMs ?? 0);
   const choose = (all: readonly ResticSnapshot[], damage?: string): VolumeChoice =>
     chooseForVolume(volume, listingOf(all).finished, { ...facts, damage, now: host.clock.now() });
+  /** From the place of the last backup, if the volume's service names another one now. */
+  let former: Found | undefined;
+  const orFormer = (present: Found): Found => chooseRepository(former, present, facts.wanted);
   for (const repository of repositories) {
+    if (former !== undefined && !repository.isOwn) continue;
     try {
       const { all, damage } = await list(host, repository.access, signal);
-      if (repository.isOwn || all.length > 0) return { ...choose(all, damage), repository };
+      const found = { ...choose(all, damage), repository };
+      if (!repository.isOwn) {
+        if (all.length > 0) former = found;
+        continue;
+      }
+      const isNews = damage !== undefined || listingOf(all).finished.some(isAfterLast);
+      return former === undefined || isNews || facts.wanted ? orFormer(found) : former;
     } catch (error) {
       if (!(error instanceof ResticError)) throw error;
       // Borrowed secrets need not fit, and their own backups report a storage that fails.
       if (!repository.isOwn) continue;
+      if (error.trouble === "no repository" && former !== undefined) return former;
       if (error.trouble === "no repository" && last === undefined) return choose([]);
-      return { note: `cannot read its backups: ${error.message}`, isFaulty: true };
+      return orFormer({ note: `cannot read its backups: ${error.message}`, isFaulty: true });
     }
   }
-  if (accessError !== undefined) return { note: accessError, isFaulty: true };
+  if (accessError !== undefined) return orFormer({ note: accessError, isFaulty: true });
+  if (former !== undefined) return former;
   if (last !== undefined) return { note: "no service names the secrets of its backups any more" };
   return isExternal ? { note: "somebody made it with `docker volume create`; do that again" } : {};
 }

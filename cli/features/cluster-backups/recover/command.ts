@@ -118,6 +118,11 @@ function isCalled({ Name }: MissingVolume, names: readonly string[] = []): boole
   return names.includes(Name) || names.includes(shownName(Name));
 }
 
+function takenBy({ take = [] }: RecoverOptions): (volume: MissingVolume) => boolean {
+  const names = Object.keys(parseTakes(take));
+  return (volume) => isCalled(volume, names);
+}
+
 /** A mistyped --take would restore another snapshot. A later run may name a volume that is back. */
 function checkVolumeNames(
   context: CliContext,
@@ -142,7 +147,7 @@ async function recover(context: CliContext, options: RecoverOptions): Promise<vo
   checkVolumeNames(context, survey, [...Object.keys(Take), ...(options.start ?? [])]);
   checkChoices(survey, options);
   const agreed = planNodes(survey.Nodes, options);
-  const shown = planVolumes(survey, agreed);
+  const shown = planVolumes(survey, agreed, takenBy(options));
   context.write(planText(survey, agreed, shown, context.now()));
   if (DryRun) {
     context.write("Nothing was changed.\n");
@@ -205,7 +210,7 @@ async function takeOver(
   });
   const waiting = await bringVolumesBack(context, {
     node: Node,
-    steps: planVolumes(survey, nodes),
+    steps: planVolumes(survey, nodes, takenBy(choices)),
     mayStart: (volume) => isCalled(volume, choices.start),
   });
   context.write(closingText(survey, nodes, Labels, waiting));

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { checkChoices, planNodes, planVolumes, sourceOf } from "./plan.ts";
+import { bringVolumesBack } from "./volumes-driver.ts";
 import { managerObstacle } from "./words.ts";
 
 const node = (ID: string, State = "silent", WasManager = false) => ({
@@ -86,4 +87,25 @@ test("a folder gets another one's files if it has no backup, or the same path", 
   const steps = planVolumes({ Nodes, Volumes }, planNodes(Nodes, {}));
   const sources = steps.map((step) => sourceOf(step, steps));
   expect(sources).toEqual([undefined, "app:/srv", undefined, "web:/srv"]);
+});
+
+test.each([
+  ["the newest snapshot", {}, "", "web:/srv"],
+  ["the snapshot that a person has named", {}, "app:/srv", "app:/srv"],
+  ["that one, without a question about the other", { Choices: [Snapshot] }, "app:/srv", "app:/srv"],
+])("a folder of two services is restored once, from %s", async (_, doubt, taken, restored) => {
+  const newer = { Path: "/srv", Snapshot: { ...Snapshot, Time: "2026-03-03T10:00:00Z" }, ...doubt };
+  const [Nodes, Volumes] = [[node("a")], [folder("/srv"), volume("web:/srv", newer)]];
+  const steps = planVolumes({ Nodes, Volumes }, planNodes(Nodes, {}), ({ Name }) => Name === taken);
+  const [folders, printed] = [[], []];
+  const call = async (path, { body }) => (path.endsWith("/folder") ? folders.push(body.Name) : {});
+  const context = { api: () => ({ call }), note() {}, write: (text) => printed.push(text) };
+  expect(await bringVolumesBack(context, { node: "n", steps, mayStart: () => false })).toEqual([]);
+  expect(folders).toEqual([restored]);
+  expect(printed[1]).toContain(`with the backup of ${restored}`);
+});
+
+test("a folder of two services stays empty until a person has chosen for the one in doubt", () => {
+  const Volumes = [folder("/srv"), volume("web:/srv", { Path: "/srv", Choices: [Snapshot] })];
+  expect(kinds([node("a")], Volumes)).toEqual(["wait", "ask"]);
 });

@@ -75,15 +75,20 @@ export type VolumeStep = { readonly volume: MissingVolume } & (
   | { readonly kind: "wait"; readonly reason: string }
 );
 
-/** Outer folders come before inner ones, and of two with one path the one with the newer backup. */
+/**
+ * Outer folders come before inner ones. Of those with one path, only the first is restored: the one
+ * whose snapshot a person has named, or else the one with the newest.
+ */
 export function planVolumes(
   { Volumes, Nodes }: Pick<Survey, "Volumes" | "Nodes">,
   { awaited, replaced }: NodePlan,
+  isTaken: (volume: MissingVolume) => boolean = () => false,
 ): readonly VolumeStep[] {
   const timeOf = ({ Snapshot }: MissingVolume): number => Date.parse(Snapshot?.Time ?? "") || 0;
+  const byChoice = (a: MissingVolume, b: MissingVolume): number =>
+    Number(isTaken(b)) - Number(isTaken(a)) || timeOf(b) - timeOf(a);
   const sorted = Volumes.toSorted(
-    (a, b) =>
-      (a.Path?.length ?? 1e6) - (b.Path?.length ?? 1e6) || (a.Path ? timeOf(b) - timeOf(a) : 0),
+    (a, b) => (a.Path?.length ?? 1e6) - (b.Path?.length ?? 1e6) || (a.Path ? byChoice(a, b) : 0),
   );
   const hasBackups = ({ Snapshot, Choices, IsFaulty }: MissingVolume): boolean =>
     (Snapshot ?? Choices ?? IsFaulty) !== undefined;
@@ -102,8 +107,13 @@ export function planVolumes(
     if (rival !== undefined) return wait(`${rival.Hostname} may have newer data than any backup`);
     if (had.length > 0 && !had.some((node) => replaced.includes(node)))
       return wait("--only leaves it to another machine");
-    if (volume.Choices !== undefined && volume.Choices.length > 0) return { volume, kind: "ask" };
-    if (volume.IsFaulty) return wait(volume.Note ?? "");
+    const twins = sorted.filter((one) => one.Path === volume.Path && holds(one, volume));
+    const isChosen = twins.some((one) => isTaken(one) && sorted.indexOf(one) < at);
+    if (!isChosen && volume.Choices?.length) return { volume, kind: "ask" };
+    if (!isChosen && volume.IsFaulty) return wait(volume.Note ?? "");
+    const doubted = twins.find(({ Choices }) => Choices?.length);
+    if (doubted !== undefined && !isChosen && !isTaken(volume))
+      return wait(`${doubted.Name} has the same path, and needs your choice of a snapshot`);
     const inside = sorted
       .slice(0, at)
       .findLast((other) => hasBackups(other) && holds(other, volume))?.Name;

@@ -50,7 +50,7 @@ export async function bringVolumesBack(
     });
     if (reason !== undefined) waiting.set(volume.Name, { volume, reason });
   };
-  for (const step of job.steps) await attempt(step, () => prepare(context, step, waiting));
+  for (const step of job.steps) await attempt(step, () => prepare(context, job, step, waiting));
   const lacking = [...waiting.values()].map(({ volume }) => volume.Path);
   for (const step of job.steps.filter(({ volume }) => !waiting.has(volume.Name))) {
     const inner = step.kind === "folder" && step.without.find((path) => lacking.includes(path));
@@ -61,7 +61,10 @@ export async function bringVolumesBack(
   return [...waiting.values()];
 }
 
-function doneText({ kind, volume: { Name, Snapshot } }: VolumeStep): string {
+/** @param source see `sourceOf` */
+function doneText({ kind, volume: { Name, Snapshot } }: VolumeStep, source?: string): string {
+  if (kind === "folder" && source !== undefined)
+    return `Restored ${titleOf(Name)} with the backup of ${source}, which has the same path.`;
   if (kind === "dump") return `The tasks of ${titleOf(Name)} may start.`;
   if (kind === "read-only") return `This machine has ${titleOf(Name)}.`;
   const from =
@@ -72,6 +75,7 @@ function doneText({ kind, volume: { Name, Snapshot } }: VolumeStep): string {
 /** Puts a folder's files in place. Resolves with why the volume can't come back, if it can't. */
 async function prepare(
   context: CliContext,
+  job: VolumesJob,
   step: VolumeStep,
   waiting: ReadonlyMap<string, Waiting>,
 ): Promise<string | undefined> {
@@ -80,7 +84,7 @@ async function prepare(
   if (step.kind === "ask") return choiceText(step.volume, context.now());
   if ("inside" in step && step.inside !== undefined && waiting.has(step.inside))
     return `it is inside ${titleOf(step.inside)}, which is not back`;
-  if (step.kind === "folder") {
+  if (step.kind === "folder" && sourceOf(step, job.steps) === undefined) {
     context.note(`${escapedLine(`Restoring ${titleOf(Name)}`)}\n`);
     await callRecovery(context, "folder", { Name, Snapshot: Snapshot?.ID, Without: step.without });
   }
@@ -112,7 +116,7 @@ async function take(
     const error = await follow(context, volume, Move ?? (await tell<MoveReport>()).ID);
     if (error !== undefined) return error;
   } else isHeld = (await tell<{ readonly IsHeld?: boolean }>()).IsHeld === true;
-  context.write(`${escapedLine(doneText(step))}\n`);
+  context.write(`${escapedLine(doneText(step, From))}\n`);
   return isHeld ? dumpText(volume) : undefined;
 }
 
