@@ -3,6 +3,11 @@
  * so whatever spares folders must spare it too.
  */
 
+import { type ConstrainedNode, nodeMeets } from "./constraint.ts";
+import { mostReplicas } from "./replica-range.ts";
+import { isPerNode } from "./service-mode.ts";
+import type { Mount, ServiceSpec } from "./spec.ts";
+
 /** A label of the volume, whose value is the folder's path inside the project, like `data/db`. */
 export const FOLDER_LABEL = "skep.folder";
 
@@ -35,4 +40,31 @@ export function spelledPath(name: string): string | undefined {
   } catch {
     return undefined;
   }
+}
+
+export function hasOneTask(service: ServiceSpec): boolean {
+  const atOnce = service.Mode?.ReplicatedJob?.MaxConcurrent ?? mostReplicas(service);
+  return !isPerNode(service) && atOnce <= 1;
+}
+
+/**
+ * Says why the service's tasks would not all see a folder's volume: only a single task follows its home.
+ * @param home the volume's node, if it has one
+ */
+export function whySplit(
+  service: ServiceSpec,
+  mount: Mount,
+  nodes: readonly ConstrainedNode[],
+  home: string | undefined,
+): string | undefined {
+  if (hasOneTask(service) || mount.VolumeOptions?.Labels?.[FOLDER_LABEL] === undefined)
+    return undefined;
+  const { Constraints = [] } = service.TaskTemplate?.Placement ?? {};
+  const allowed = nodes.filter((node) => nodeMeets(Constraints, node));
+  if (Constraints.length > 0 && allowed.every(({ id }) => id === home)) return undefined;
+  const host = nodes.find(({ id }) => id === home)?.description?.hostname ?? (home || "HOME");
+  return (
+    `the volume ${mount.Source} is on one node, and tasks on other nodes would get an empty one. ` +
+    `Run one replica, or add the constraint node.hostname==${host}`
+  );
 }

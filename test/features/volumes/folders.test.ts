@@ -258,3 +258,23 @@ describe("a folder that the deploy saw on a node", () => {
     expect(cluster.nodeOf("db")).toBe("d");
   });
 });
+
+test("a data folder's volume gets more replicas only with a constraint for its home", async () => {
+  const VolumeOptions = { Labels: { "skep.folder": "data" } };
+  const data = [
+    { Type: "volume", Source: "shop_folder-data-0a1b2c3d", Target: "/d", VolumeOptions },
+  ];
+  const cluster = await VolumeCluster.start("home");
+  await cluster.create("db", mounting(data));
+  await cluster.run(4);
+  const home = cluster.nodeOf("db");
+  const other = NODES.find((id) => id !== home);
+  const refusal = `add the constraint node.hostname==host-${home}`;
+  await expect(cluster.update("db", mounting(data, replicas(3)))).rejects.toThrow(refusal);
+  await cluster.update("db", mounting(data, { ...on(home), ...replicas(2) }));
+  await cluster.run(20);
+  expect(cluster.nodesOf("db")).toEqual([home, home]);
+  const moved = mounting(data, { ...on(other), ...replicas(2) });
+  await expect(cluster.update("db", moved)).rejects.toThrow(refusal);
+  await cluster.update("db", mounting(data, { ...on(home), ...replicas(3) }));
+});

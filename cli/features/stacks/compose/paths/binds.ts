@@ -3,8 +3,6 @@
 import { isBind, plainPath } from "../../../../../shared/domain/api-access.ts";
 import { nodeMeets } from "../../../../../shared/domain/constraint.ts";
 import { isAtOrIn, isSystemPath, type PathNote } from "../../../../../shared/domain/folders.ts";
-import { mostReplicas } from "../../../../../shared/domain/replica-range.ts";
-import { isPerNode } from "../../../../../shared/domain/service-mode.ts";
 import type { Mount, ServiceSpec } from "../../../../../shared/domain/spec.ts";
 import type { Remark } from "../remark.ts";
 import type { Facts, PackedFolder, Project, ProjectFile } from "./facts.ts";
@@ -79,11 +77,6 @@ export function writtenPaths({ folder }: Project, binds: readonly Bind[]): reado
 
 export function isMade({ BindOptions }: Mount): boolean {
   return BindOptions?.CreateMountpoint === true;
-}
-
-export function hasOneTask(service: ServiceSpec): boolean {
-  const atOnce = service.Mode?.ReplicatedJob?.MaxConcurrent ?? mostReplicas(service);
-  return !isPerNode(service) && atOnce <= 1;
 }
 
 export function hostnameOf({ nodes }: Facts, id: string): string {

@@ -1,18 +1,17 @@
 /** Decides which folders of the project are named volumes, because no node has the project. */
 import { dirname, join, relative } from "node:path/posix";
 import { isBind, isInFolder } from "../../../../../shared/domain/api-access.ts";
-import { nodeMeets } from "../../../../../shared/domain/constraint.ts";
 import {
   FOLDER_LABEL,
   folderVolumeName,
   spelledPath,
+  whySplit,
 } from "../../../../../shared/domain/folder-volumes.ts";
 import { STACK_LABEL } from "../../../../../shared/domain/service-labels.ts";
 import type { Mount, ServiceSpec } from "../../../../../shared/domain/spec.ts";
 import { shellWord } from "../../../../../shared/util/plain-text.ts";
 import {
   type Bind,
-  hasOneTask,
   hostnameOf,
   mountsOf,
   notice,
@@ -99,19 +98,9 @@ export function innerMounts(facts: Facts, bind: Bind, paths: readonly string[]):
   });
 }
 
-/** Says why the service's tasks would not all see a folder's volume: only a single task follows its home. */
 export function splitVolume(facts: Facts, service: ServiceSpec, mount: Mount): string | undefined {
-  if (hasOneTask(service) || mount.VolumeOptions?.Labels?.[FOLDER_LABEL] === undefined)
-    return undefined;
   const home = facts.homes.find(({ Name }) => Name === mount.Source)?.NodeID;
-  const { Constraints = [] } = service.TaskTemplate?.Placement ?? {};
-  const nodes = facts.nodes.filter((node) => nodeMeets(Constraints, node));
-  if (Constraints.length > 0 && nodes.every(({ id }) => id === home)) return undefined;
-  const host = home ? hostnameOf(facts, home) : "HOME";
-  return (
-    `the volume ${mount.Source} is on one node, and tasks on other nodes would get an empty one. ` +
-    `Run one replica, or add the constraint node.hostname==${host}`
-  );
+  return whySplit(service, mount, facts.nodes, home);
 }
 
 /**

@@ -1,11 +1,12 @@
 /** Decides on a path of the project that would otherwise be lost, because the nodes don't have it. */
+
 import { join, relative } from "node:path/posix";
 import { isInFolder } from "../../../../../shared/domain/api-access.ts";
+import { hasOneTask } from "../../../../../shared/domain/folder-volumes.ts";
 import { isAtOrIn, overlap } from "../../../../../shared/domain/folders.ts";
 import {
   type Bind,
   type BindPlacing,
-  hasOneTask,
   isMade,
   lost,
   notice,

@@ -1,6 +1,8 @@
 /** Decides which bind mounts stay as the cluster has stored them, so that no service loses its folder. */
+
 import { relative } from "node:path/posix";
 import { isBind, plainPath } from "../../../../../shared/domain/api-access.ts";
+import { hasOneTask } from "../../../../../shared/domain/folder-volumes.ts";
 import { isAtOrIn, PATHS_LABEL, type PathNote } from "../../../../../shared/domain/folders.ts";
 import { labelOf } from "../../../../../shared/domain/label-values.ts";
 import { isPerNode } from "../../../../../shared/domain/service-mode.ts";
@@ -8,7 +10,6 @@ import type { Mount, ServiceSpec } from "../../../../../shared/domain/spec.ts";
 import {
   type Bind,
   type BindPlacing,
-  hasOneTask,
   homeOf,
   hostnameOf,
   isMade,

@@ -2,6 +2,7 @@
 
 import { join, relative } from "node:path/posix";
 import { nodeMeets } from "../../../../../shared/domain/constraint.ts";
+import { hasOneTask } from "../../../../../shared/domain/folder-volumes.ts";
 import { type FolderName, overlap, parseFolderName } from "../../../../../shared/domain/folders.ts";
 import type { PathReport } from "../../../../../shared/domain/path-report.ts";
 import { mostReplicas } from "../../../../../shared/domain/replica-range.ts";
@@ -9,7 +10,6 @@ import { isPerNode } from "../../../../../shared/domain/service-mode.ts";
 import {
   type Bind,
   type BindPlacing,
-  hasOneTask,
   homeOf,
   hostnameOf,
   isMade,
