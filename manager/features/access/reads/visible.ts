@@ -1,0 +1,170 @@
+/** Shows a limited caller the store as if the other stacks did not exist. */
+import type { Cluster, Config, Network, Secret } from "../../../../shared/domain/objects.ts";
+import type { ServiceId } from "../../../../shared/util/ids.ts";
+import { ownerOfVolume } from "../../../store/owners.ts";
+import { nameKey } from "../../../store/schema.ts";
+import type { FrozenTx, ReadTx, TableName, Tables } from "../../../store/types.ts";
+import { type Rights, sees } from "../rights.ts";
+import { removedServicesOf } from "./removed-services.ts";
+
+type Lookup = Pick<ReadTx, "get" | "by">;
+
+interface Sight {
+  readonly rights: Rights;
+  readonly tx: Lookup;
+  /** Also true for a removed service, whose tasks may still be stopping. */
+  seesService(id: string): boolean;
+}
+
+/** Returns the object as the caller may see it, or undefined. */
+type Rule<Stored> = (object: Stored, sight: Sight) => Stored | undefined;
+
+function when<Stored>(isSeen: (object: Stored, sight: Sight) => boolean): Rule<Stored> {
+  return (object, sight) => (sight.rights.seesAll || isSeen(object, sight) ? object : undefined);
+}
+
+const never = (): undefined => undefined;
+
+const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
+  node: (node) => node,
+  service: when(({ owner }, { rights }) => sees(rights, owner)),
+  task: when(({ serviceId }, { seesService }) => seesService(serviceId)),
+  specRevision: when(({ serviceId }, { seesService }) => seesService(serviceId)),
+  network: (network, { rights }) =>
+    network.spec.Ingress === true ? network : ownOrGranted(rights, "network", network),
+  secret: (secret, { rights }) => ownOrGranted(rights, "secret", secret),
+  config: (config, { rights }) => ownOrGranted(rights, "config", config),
+  cluster: withoutKeys,
+  volume: when(() => false),
+  volumeHome: when(({ id }, { tx, rights }) => seesVolume(tx, rights, id)),
+  volumeMove: when(({ volumes }, { tx, rights }) =>
+    volumes.every(({ name }) => seesVolume(tx, rights, name)),
+  ),
+  volumeCopy: when(({ volume }, { tx, rights }) => seesVolume(tx, rights, volume)),
+  volumeBackup: when(({ id }, { tx, rights }) => sees(rights, ownerOfVolume(tx, id))),
+  backupRepository: when(({ volume }, { tx, rights }) => sees(rights, ownerOfVolume(tx, volume))),
+  lastingVolume: when(({ name }, { tx, rights }) => seesVolume(tx, rights, name)),
+  stackVersion: when(({ stack }, { tx, rights }) =>
+    sees(rights, tx.get("ownedStack", stack)?.owner),
+  ),
+  hostCertificate: never,
+  receiver: never,
+  backupDrill: never,
+  clusterBackup: never,
+  access: (access, { rights }) => (access.name === rights.name ? access : undefined),
+  ownedStack: when(({ owner }, { rights }) => sees(rights, owner)),
+  ownedVolume: when(({ owner }, { rights }) => sees(rights, owner)),
+  uploadedImage: when(({ owner }, { rights }) => sees(rights, owner)),
+  auditRecord: when(({ owners }, { rights }) => owners.some((owner) => sees(rights, owner))),
+};
+
+/** The labels of a granted object would tell of its stack. */
+function ownOrGranted<Stored extends Network | Secret | Config>(
+  rights: Rights,
+  kind: "network" | "secret" | "config",
+  object: Stored,
+): Stored | undefined {
+  if (sees(rights, object.owner)) return object;
+  const wanted = nameKey(`${kind}=${object.spec.Name}`);
+  const isGranted = rights.grants.some((grant) => nameKey(grant) === wanted);
+  return isGranted ? { ...object, spec: { ...object.spec, Labels: {} } } : undefined;
+}
+
+/** @param name a volume's name, or the name of a folder's home */
+export function seesVolume(tx: Lookup, rights: Rights, name: string): boolean {
+  return sees(rights, ownerOfVolume(tx, name)) || rights.grants.includes(`volume=${name}`);
+}
+
+/** Keeps only the settings that explain what the caller's tasks do. */
+function withoutKeys(cluster: Cluster, { tx, rights }: Sight): Cluster {
+  const { id, meta, spec, waitsForVolumes, maxTasks, restored, awaitedVolumes } = cluster;
+  return {
+    id,
+    meta,
+    spec: { Name: spec.Name ?? "default" },
+    rootCa: {
+      certPem: "",
+      keyPem: "",
+      certDigest: "",
+      joinTokenWorker: "",
+      joinTokenManager: "",
+      lastForcedRotation: 0,
+    },
+    defaultAddressPool: cluster.defaultAddressPool,
+    subnetSize: cluster.subnetSize,
+    dataPathPort: cluster.dataPathPort,
+    unlockKey: new Uint8Array(),
+    unlockKeyVersion: 0,
+    removedNodes: [],
+    networkKeys: [],
+    encryptionKeyLamport: 0,
+    ...(waitsForVolumes !== undefined && { waitsForVolumes }),
+    ...(maxTasks !== undefined && { maxTasks }),
+    ...(restored !== undefined && { restored }),
+    ...(cluster.auditKeepMs !== undefined && { auditKeepMs: cluster.auditKeepMs }),
+    ...(awaitedVolumes !== undefined && {
+      awaitedVolumes: awaitedVolumes.filter(({ name }) => seesVolume(tx, rights, name)),
+    }),
+  };
+}
+
+type Shown = <T extends TableName>(
+  table: T,
+  object: Tables[T] | undefined,
+) => Tables[T] | undefined;
+
+/** Returns a function that gives an object as the caller may see it, or undefined. */
+export function shownTo(tx: Lookup, rights: Rights): Shown {
+  let removed: ReadonlySet<string> | undefined;
+  const seesService = (id: string): boolean => {
+    const service = tx.get("service", id as ServiceId);
+    if (service !== undefined) return sees(rights, service.owner);
+    removed ??= new Set(removedServicesOf(tx, rights));
+    return removed.has(id);
+  };
+  const sight = { rights, tx, seesService };
+  return (table, object) => object && RULES[table](object, sight);
+}
+
+function frozenView(tx: FrozenTx, shown: Shown): FrozenTx {
+  return {
+    level: tx.level,
+    get: (table, id) => shown(table, tx.get(table, id)),
+    *all(table) {
+      for (const object of tx.all(table)) {
+        const one = shown(table, object);
+        if (one !== undefined) yield one;
+      }
+    },
+  };
+}
+
+/** Another stack's object is missing here: by id, by name and by a prefix of its id. */
+export function visibleTo(tx: ReadTx, rights: Rights): ReadTx {
+  const shown = shownTo(tx, rights);
+  const each: ReadTx["each"] = (table, visit) =>
+    tx.each(table, (object) => {
+      const one = shown(table, object);
+      if (one !== undefined) visit(one);
+    });
+  const among = <T extends TableName>(table: T, objects: readonly Tables[T][]): Tables[T][] =>
+    objects.map((object) => shown(table, object)).filter((one) => one !== undefined);
+  return {
+    ...frozenView(tx, shown),
+    index: tx.index,
+    each,
+    by: (table, index, key) => among(table, tx.by(table, index, key)),
+    byIdPrefix: (table, prefix, limit) =>
+      among(table, tx.byIdPrefix(table, prefix, tx.count(table))).slice(0, limit),
+    count(table) {
+      let count = 0;
+      each(table, () => count++);
+      return count;
+    },
+  };
+}
+
+/** A frozen state has no indexes, so it shows no folder's home. */
+export function frozenFor(frozen: FrozenTx, rights: Rights): FrozenTx {
+  return frozenView(frozen, shownTo({ get: frozen.get, by: () => [] }, rights));
+}

@@ -1,0 +1,46 @@
+/** Finds the team that has an object, as the `owner` of its OwnedStack. Undefined means none. */
+import { parseFolderName } from "../../shared/domain/folders.ts";
+import { placesOf } from "../../shared/features/sites/labels.ts";
+import { sitesIn } from "./sites.ts";
+import type { Change, ReadTx } from "./types.ts";
+
+/** @param name a volume's name, or the name of a folder's home */
+export function ownerOfVolume(tx: Pick<ReadTx, "get" | "by">, name: string): string | undefined {
+  const folder = parseFolderName(name);
+  if (folder === undefined) return tx.get("ownedVolume", name)?.owner;
+  return tx.by("service", "name", folder.service)[0]?.owner;
+}
+
+/** A host whose paths belong to several owners has none. */
+export function ownerOfHost(tx: Pick<ReadTx, "by">, host: string): string | undefined {
+  const isOfHost = (place: string): boolean => place === host || place.startsWith(`${host}/`);
+  const sites = sitesIn(tx).filter(({ spec }) => placesOf(spec).some(isOfHost));
+  return commonOwner(sites.map(({ owner }) => owner));
+}
+
+/** Returns undefined unless all are the same. */
+export function commonOwner(owners: readonly (string | undefined)[]): string | undefined {
+  return owners.every((owner) => owner === owners[0]) ? owners[0] : undefined;
+}
+
+/** For the kinds whose changes are events. */
+export function ownerOfChange(tx: ReadTx, change: Change): string | undefined {
+  switch (change.table) {
+    case "service":
+    case "network":
+    case "secret":
+    case "config":
+      return (change.after ?? change.before).owner;
+    case "volumeHome":
+    case "volumeBackup":
+      return ownerOfVolume(tx, (change.after ?? change.before).id);
+    case "volumeMove": {
+      const { volumes } = change.after ?? change.before;
+      return commonOwner(volumes.map(({ name }) => ownerOfVolume(tx, name)));
+    }
+    case "hostCertificate":
+      return ownerOfHost(tx, (change.after ?? change.before).id);
+    default:
+      return undefined;
+  }
+}
