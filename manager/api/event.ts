@@ -29,4 +29,6 @@ export interface SwarmEvent extends FeatureEvent {
   readonly timeMs: Instant;
   /** Below the millisecond. */
   readonly timeNanos: number;
+  /** The team that had the object then. Clients don't get it. */
+  readonly owner?: string;
 }

@@ -54,8 +54,10 @@ export interface EventSource {
 }
 
 /** What a plan is asked. All answers are plain data. */
-export type PlanQuestion =
-  /** A request of the Docker API, to the plan's own gateway. */
+export type PlanQuestion = {
+  /** Set for a limited caller, which reaches only its own plans and sees only its stacks there. */
+  readonly caller?: ApiCaller;
+} /** A request of the Docker API, to the plan's own gateway. */ & (
   | {
       readonly kind: "request";
       readonly method: string;
@@ -64,13 +66,15 @@ export type PlanQuestion =
       readonly body: Uint8Array;
     }
   | { readonly kind: "report" }
-  | { readonly kind: "why"; readonly name: string };
+  | { readonly kind: "why"; readonly name: string }
+);
 
 /** Copies of the cluster, on which changes are tried. */
 export interface Plans {
-  open(signal: AbortSignal): Promise<string>;
+  /** @param holder the limited caller that the plan belongs to */
+  open(signal: AbortSignal, holder?: ApiCaller): Promise<string>;
   ask(id: string, question: PlanQuestion): Promise<ApiAnswer>;
-  close(id: string): Promise<void>;
+  close(id: string, holder?: ApiCaller): Promise<void>;
 }
 
 /** Something for the audit that is no change of the cluster's state. */
@@ -98,6 +102,8 @@ export interface GatewayPorts extends MemoryOption {
   readonly events: EventSource;
   /** Opens a connection for HTTP requests to a node's skepd. A plan has no nodes. */
   readonly reachNode?: (nodeId: NodeId, signal: AbortSignal) => Promise<Duplex>;
+  /** Returns the ids of the only services whose logs the caller may search. Undefined means all. */
+  readonly searchedServices?: () => readonly string[] | undefined;
   /** A plan has no views. */
   readonly views?: ViewReader;
   readonly metrics?: () => Promise<string>;

@@ -8,6 +8,7 @@ import type { ManagerFeature } from "../api/feature.ts";
 import type { LiveUsageRequest } from "../api/requests.ts";
 import type { TaskUsageSample, UsageReader } from "../api/usage.ts";
 import type { Consensus } from "../raft/consensus.ts";
+import { ownerOfChange } from "../store/owners.ts";
 import type { ReadTx, Store } from "../store/types.ts";
 import { MemoryTelemetryStore } from "./memory-store.ts";
 import { RecentUsage } from "./recent-usage.ts";
@@ -58,7 +59,10 @@ export async function openTelemetry(options: TelemetryOptions): Promise<Telemetr
     ({ index, changes }) => {
       const at = now();
       const events = changes.flatMap((change, order) =>
-        eventsOf(change, { index, order }, at, features),
+        eventsOf(change, { index, order }, at, features).map((event) => {
+          const owner = store.view((tx) => ownerOfChange(tx, change));
+          return owner === undefined ? event : { ...event, owner };
+        }),
       );
       if (events.length > 0) telemetry.recordEvents(index, events);
     },

@@ -33,7 +33,9 @@ const SLACK_MS = 600_000;
 
 export function planSearch(search: LogSearch, node: NodeLogs, now: Instant): SearchPlan {
   const names = new Set<string>();
-  const isWanted = ({ id, service, runOf, stack, slot }: LogTask): boolean => {
+  const only = search.serviceIds && new Set(search.serviceIds);
+  const isWanted = ({ id, service, serviceId, runOf, stack, slot }: LogTask): boolean => {
+    if (only?.has(serviceId) === false) return false;
     const own = [
       ...search.tasks.filter((one) => one.length >= SHORT_ID_LENGTH && id.startsWith(one)),
       ...search.services.filter((one) => one === service || one === runOf),
@@ -52,8 +54,10 @@ export function planSearch(search: LogSearch, node: NodeLogs, now: Instant): Sea
   const limits = names.size > 0 ? limitsOf(search, node, now) : [];
   const damaged = [...node.damagedTasks]
     .filter(([id, { endedMs }]) => endedMs >= search.sinceMs && !read.has(id))
-    .slice(0, 3)
-    .map(([id]) => missing(`the kept log of task ${id} is damaged`));
+    .slice(0, only ? 1 : 3)
+    .map(([id]) =>
+      missing(only ? "a kept log is damaged" : `the kept log of task ${id} is damaged`),
+    );
   return {
     names: [...names],
     containers,

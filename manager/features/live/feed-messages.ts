@@ -6,6 +6,7 @@ import type { ErrorCode } from "../../../shared/util/errors.ts";
 import type { LiveUsageRequest } from "../../api/requests.ts";
 import type { KeyChange, SealingKey } from "../../raft/options.ts";
 import type { KeptProblems } from "../problems/source.ts";
+import type { Logins } from "./live-logins.ts";
 import type { Election } from "./timeline-events.ts";
 
 export interface LiveThreadOptions {
@@ -46,6 +47,7 @@ export type ToLive =
   | { readonly kind: "batches"; readonly batches: readonly LiveBatch[] }
   | { readonly kind: "managers"; readonly seen: ManagersSeen }
   | ({ readonly kind: "problems" } & KeptProblems)
+  | ({ readonly kind: "logins" } & Logins)
   | { readonly kind: "keys"; readonly change: KeyChange }
   /** An answer of the leader, as JSON. */
   | { readonly kind: "usage"; readonly seq: number; readonly json: Uint8Array }

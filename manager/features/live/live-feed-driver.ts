@@ -114,6 +114,14 @@ export class LiveFeed {
     if (ledger !== undefined) this.#post({ kind: "problems", list: this.#problems.list(), ledger });
   }
 
+  #sendLogins(): void {
+    const logins = this.#options.store.view((tx) => ({
+      access: [...tx.all("access")],
+      ownedStack: [...tx.all("ownedStack")],
+    }));
+    this.#post({ kind: "logins", ...logins });
+  }
+
   answerUsage(ask: (request: LiveUsageRequest) => Promise<Uint8Array>): void {
     this.#ask = ask;
   }
@@ -142,6 +150,9 @@ export class LiveFeed {
       this.#sendState();
       return;
     }
+    // At once, so that a new login finds its rights here.
+    if (changes.some(({ table }) => table === "access" || table === "ownedStack"))
+      this.#sendLogins();
     const election = term === this.#term ? undefined : this.#electionOf(term, origin);
     // An entry of an earlier version may only remove objects, and say no time at all.
     this.#atMs = origin.writtenMs || newestWrite(changes) || this.#atMs;
@@ -205,6 +216,7 @@ export class LiveFeed {
   /** Sends a part at a time. New changes wait until the end. */
   #sendState(): void {
     this.#send();
+    this.#sendLogins();
     const { store, clock } = this.#options;
     const objects = allCreated(store.freeze());
     const index = store.view((tx) => tx.index);

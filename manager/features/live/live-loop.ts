@@ -3,6 +3,7 @@
  * gives the lines to readers and to the history.
  */
 
+import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
 import { applyChanges, emptyMaps } from "../../../shared/features/live/live-tables.ts";
 import type {
   LiveChanges,
@@ -11,6 +12,8 @@ import type {
 } from "../../../shared/features/live/protocol.ts";
 import { type Clock, every, type Instant, type Timer } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
+import { seesEvent } from "../access/reads/own-lines.ts";
+import { type Rights, sees } from "../access/rights.ts";
 import type { KeptProblems } from "../problems/source.ts";
 import { ChangeGroup } from "./change-group.ts";
 import { countEvents, EventLog, REPEAT_MS } from "./event-log.ts";
@@ -18,6 +21,7 @@ import type { LiveBatch, ManagersSeen, ToLive } from "./feed-messages.ts";
 import type { History } from "./history-driver.ts";
 import type { ChangesLine, StateLine } from "./history-segments.ts";
 import { LiveCluster } from "./live-cluster.ts";
+import { LiveLogins } from "./live-logins.ts";
 import { encodeLine, LiveStream } from "./live-stream-server.ts";
 import { ProblemLog } from "./problem-log.ts";
 import { type Election, electionEvent, happeningsOf } from "./timeline-events.ts";
@@ -33,7 +37,7 @@ export const HISTORY_MS: number = 7 * 24 * 3_600_000;
 
 export type FeedMessage = Extract<
   ToLive,
-  { kind: "part" | "whole" | "batches" | "managers" | "problems" }
+  { kind: "part" | "whole" | "batches" | "managers" | "problems" | "logins" }
 >;
 
 export interface LiveLoopOptions {
@@ -47,6 +51,7 @@ export interface LiveLoopOptions {
 export class LiveLoop {
   readonly stream: LiveStream;
   readonly usage: LiveUsageLoop;
+  readonly #logins = new LiveLogins();
   /** What this manager knew of the problems before its restart. */
   readonly keptProblems: KeptProblems | undefined;
   readonly #options: LiveLoopOptions;
@@ -119,6 +124,10 @@ export class LiveLoop {
         break;
       case "problems":
         this.#showProblems(message);
+        break;
+      case "logins":
+        this.#logins.put(message);
+        this.stream.checkReaders();
         break;
       case "managers":
         this.#see(message.seen);
@@ -303,7 +312,27 @@ export class LiveLoop {
 
   #sayAlive(): void {
     const atMs = this.#options.clock.now();
+    // A login expires without a message.
+    this.stream.checkReaders();
     this.stream.send({ kind: "alive", atMs, hasLeader: this.#cluster.hasLeader });
+  }
+
+  /** Returns undefined for a reader that sees everything. Throws for one that may see nothing. */
+  limitsOf(caller: ApiCaller | undefined): Rights | undefined {
+    return this.#logins.limitsOf(caller, this.#options.clock.now());
+  }
+
+  /** What a login has got before a change of its rights is no base for later lines. */
+  mayResume(caller: ApiCaller | undefined, index: number): boolean {
+    return caller === undefined || !this.#logins.hasChangedSince(caller, index);
+  }
+
+  /** Returns the ids of a limited reader's services, also of the removed ones. */
+  servicesOf(rights: Rights): ReadonlySet<string> {
+    const own = [...this.#cluster.maps.services.values()].filter(({ owner }) =>
+      sees(rights, owner),
+    );
+    return new Set([...own.map(({ id }) => id), ...this.#logins.removedServicesOf(rights)]);
   }
 
   /** Undefined if it is older than the history. */
@@ -320,9 +349,10 @@ export class LiveLoop {
     return usage === undefined ? line : { ...line, usage };
   }
 
-  timeline(fromMs: Instant, toMs: Instant, buckets: number): Timeline {
+  timeline(fromMs: Instant, toMs: Instant, buckets: number, rights?: Rights): Timeline {
     const segments = this.#history?.segments ?? [];
-    const events = this.#events.between(fromMs, toMs);
+    const all = this.#events.between(fromMs, toMs);
+    const events = rights === undefined ? all : all.filter((event) => seesEvent(rights, event));
     const gaps = segments.flatMap(({ gapFromMs, fromMs: gapToMs }) =>
       gapFromMs === undefined ? [] : [[gapFromMs, gapToMs] as const],
     );
@@ -331,7 +361,7 @@ export class LiveLoop {
       gaps: gaps.filter(([gapFromMs, gapToMs]) => gapFromMs < toMs && gapToMs > fromMs),
       counts: countEvents(events, fromMs, toMs, buckets),
       events: events.slice(-MAX_EVENTS),
-      problems: this.#problems.between(fromMs, toMs),
+      problems: this.#problems.between(fromMs, toMs, rights),
     };
   }
 }

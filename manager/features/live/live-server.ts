@@ -2,6 +2,11 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { finished } from "node:stream/promises";
 import { gzipSync } from "node:zlib";
+import {
+  type ApiCaller,
+  CALLER_HEADER,
+  parseApiCaller,
+} from "../../../shared/domain/api-caller.ts";
 import { splitTarget } from "../../../shared/domain/docker-api.ts";
 import type { RouteFacts } from "../../../shared/domain/routes/route-facts.ts";
 import type { ChartRange } from "../../../shared/features/live/usage-lines.ts";
@@ -11,6 +16,7 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { refusalOf } from "../../api/refusal.ts";
+import { OwnLines } from "../access/reads/own-lines.ts";
 import type { LiveLoop } from "./live-loop.ts";
 import type { ChartOf } from "./usage-loop.ts";
 
@@ -36,6 +42,7 @@ interface LiveRequest {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly query: URLSearchParams;
+  readonly caller: ApiCaller | undefined;
   readonly ports: LivePorts;
 }
 
@@ -128,7 +135,10 @@ async function answer(
   const isRead = request.method === "GET" || request.method === "HEAD";
   if (handler === undefined || !isRead) throw new ClusterError("NOT_FOUND", "page not found");
   request.resume();
-  const asked = { request, response, query: new URLSearchParams(query), ports };
+  const caller = parseApiCaller(String(request.headers[CALLER_HEADER] ?? ""));
+  // Refuses an unknown login before it waits for a turn.
+  ports.loop.limitsOf(caller);
+  const asked = { request, response, query: new URLSearchParams(query), caller, ports };
   if (handler === streamLive) return handler(asked);
   await inTurn(ports.slots, response, () => handler(asked));
 }
@@ -156,14 +166,15 @@ async function inTurn(
   }
 }
 
-function streamLive({ request, response, query, ports: { loop } }: LiveRequest): void {
-  const after = query.has("since") ? numberIn(query, "since") : undefined;
+function streamLive({ request, response, query, caller, ports: { loop } }: LiveRequest): void {
+  const since = query.has("since") ? numberIn(query, "since") : undefined;
+  const after = since !== undefined && loop.mayResume(caller, since) ? since : undefined;
   if (loop.stream.isFull) {
     throw new ClusterError("UNAVAILABLE", "too many readers of the live state: try again later");
   }
   response.writeHead(200, { "Content-Type": "application/x-ndjson", "Cache-Control": "no-store" });
   if (request.method === "HEAD") response.end();
-  else loop.stream.add(response, after);
+  else loop.stream.add(response, after, () => loop.limitsOf(caller));
 }
 
 async function sendPast(asked: LiveRequest): Promise<void> {
@@ -177,7 +188,8 @@ async function sendPast(asked: LiveRequest): Promise<void> {
     const message = `time: ${time}: this manager's history begins at ${recordedFromMs} (${begin})`;
     throw new ClusterError("OUT_OF_RANGE", message);
   }
-  sendJson(asked, line);
+  const rights = loop.limitsOf(asked.caller);
+  sendJson(asked, rights === undefined ? line : (new OwnLines(rights).of(line) ?? {}));
 }
 
 function sendTimeline(asked: LiveRequest): void {
@@ -187,18 +199,33 @@ function sendTimeline(asked: LiveRequest): void {
   if (buckets < 1 || buckets > MAX_BUCKETS) {
     refuse("buckets", `${buckets}: expected 1 to ${MAX_BUCKETS}`);
   }
-  sendJson(asked, ports.loop.timeline(from, to, buckets));
+  sendJson(asked, ports.loop.timeline(from, to, buckets, ports.loop.limitsOf(asked.caller)));
 }
 
 async function sendUsage(asked: LiveRequest): Promise<void> {
   const { query, ports } = asked;
-  sendJson(asked, await ports.loop.usage.chart(chartOf(query), chartRangeIn(query)));
+  sendJson(
+    asked,
+    await ports.loop.usage.chart(chartOf(query, servicesFor(asked)), chartRangeIn(query)),
+  );
 }
 
 async function sendActivity(asked: LiveRequest): Promise<void> {
   const { query, ports } = asked;
   const id = query.get("service") ?? refuse("service", "missing: expected the id of a service");
-  sendJson(asked, await ports.loop.usage.activity(id, chartRangeIn(query)));
+  const own = ownId(id, servicesFor(asked));
+  sendJson(asked, await ports.loop.usage.activity(own, chartRangeIn(query)));
+}
+
+/** Undefined for a reader that sees everything. */
+function servicesFor({ caller, ports: { loop } }: LiveRequest): ReadonlySet<string> | undefined {
+  const rights = loop.limitsOf(caller);
+  return rights && loop.servicesOf(rights);
+}
+
+/** Another stack's service gets the answer of one that never was. */
+function ownId(id: string, only: ReadonlySet<string> | undefined): string {
+  return only === undefined || only.has(id) ? id : "-";
 }
 
 function chartRangeIn(query: URLSearchParams): ChartRange {
@@ -208,13 +235,14 @@ function chartRangeIn(query: URLSearchParams): ChartRange {
   return { fromMs, toMs, points };
 }
 
-function chartOf(query: URLSearchParams): ChartOf {
+function chartOf(query: URLSearchParams, only: ReadonlySet<string> | undefined): ChartOf {
   const by = query.get("by");
-  if (by === "node" || by === "service") return { kind: `${by}s` };
+  if (by === "node") return { kind: "nodes" };
+  if (by === "service") return { kind: "services", only };
   if (by !== null) refuse("by", `${by}: expected node or service`);
   for (const kind of ["node", "service", "tasks"] as const) {
     const id = query.get(kind);
-    if (id !== null) return { kind, id };
+    if (id !== null) return { kind, id: kind === "node" ? id : ownId(id, only) };
   }
   return { kind: "cluster" };
 }

@@ -1,10 +1,13 @@
 /**
  * Sends the live state's lines to all readers of `/skep/v1/live`. Each line is encoded once, and all
- * readers share its bytes. A reader that falls behind loses its connection, and resumes later.
+ * readers share its bytes, except for the limited ones. A reader that falls behind loses its
+ * connection, and resumes later.
  */
 import type { ServerResponse } from "node:http";
 import type { LiveChanges, LiveLine, LiveState } from "../../../shared/features/live/protocol.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { OwnLines } from "../access/reads/own-lines.ts";
+import type { Rights } from "../access/rights.ts";
 
 /** Beyond what it got first. */
 const MAX_BEHIND_BYTES = 8 << 20;
@@ -21,6 +24,13 @@ interface KeptLine {
   readonly offset: number;
 }
 
+interface Reader {
+  allowedBytes: number;
+  /** Returns undefined while the reader sees everything, and throws once it may see nothing. */
+  readonly limits: () => Rights | undefined;
+  own: OwnLines | undefined;
+}
+
 export interface LiveNow {
   readonly index: number;
   readonly atMs: Instant;
@@ -31,7 +41,7 @@ export interface LiveNow {
 
 export class LiveStream {
   readonly #now: () => LiveNow;
-  readonly #readers = new Map<ServerResponse, { readonly allowedBytes: number }>();
+  readonly #readers = new Map<ServerResponse, Reader>();
   #kept: KeptLine[] = [];
   #keptBytes = 0;
   /** Readers with this index miss nothing of `#kept`. */
@@ -40,7 +50,10 @@ export class LiveStream {
   /** A whole state, shared by readers that come at about the same time. */
   #first: KeptLine | undefined;
   /** Of usage, of the problems and of the leader, for new readers. */
-  readonly #latest = new Map<LiveLine["kind"], Buffer>();
+  readonly #latest = new Map<
+    LiveLine["kind"],
+    { readonly line: LiveLine; readonly bytes: Buffer }
+  >();
 
   constructor(now: () => LiveNow) {
     this.#now = now;
@@ -55,14 +68,49 @@ export class LiveStream {
   }
 
   /** @param after the index of the last line that the reader got */
-  add(response: ServerResponse, after: number | undefined): void {
-    const lines = [...this.#missed(after), ...this.#latest.values()];
-    const bytes = lines.reduce((sum, { length }) => sum + length, 0);
-    this.#readers.set(response, { allowedBytes: bytes + MAX_BEHIND_BYTES });
+  add(
+    response: ServerResponse,
+    after: number | undefined,
+    limits: Reader["limits"] = () => undefined,
+  ): void {
+    const rights = limits();
+    const reader = { allowedBytes: 0, limits, own: rights && new OwnLines(rights) };
+    this.#begin(response, reader, after);
+    this.#readers.set(response, reader);
     response.once("close", () => this.#readers.delete(response));
+  }
+
+  /** A limited reader always begins with a whole state, because the kept lines are only bytes. */
+  #begin(response: ServerResponse, reader: Reader, after?: number): void {
+    const { own } = reader;
+    const lines =
+      own === undefined
+        ? [...this.#missed(after), ...Array.from(this.#latest.values(), ({ bytes }) => bytes)]
+        : [stateLine(this.#now()), ...Array.from(this.#latest.values(), ({ line }) => line)]
+            .flatMap((line) => own.of(line) ?? [])
+            .map(encodeLine);
+    reader.allowedBytes = lines.reduce((sum, { length }) => sum + length, MAX_BEHIND_BYTES);
     response.cork();
     for (const line of lines) response.write(line);
     response.uncork();
+  }
+
+  /** Ends the streams of logins that are gone, and starts anew for those that have other stacks. */
+  checkReaders(): void {
+    for (const [response, reader] of this.#readers) {
+      let rights: Rights | undefined;
+      try {
+        rights = reader.limits();
+      } catch {
+        // The reader hears the reason when it connects again.
+        this.#readers.delete(response);
+        response.destroy();
+        continue;
+      }
+      if (ownersText(rights) === ownersText(reader.own?.rights)) continue;
+      reader.own = rights && new OwnLines(rights);
+      this.#begin(response, reader);
+    }
   }
 
   #missed(after: number | undefined): readonly Buffer[] {
@@ -88,7 +136,7 @@ export class LiveStream {
       this.#offset - known.offset <= known.bytes.length;
     if (isRecent) return known;
     const { index, atMs } = now;
-    const bytes = encodeLine({ kind: "state", index, atMs, state: now.state() });
+    const bytes = encodeLine(stateLine(now));
     this.#first = { index, atMs, bytes, offset: this.#offset };
     return this.#first;
   }
@@ -103,13 +151,19 @@ export class LiveStream {
     if (this.#readers.size === 0) return;
     this.#write(this.#firstLine(now).bytes);
     const problems = this.#latest.get("problems");
-    if (problems !== undefined) this.#write(problems);
+    if (problems !== undefined) this.#write(problems.bytes);
+    for (const [response, reader] of this.#readers) if (reader.own) this.#begin(response, reader);
   }
 
   send(line: LiveLine, bytes: Buffer = encodeLine(line)): void {
     if (line.kind === "changes") this.#keep(line.index, line.atMs, bytes);
-    else this.#latest.set(line.kind, bytes);
+    else this.#latest.set(line.kind, { line, bytes });
     this.#write(bytes);
+    for (const [response, reader] of this.#readers) {
+      if (reader.own?.isOutdatedBy(line)) this.#begin(response, reader);
+      const own = reader.own?.of(line);
+      if (own !== undefined) write(response, reader, encodeLine(own));
+    }
   }
 
   #keep(index: number, atMs: Instant, bytes: Buffer): void {
@@ -127,15 +181,27 @@ export class LiveStream {
   }
 
   #write(bytes: Buffer): void {
-    for (const [response, { allowedBytes }] of this.#readers) {
-      if (response.writableLength > allowedBytes) response.destroy();
-      else response.write(bytes);
+    for (const [response, reader] of this.#readers) {
+      if (reader.own === undefined) write(response, reader, bytes);
     }
   }
 
   close(): void {
     for (const response of this.#readers.keys()) response.destroy();
   }
+}
+
+function write(response: ServerResponse, { allowedBytes }: Reader, bytes: Buffer): void {
+  if (response.writableLength > allowedBytes) response.destroy();
+  else response.write(bytes);
+}
+
+function stateLine(now: LiveNow): LiveLine {
+  return { kind: "state", index: now.index, atMs: now.atMs, state: now.state() };
+}
+
+function ownersText(rights: Rights | undefined): string | undefined {
+  return rights && [...rights.owners.keys()].join();
 }
 
 export function encodeLine(line: LiveLine): Buffer {

@@ -2,6 +2,8 @@
 
 import type { Problem } from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { problemsFor } from "../access/reads/own-problems.ts";
+import type { Rights } from "../access/rights.ts";
 
 const MAX_KEPT = 2_000;
 const MAX_SHOWN = 200;
@@ -37,8 +39,9 @@ export class ProblemLog {
   }
 
   /** Returns the problems that overlap the range, oldest first. Of too many, the last to end stay. */
-  between(fromMs: Instant, toMs: Instant): readonly Problem[] {
-    return [...this.#ended.values(), ...this.#open]
+  between(fromMs: Instant, toMs: Instant, rights?: Rights): readonly Problem[] {
+    const all = [...this.#ended.values(), ...this.#open];
+    return (rights === undefined ? all : problemsFor(rights, all))
       .filter(({ startedMs, endedMs = toMs }) => startedMs <= toMs && endedMs >= fromMs)
       .slice(-MAX_SHOWN)
       .sort((a, b) => a.startedMs - b.startedMs);

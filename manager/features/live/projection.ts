@@ -61,7 +61,7 @@ function engineOf(description: Node["description"]): string {
 }
 
 function liveService(service: Service, known: readonly Label[]): LiveService {
-  const { id, meta, spec, specVersion, schedule } = service;
+  const { id, meta, spec, specVersion, schedule, owner } = service;
   const waitsFor = isHeldForMigration(service) ? HELD_REASON : service.waitsFor;
   const labels = withoutHooks(spec.Labels ?? NO_LABELS);
   const { Limits: limits, Reservations: reserved } = spec.TaskTemplate?.Resources ?? {};
@@ -73,6 +73,7 @@ function liveService(service: Service, known: readonly Label[]): LiveService {
     labels,
     name: spec.Name ?? id,
     ...(labels[STACK_LABEL] !== undefined && { stack: labels[STACK_LABEL] }),
+    ...(owner !== undefined && { owner }),
     mode,
     ...(replicas !== undefined && { replicas }),
     ...(mode.startsWith("global") && constraints.length > 0 && { constraints }),

@@ -18,7 +18,8 @@ import { plainLine } from "../../../shared/util/plain-text.ts";
 const MAX_REASON = 300;
 
 /** What happened once. Many of one group in a short time become one event. */
-export interface Happening extends Pick<TimelineEvent, "service" | "task" | "node" | "deploy"> {
+export interface Happening
+  extends Pick<TimelineEvent, "service" | "owner" | "task" | "node" | "deploy"> {
   readonly kind: TimelineKind;
   readonly atMs: Instant;
   readonly text: string;
@@ -61,11 +62,15 @@ export function happeningsOf(
   return found.map((what) => ({ ...what, atMs }));
 }
 
+function about({ id, owner }: LiveService): Pick<What, "service" | "owner"> {
+  return { service: id, ...(owner !== undefined && { owner }) };
+}
+
 function deploy(service: LiveService, what: string, group: string): What {
   return {
     kind: "deploy",
     text: `${service.name} ${what}`,
-    service: service.id,
+    ...about(service),
     group: `${group}-${service.id}`,
   };
 }
@@ -175,7 +180,7 @@ function ofTask(state: LiveMaps, before: LiveTask | undefined, after: LiveTask):
   if (service === undefined) return [];
   const name = after.slot === 0 ? service.name : `${service.name}.${after.slot}`;
   const where = state.nodes.get(after.node)?.name;
-  const ids = { service: service.id, task: after.id, ...(after.node && { node: after.node }) };
+  const ids = { ...about(service), task: after.id, ...(after.node && { node: after.node }) };
   const place = where === undefined ? "" : ` on ${where}`;
   const hasFailed = before?.state !== after.state && isFailure(after.state);
   // Such a task is stopped, which counts as a failure.

@@ -43,7 +43,8 @@ export interface LiveUsageLoopOptions {
 }
 
 export type ChartOf =
-  | { readonly kind: "cluster" | "nodes" | "services" }
+  | { readonly kind: "cluster" | "nodes" }
+  | { readonly kind: "services"; readonly only?: ReadonlySet<string> | undefined }
   | { readonly kind: "node" | "service" | "tasks"; readonly id: string };
 
 export class LiveUsageLoop {
@@ -150,7 +151,7 @@ function pointsOf(of: ChartOf, { atMs, nodes, services }: UsageLine): readonly U
     case "nodes":
       return all(nodes);
     case "services":
-      return all(services);
+      return all(services).filter(({ id }) => of.only?.has(id) ?? true);
     case "cluster": {
       const sum = (at: 0 | 1): number =>
         Object.values(nodes).reduce((total, used) => total + used[at], 0);

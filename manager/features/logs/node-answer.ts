@@ -25,10 +25,15 @@ export class NodeAnswer {
   hasEnded = false;
   readonly #parser = new EntryParser();
   readonly #mayHave: (taskId: string) => boolean;
+  readonly #serviceIds: ReadonlySet<string> | undefined;
 
-  /** @param mayHave is false for a task that the cluster lists on another node */
-  constructor(mayHave: (taskId: string) => boolean) {
+  /**
+   * @param mayHave is false for a task that the cluster lists on another node
+   * @param serviceIds as in the search
+   */
+  constructor(mayHave: (taskId: string) => boolean, serviceIds?: readonly string[]) {
     this.#mayHave = mayHave;
+    this.#serviceIds = serviceIds && new Set(serviceIds);
   }
 
   /** Returns the lines in this piece of the answer. Throws for anything that no node would send. */
@@ -61,6 +66,12 @@ export class NodeAnswer {
   }
 
   #addTask(task: LogTask): void {
+    if (this.#serviceIds?.has(task.serviceId) === false) {
+      // What else the node has said may be about other stacks too.
+      this.remarks.length = 0;
+      this.names = [];
+      refuse("", "it did not keep to the login's stacks");
+    }
     if (this.tasks.size >= MAX_TASKS) refuse("tasks", `expected at most ${MAX_TASKS}`);
     if (!this.#mayHave(task.id)) refuse("task", `${task.id} belongs to another node`);
     this.tasks.set(task.id, task);

@@ -47,7 +47,7 @@ export class NodeSearch {
     this.answer = new NodeAnswer((id) => {
       const task = ports.store.view((tx) => tx.get("task", id as TaskId));
       return task === undefined || task.nodeId === target.node.id;
-    });
+    }, search.serviceIds);
     abortWith(this.#end, [signal]);
   }
 

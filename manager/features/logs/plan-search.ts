@@ -31,7 +31,13 @@ export interface ClusterSearch {
 
 const MAX_NAMES = 500;
 
-export function planSearch(tx: ReadTx, query: URLSearchParams, now: Instant): ClusterSearch {
+/** @param serviceIds as in `LogSearch` */
+export function planSearch(
+  tx: ReadTx,
+  query: URLSearchParams,
+  now: Instant,
+  serviceIds?: readonly string[],
+): ClusterSearch {
   const { follow, ...range } = logRangeOf(query);
   if (follow) refuse("follow", "a search can't follow: expected GET /services/ID/logs");
   const grep = query.get("grep") ?? "";
@@ -42,6 +48,7 @@ export function planSearch(tx: ReadTx, query: URLSearchParams, now: Instant): Cl
   const search: LogSearch = {
     ...names,
     ...range,
+    ...(serviceIds && { serviceIds }),
     slot: countOf(query, "slot"),
     last: countOf(query, "last"),
     isKeptOnly: strictBooleanOf(query, "kept"),

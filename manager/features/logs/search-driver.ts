@@ -20,7 +20,9 @@ import { planSearch } from "./plan-search.ts";
 export const searchLogs: Handler = async ({ query, signal, now }, ports) => {
   const { reachNode, store, logs } = ports;
   if (reachNode === undefined) refuse("", "a plan has no logs to search");
-  const plan = await read(ports, signal, (tx) => planSearch(tx, query, now));
+  const plan = await read(ports, signal, (tx) =>
+    planSearch(tx, query, now, ports.searchedServices?.()),
+  );
   const nodes = plan.targets.map(
     (target) => new NodeSearch({ reachNode, store, logs }, plan, target, signal),
   );

@@ -4,8 +4,9 @@
  */
 
 import { setMaxListeners } from "node:events";
+import { CALLER_HEADER, formatApiCaller } from "../../../shared/domain/api-caller.ts";
 import { splitTarget } from "../../../shared/domain/docker-api.ts";
-import type { Service, UpdateStatus } from "../../../shared/domain/objects.ts";
+import type { Access, Service, UpdateStatus } from "../../../shared/domain/objects.ts";
 import { systemRng } from "../../../shared/node/clock.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
@@ -30,6 +31,8 @@ import type { MemoryOption } from "../../task-limit/limit.ts";
 import { NO_USAGE } from "../../telemetry/recent-usage.ts";
 import { DutyViews } from "../../topics/duty-views.ts";
 import { homedVolumesOf } from "../../volumes/policy.ts";
+import { visibleTo } from "../access/reads/visible.ts";
+import { rightsOf } from "../access/rights.ts";
 import { SETTLE_MS } from "../rebalance/rebalance-loop.ts";
 import { MovesLoop } from "../volume-moves/moves-loop.ts";
 import { PLANNED_NODES } from "../volume-moves/planned-nodes.ts";
@@ -98,9 +101,12 @@ export class PlannedCluster {
     this.#features = features;
     this.#memory = origin.memory;
     const find = createRouter(portsOf(origin, clock, store, consensus, features));
-    this.#answer = async ({ method, url, registryAuth, body }) => {
-      const header = (name: string): string | undefined =>
-        name === "x-registry-auth" ? registryAuth : undefined;
+    this.#answer = async ({ method, url, registryAuth, body, caller }) => {
+      const headers = new Map([
+        ["x-registry-auth", registryAuth],
+        [CALLER_HEADER, caller && formatApiCaller(caller)],
+      ]);
+      const header = (name: string): string | undefined => headers.get(name);
       return await find(method, url)({ header, body, signal: this.#life.signal });
     };
   }
@@ -115,14 +121,21 @@ export class PlannedCluster {
 
   async #ask(question: PlanQuestion): Promise<ApiAnswer> {
     const now = this.#clock.now();
+    const visible = (tx: ReadTx): ReadTx => {
+      const rights = rightsOf(tx, question.caller, now);
+      return rights === undefined ? tx : visibleTo(tx, rights);
+    };
     if (question.kind === "why") {
-      return json(this.#store.view((tx) => explainName(tx, question.name, now, this.#memory)));
+      const { name } = question;
+      return json(this.#store.view((tx) => explainName(tx, name, now, this.#memory, visible(tx))));
     }
     this.#begun ??= this.#begin();
     await this.#begun;
     if (this.#isDeploying && !isPartOfDeploy(question)) await this.#settle();
     if (question.kind === "report") {
-      const Objects = this.#store.view((tx) => reportOn(tx, this.#log, now));
+      const Objects = this.#store.view((tx) =>
+        reportOn(tx, this.#log, now, rightsOf(tx, question.caller, now)),
+      );
       return json({ Objects, Finished: this.#finished });
     }
     const answer = await this.#answer(question);
@@ -149,6 +162,8 @@ export class PlannedCluster {
       features: this.#features,
       usage: NO_USAGE,
     };
+    const logins = this.#store.view((tx) => [...tx.all("access")]);
+    await updateInParts(this.#store, logins, undefined, keepLogin);
     startDeciding(common, signal);
     new MovesLoop({ ...common, topics: PLANNED_NODES, views: new DutyViews() }).start(signal);
     startPlannedAgents(this.#store, this.#clock, signal);
@@ -215,6 +230,11 @@ function pauseSchedule(tx: WriteTx, { id }: Service): void {
   const service = tx.get("service", id);
   if (service?.schedule === undefined) return;
   tx.update("service", { ...service, schedule: { ...service.schedule, paused: true } });
+}
+
+/** The plan's clock jumps past any expiry. The manager checks the real one before each question. */
+function keepLogin(tx: WriteTx, access: Access): void {
+  tx.update("access", { ...access, expiresMs: Number.MAX_SAFE_INTEGER });
 }
 
 /** Clients wait until a service's update is over, also if it can't go on or its canary waits. */

@@ -4,6 +4,7 @@
  */
 
 import { Worker } from "node:worker_threads";
+import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
 import { hostNetworks } from "../../../shared/node/host-networks.ts";
 import { IS_BUILT, packageFile } from "../../../shared/node/package-file.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
@@ -40,6 +41,9 @@ export type FromPlan =
 
 /** Each takes as much memory as the manager's own state. */
 const MAX_OPEN = 4;
+/** Limited callers leave one plan to the admins, and each leaves one to the others. */
+const MAX_OF_LIMITED = 3;
+const MAX_OF_A_LOGIN = 2;
 /** Without a question. */
 const MAX_IDLE_MS = 5 * 60_000;
 
@@ -50,6 +54,8 @@ interface OpenPlan {
 
 interface Entry {
   readonly plan: Promise<OpenPlan>;
+  /** The id of the limited login that has opened it. */
+  readonly accessId: string | undefined;
   idle: Timer;
 }
 
@@ -65,18 +71,15 @@ export class PlanThreads implements Plans {
     return this.#open.size;
   }
 
-  async open(signal: AbortSignal): Promise<string> {
+  async open(signal: AbortSignal, holder?: ApiCaller): Promise<string> {
     const { consensus, image, rng, features } = this.#options;
     await consensus.readBarrier(withTimeout(signal, REQUEST_TIMEOUT_MS));
-    if (this.#open.size >= MAX_OPEN) {
-      const message = `this manager has ${MAX_OPEN} open plans already: try again when one is done`;
-      throw new ClusterError("UNAVAILABLE", message);
-    }
+    this.#checkRoom(holder);
     const state = image();
     const origin = this.#originAt(state.index);
     const plan = IS_BUILT ? openThread(origin, state) : openHere(origin, state, features);
     const id = newId<string>(rng);
-    this.#open.set(id, { plan, idle: this.#closeLater(id) });
+    this.#open.set(id, { plan, accessId: holder?.accessId, idle: this.#closeLater(id) });
     try {
       await plan;
       // No client knows its ID.
@@ -89,7 +92,7 @@ export class PlanThreads implements Plans {
   }
 
   async ask(id: string, question: PlanQuestion): Promise<ApiAnswer> {
-    const entry = this.#open.get(id);
+    const entry = this.#entryFor(id, question.caller);
     if (entry === undefined) throw new ClusterError("NOT_FOUND", `plan ${id} not found`);
     entry.idle.cancel();
     try {
@@ -100,11 +103,12 @@ export class PlanThreads implements Plans {
     }
   }
 
-  async close(id: string): Promise<void> {
-    const entry = this.#open.get(id);
+  async close(id: string, holder?: ApiCaller): Promise<void> {
+    const entry = this.#entryFor(id, holder);
+    if (entry === undefined) return;
     this.#open.delete(id);
-    entry?.idle.cancel();
-    await entry?.plan.then(
+    entry.idle.cancel();
+    await entry.plan.then(
       (plan) => plan.close(),
       () => {},
     );
@@ -112,6 +116,25 @@ export class PlanThreads implements Plans {
 
   async closeAll(): Promise<void> {
     await Promise.all([...this.#open.keys()].map((id) => this.close(id)));
+  }
+
+  /** For a limited caller, the plans of others are missing. */
+  #entryFor(id: string, caller: ApiCaller | undefined): Entry | undefined {
+    const entry = this.#open.get(id);
+    return caller === undefined || entry?.accessId === caller.accessId ? entry : undefined;
+  }
+
+  #checkRoom(holder: ApiCaller | undefined): void {
+    const held = [...this.#open.values()].flatMap(({ accessId }) => accessId ?? []);
+    const check = (who: string, count: number, most: number): void => {
+      if (count < most) return;
+      const message = `${who} ${most} open plans already: try again when one is done`;
+      throw new ClusterError("UNAVAILABLE", message);
+    };
+    check("this manager has", this.#open.size, MAX_OPEN);
+    if (holder === undefined) return;
+    check(`${holder.name} has`, held.filter((id) => id === holder.accessId).length, MAX_OF_A_LOGIN);
+    check("the teams have", held.length, MAX_OF_LIMITED);
   }
 
   #closeLater(id: string): Timer {

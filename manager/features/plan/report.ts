@@ -6,13 +6,20 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import type { NetworkId, NodeId } from "../../../shared/util/ids.ts";
 import { renderSwarmSpec } from "../../gateway/render-swarm.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { type Rights, sees } from "../access/rights.ts";
 import type { ChangeLog } from "./change-log.ts";
 import { fieldChanges } from "./field-changes.ts";
 import { actionOf, type Pair } from "./pair.ts";
 import { serviceChanges } from "./service-changes.ts";
 
-export function reportOn(tx: ReadTx, log: ChangeLog, now: Instant): PlanReport["Objects"] {
-  return [
+/** @param rights of a limited caller, which gets only its own objects */
+export function reportOn(
+  tx: ReadTx,
+  log: ChangeLog,
+  now: Instant,
+  rights?: Rights,
+): PlanReport["Objects"] {
+  const objects = [
     ...networkChanges(tx, log),
     ...fileChanges(tx, log, "secret"),
     ...fileChanges(tx, log, "config"),
@@ -20,6 +27,11 @@ export function reportOn(tx: ReadTx, log: ChangeLog, now: Instant): PlanReport["
     ...nodeChanges(tx, log),
     ...swarmChanges(tx, log),
   ];
+  if (rights === undefined) return objects;
+  return objects.filter(({ Kind, ID }) => {
+    if (Kind === "node" || Kind === "swarm") return false;
+    return sees(rights, (tx.get(Kind, ID as never) ?? log.of(Kind).get(ID))?.owner);
+  });
 }
 
 /** Empty if nothing is different. */

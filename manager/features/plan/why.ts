@@ -18,20 +18,25 @@ import type { ReadTx } from "../../store/types.ts";
 import { heldServices, heldText } from "../../task-limit/demand.ts";
 import { type ManagersMemory, taskLimitOf } from "../../task-limit/limit.ts";
 import { needsOf } from "../../volumes/claim.ts";
+import { VolumeView } from "../../volumes/volume-view.ts";
 import { reportVolumes } from "../volumes/report.ts";
 import { hostnameOf, slotLabel } from "./display-names.ts";
 import { waitingRollouts, waitingTasks, waitingUpdate } from "./waiting.ts";
 
 const MAX_PAST = 20;
 
-/** @param name a service, `web.3`, `web.HOSTNAME` or `web.NODE` of a global one, or a task's id */
+/**
+ * @param name a service, `web.3`, `web.HOSTNAME` or `web.NODE` of a global one, or a task's id
+ * @param visible what the caller may see. The places depend on all stacks.
+ */
 export function explainName(
   tx: ReadTx,
   name: string,
   now: Instant,
   memory?: ManagersMemory,
+  visible: ReadTx = tx,
 ): WhyReport {
-  const { service, slot, tasks } = find(tx, name);
+  const { service, slot, tasks } = find(visible, name);
   const view = SchedulerView.of(tx, now);
   const isCurrent = (task: Task): boolean => task.jobIteration === service.jobIteration;
   const isAway = (task: Task): boolean => isOutOfTouch(task, tx.get("node", task.nodeId));
@@ -50,7 +55,7 @@ export function explainName(
   const limit = taskLimitOf(tx, memory);
   const held = heldServices(tx, limit.max).get(service.id);
   const names = wanted.flatMap((task) => needsOf(view.volumes, task)).map((need) => need.name);
-  const Volumes = reportVolumes(view.volumes, names);
+  const Volumes = reportVolumes(visible === tx ? view.volumes : VolumeView.of(visible), names);
   const report = {
     Name: slot ?? service.spec.Name ?? service.id,
     Kind: slot === undefined ? "service" : "task",

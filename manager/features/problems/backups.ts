@@ -12,6 +12,7 @@ import { dropText } from "../../../shared/features/volume-backups/size-drop.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
+import { ownerOfVolume } from "../../store/owners.ts";
 import { reportsCopies } from "../../volumes/copies.ts";
 import { binds } from "../../volumes/home.ts";
 import { backupOf } from "../cluster-backups/record.ts";
@@ -19,7 +20,14 @@ import { overdueMs } from "../volume-backups/due.ts";
 import { type ShadowedFolder, shadowedFolders } from "../volume-backups/left-out.ts";
 import type { BackupsView } from "../volume-backups/listings.ts";
 import type { CopiesView } from "../volume-copies/copies-loop.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
+import {
+  type Finding,
+  keyFor,
+  nodeSubject,
+  ownedBy,
+  type Scene,
+  serviceSubject,
+} from "./finding.ts";
 import { gistOf, hashOf, namesOf, printedIn, reasonText, sentence } from "./wording.ts";
 
 type Reports = Pick<BackupsView, "reportOf">;
@@ -55,7 +63,9 @@ function aboutVolume(
   { tx }: Scene,
   key: string,
   name: string,
-): Pick<Finding, "key" | "aliases" | "kind" | "severity" | "evidence" | "services" | "nodes"> {
+  /** Of all that the finding names. */
+  owners: readonly (string | undefined)[] = [ownerOfVolume(tx, name)],
+): Omit<Finding, "title" | "cause" | "startedMs" | "consequences" | "next"> {
   const home = tx.get("volumeHome", name);
   const node = home && tx.get("node", home.nodeId);
   return {
@@ -66,6 +76,7 @@ function aboutVolume(
     evidence: {},
     services: [],
     nodes: node === undefined ? [] : [nodeSubject(node)],
+    ...ownedBy(owners),
   };
 }
 
@@ -120,7 +131,7 @@ function lapseFinding(
 function shadowFinding(scene: Scene, { service, home, owner }: ShadowedFolder): Finding {
   const [name, other] = [serviceSubject(service).name, serviceSubject(owner).name];
   return {
-    ...aboutVolume(scene, `backup-shadowed ${service.id}`, home.id),
+    ...aboutVolume(scene, `backup-shadowed ${service.id}`, home.id, [service.owner, owner.owner]),
     title: `Volume ${namesOf([home.id])} of ${name} is not backed up`,
     cause: `The volume binds a folder on each node, and only the one on the node of ${other} is backed up.`,
     startedMs: scene.now,
@@ -160,8 +171,9 @@ function stallFindings(
       const graceMs = silentPathIn(message) === undefined ? STALL_MS : SILENT_PATH_MS;
       if (!scene.hasLasted("failed-backup", `backup ${id}`, graceMs)) return [];
       const subject = nodeSubject(node);
+      const owners = ofRun.map((record) => ownerOfVolume(scene.tx, record.id));
       return {
-        ...aboutVolume(scene, "backup-stall", id),
+        ...aboutVolume(scene, "backup-stall", id, owners),
         aliases: ofRun.map((record) => `backup ${record.id}`),
         title: `The backup of ${namesOf(ofRun.map(nameOf))} makes no progress`,
         cause: `On ${subject.name}: ${reasonText(message)}`,
@@ -197,7 +209,7 @@ function failureFindings(
   const gist = (record: VolumeBackup): string =>
     record.id === CLUSTER_REPOSITORY
       ? record.id
-      : gistOf(errorOf(record).replaceAll(record.id, ""));
+      : keyFor(ownerOfVolume(tx, record.id), gistOf(errorOf(record).replaceAll(record.id, "")));
   return [...groupBy(failing, gist)].map(([key, records]): Finding => {
     const first = records[0] as VolumeBackup;
     const error = errorOf(first);
@@ -222,6 +234,7 @@ function failureFindings(
       },
       services: [],
       nodes: [...homes].flatMap((id) => tx.get("node", id) ?? []).map(nodeSubject),
+      ...ownedBy([ownerOfVolume(tx, first.id)]),
     };
   });
 }

@@ -6,9 +6,10 @@ import type { CertificateStatus } from "../../../shared/features/sites/certifica
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
+import { ownerOfHost } from "../../store/owners.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import { renewAdvice } from "../sites/certificates/status.ts";
-import { type Finding, nodeSubject, type Scene } from "./finding.ts";
+import { type Finding, keyFor, nodeSubject, ownedBy, type Scene } from "./finding.ts";
 import { gistOf, hashOf, namesOf, sentence } from "./wording.ts";
 
 export interface Validity {
@@ -42,11 +43,10 @@ export function siteCertificateFindings(
     const ends = `it ${State === "expired" ? "expired" : "expires"} at ${formatMinute(endMs ?? 0)}`;
     // The next step says how to renew it.
     const isJustOld = Problem === undefined || Problem === renewAdvice(Secret);
-    return { host, status, reason: isJustOld ? ends : Problem };
+    return { host, status, reason: isJustOld ? ends : Problem, owner: ownerOfHost(scene.tx, host) };
   });
-  const groups = groupBy(
-    troubled,
-    ({ host, status, reason }) => `${status.State} ${gistOf(reason.replaceAll(host, ""))}`,
+  const groups = groupBy(troubled, ({ host, status, reason, owner }) =>
+    keyFor(owner, `${status.State} ${gistOf(reason.replaceAll(host, ""))}`),
   );
   return [...groups].flatMap(([gist, alike]) => {
     const [first] = alike;
@@ -74,6 +74,7 @@ export function siteCertificateFindings(
               command: "skep http ls",
             },
       nodes: [],
+      ...ownedBy([first.owner]),
     };
   });
 }

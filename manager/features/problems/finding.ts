@@ -4,6 +4,7 @@ import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import type { Node, Service } from "../../../shared/domain/objects.ts";
 import type { Problem, ProblemKind, Subject } from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { commonOwner } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import type { VolumeRecords } from "../../volumes/records.ts";
@@ -46,6 +47,17 @@ export function nodeSubject(node: Node): Subject {
   return { id: node.id, name: hostnameOf(node) };
 }
 
-export function serviceSubject({ id, spec }: Service): Subject {
-  return { id, name: spec.Name ?? id };
+export function serviceSubject({ id, spec, owner }: Service): Subject {
+  return { id, name: spec.Name ?? id, ...ownedBy([owner]) };
+}
+
+/** Gives a finding to a team if all that it is about are that team's. */
+export function ownedBy(owners: readonly (string | undefined)[]): Pick<Finding, "owner"> {
+  const owner = commonOwner(owners);
+  return owner === undefined ? {} : { owner };
+}
+
+/** Keeps the findings of teams apart, so that each team may read the whole of its own. */
+export function keyFor(owner: string | undefined, key: string): string {
+  return owner === undefined ? key : `${key} ${owner}`;
 }

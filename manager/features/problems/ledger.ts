@@ -13,7 +13,7 @@ import {
 } from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import type { Finding } from "./finding.ts";
+import { type Finding, keyFor } from "./finding.ts";
 import type { Streak } from "./streak.ts";
 import { hashOf } from "./wording.ts";
 
@@ -145,9 +145,9 @@ function fewOf(all: readonly Consequence[]): readonly Consequence[] {
   return [...shown, { text: `and ${all.length - shown.length} more` }];
 }
 
-/** Beyond the first few of a kind, the others are one finding. Open problems keep their places. */
+/** Beyond a team's first few of a kind, the others are one finding. Open problems keep their places. */
 function bounded(found: readonly Finding[], open: ReadonlySet<string>): readonly Finding[] {
-  return [...groupBy(found, ({ kind }) => kind)].flatMap(([kind, alike]) => {
+  return [...groupBy(found, ({ kind, owner }) => keyFor(owner, kind))].flatMap(([kind, alike]) => {
     if (alike.length <= MAX_OF_A_KIND) return alike;
     const all = alike.toSorted(
       (a, b) => Number(open.has(b.key)) - Number(open.has(a.key)) || compareProblems(a, b),

@@ -10,7 +10,14 @@ import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { nameKey } from "../../store/schema.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
+import {
+  type Finding,
+  keyFor,
+  nodeSubject,
+  ownedBy,
+  type Scene,
+  serviceSubject,
+} from "./finding.ts";
 import { type CheckedService, isWaiting } from "./service-check.ts";
 import { portsTaken } from "./start-errors.ts";
 import type { Trouble } from "./trouble.ts";
@@ -95,9 +102,10 @@ function awaitedBy(
 }
 
 function keyOf(scene: EvidenceScene, { service, trouble }: Troubled): string {
-  const { kind, sharedKey, needsSameOutput, witness } = trouble;
+  const { kind, needsSameOutput, witness } = trouble;
   const own = `${kind} ${service.id}`;
-  if (sharedKey === undefined) return own;
+  if (trouble.sharedKey === undefined) return own;
+  const sharedKey = keyFor(service.owner, trouble.sharedKey);
   if (needsSameOutput !== true) return `${kind} ${hashOf(sharedKey)}`;
   // The first output decides, or the groups would change with each crash.
   const prefix = `${kind} output `;
@@ -146,6 +154,7 @@ function findingOf(
     next,
     services: all.map((one) => serviceSubject(one.service)),
     nodes,
+    ...ownedBy(members.map((one) => one.service.owner)),
   };
 }
 

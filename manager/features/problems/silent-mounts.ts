@@ -9,7 +9,7 @@ import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
+import { type Finding, nodeSubject, ownedBy, type Scene, serviceSubject } from "./finding.ts";
 import { hashOf, namesOf } from "./wording.ts";
 
 /** The nodes' last reports. */
@@ -101,5 +101,6 @@ function findingOf(scene: Scene, mount: UsedMount, waiting?: Finding): Finding |
     next: { ...next, text: `${next.text} If you mount it again, restart the tasks that use it.` },
     services: [...all.values()],
     nodes: [host],
+    ...ownedBy([...all.values()].map(({ owner }) => owner)),
   };
 }

@@ -6,7 +6,7 @@ import type { ReadTx } from "../../store/types.ts";
 import { openWays } from "../sites/rules/checks.ts";
 import { isProtected } from "../sites/rules/in-force.ts";
 import { usersProblem } from "../sites/rules/report.ts";
-import { type Finding, type Scene, serviceSubject } from "./finding.ts";
+import { type Finding, ownedBy, type Scene, serviceSubject } from "./finding.ts";
 import { sentence } from "./wording.ts";
 
 /** A rollback to a spec with a published port keeps the rules only until its old tasks have ended. */
@@ -29,6 +29,7 @@ export function siteRuleFindings(scene: Scene): readonly Finding[] {
       next: { text: "Fix the cause. The rules then work.", command: "skep http ls" },
       services: [serviceSubject(site)],
       nodes: [],
+      ...ownedBy([site.owner]),
     };
   });
 }

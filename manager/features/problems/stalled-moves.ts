@@ -1,9 +1,10 @@
 /** Finds moves and restores whose nodes have stopped making progress. The move itself gives up later. */
 import type { VolumeMove } from "../../../shared/domain/objects.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
+import { ownerOfVolume } from "../../store/owners.ts";
 import { isUnderWay, STOPPED } from "../../volumes/under-way.ts";
 import type { MovesView } from "../volume-moves/moves-loop.ts";
-import { type Finding, nodeSubject, type Scene } from "./finding.ts";
+import { type Finding, nodeSubject, ownedBy, type Scene } from "./finding.ts";
 import { namesOf, sentence } from "./wording.ts";
 
 /** To list a volume with millions of files takes minutes, and copies no byte. */
@@ -43,5 +44,6 @@ function findingOf({ tx, now }: Scene, move: VolumeMove, moves?: MovesView): Fin
     },
     services: [],
     nodes: nodes.map(nodeSubject),
+    ...ownedBy(names.map((name) => ownerOfVolume(tx, name))),
   };
 }

@@ -1,12 +1,14 @@
 /** The leader's duty: ends the runs whose client is gone, whose time is up or whose node is drained. */
+import type { Service } from "../../../shared/domain/objects.ts";
 import { runOf } from "../../../shared/features/run/label.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { ActingPorts } from "../../api/feature.ts";
 import { runDuty } from "../../store/duty.ts";
-import type { Change, ReadTx } from "../../store/types.ts";
+import type { Change, ReadTx, WriteTx } from "../../store/types.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
+import { rememberRemoved } from "../access/reads/removed-services.ts";
 import { type Fate, fateOf } from "./fate.ts";
 import { findRun, type StoredRun, storedRuns } from "./stored-runs.ts";
 
@@ -14,6 +16,11 @@ export const CLIENTS: DutyView<{ heard(id: ServiceId): void }> = { name: "client
 
 /** A pass comes at least this often while there are runs. A longer gap is a jump of the clock. */
 const PASS_MS = 5_000;
+
+function removeRun(tx: WriteTx, service: Service): void {
+  rememberRemoved(tx, service);
+  tx.remove("service", service.id);
+}
 
 export function endRuns(ports: ActingPorts, signal: AbortSignal): void {
   const { store, clock, views, logger } = ports;
@@ -52,7 +59,7 @@ export function endRuns(ports: ActingPorts, signal: AbortSignal): void {
     const ended = await store.update((tx) => {
       const due = fates(tx).filter(({ fate }) => fate.kind !== "keep");
       for (const { service, task, fate } of due) {
-        if (fate.kind === "remove") tx.remove("service", service.id);
+        if (fate.kind === "remove") removeRun(tx, service);
         else if (task !== undefined) tx.update("task", { ...task, desiredState: "shutdown" });
       }
       return due;

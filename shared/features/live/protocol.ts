@@ -51,6 +51,8 @@ export interface LiveService {
   readonly id: string;
   readonly name: string;
   readonly stack?: string;
+  /** Set while a team has its stack. A later stack of the same name has another one. */
+  readonly owner?: string;
   readonly mode: "replicated" | "global" | "replicated-job" | "global-job";
   /** Absent for a server. It does not consider whether another service awaits this one's end. */
   readonly role?: ServiceRole;
@@ -150,6 +152,8 @@ export interface TimelineEvent {
   /** Only on the event with which a service gets a new spec. */
   readonly deploy?: DeployNote;
   readonly service?: string;
+  /** The owner that the service had then. */
+  readonly owner?: string;
   readonly task?: string;
   readonly node?: string;
 }

@@ -35,6 +35,8 @@ export interface LogSearch extends LogPattern {
   readonly services: readonly string[];
   readonly stacks: readonly string[];
   readonly tasks: readonly string[];
+  /** Set for a limited caller: the tasks of other services are left out, whatever their names. */
+  readonly serviceIds?: readonly string[];
   /** Leaves out the tasks of other slots. -1: none is left out. */
   readonly slot: number;
   /** Leaves out the logs that only a container has. */
@@ -124,6 +126,7 @@ const SEARCH = object({
   services: list(string),
   stacks: list(string),
   tasks: list(string),
+  serviceIds: list(string),
   slot: int64,
   isKeptOnly: boolean,
   sinceMs: uint64,

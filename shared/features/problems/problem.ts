@@ -54,12 +54,16 @@ export interface Problem {
   readonly next: NextStep;
   readonly services: readonly Subject[];
   readonly nodes: readonly Subject[];
+  /** Set if the title, the cause and the evidence are about one team's stack alone. */
+  readonly owner?: string;
 }
 
 /** A service or a node that a problem is about. */
 export interface Subject {
   readonly id: string;
   readonly name: string;
+  /** Of a team's service. */
+  readonly owner?: string;
 }
 
 export interface Evidence {

@@ -1,8 +1,8 @@
 /** Shows a limited caller the store as if the other stacks did not exist. */
 import type { Cluster, Config, Network, Secret } from "../../../../shared/domain/objects.ts";
+import { isGranted } from "../../../../shared/features/access/grants.ts";
 import type { ServiceId } from "../../../../shared/util/ids.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
-import { nameKey } from "../../../store/schema.ts";
 import type { FrozenTx, ReadTx, TableName, Tables } from "../../../store/types.ts";
 import { type Rights, sees } from "../rights.ts";
 import { removedServicesOf } from "./removed-services.ts";
@@ -55,7 +55,9 @@ const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
   ownedStack: when(({ owner }, { rights }) => sees(rights, owner)),
   ownedVolume: when(({ owner }, { rights }) => sees(rights, owner)),
   uploadedImage: when(({ owner }, { rights }) => sees(rights, owner)),
-  auditRecord: when(({ owners }, { rights }) => owners.some((owner) => sees(rights, owner))),
+  auditRecord: when(
+    ({ owners }, { rights }) => owners.length > 0 && owners.every((owner) => sees(rights, owner)),
+  ),
 };
 
 /** The labels of a granted object would tell of its stack. */
@@ -65,14 +67,13 @@ function ownOrGranted<Stored extends Network | Secret | Config>(
   object: Stored,
 ): Stored | undefined {
   if (sees(rights, object.owner)) return object;
-  const wanted = nameKey(`${kind}=${object.spec.Name}`);
-  const isGranted = rights.grants.some((grant) => nameKey(grant) === wanted);
-  return isGranted ? { ...object, spec: { ...object.spec, Labels: {} } } : undefined;
+  if (!isGranted(rights.grants, `${kind}=${object.spec.Name}`)) return undefined;
+  return { ...object, spec: { ...object.spec, Labels: {} } };
 }
 
 /** @param name a volume's name, or the name of a folder's home */
 export function seesVolume(tx: Lookup, rights: Rights, name: string): boolean {
-  return sees(rights, ownerOfVolume(tx, name)) || rights.grants.includes(`volume=${name}`);
+  return sees(rights, ownerOfVolume(tx, name)) || isGranted(rights.grants, `volume=${name}:ro`);
 }
 
 /** Keeps only the settings that explain what the caller's tasks do. */

@@ -1,0 +1,101 @@
+/** Narrows the live state and its lines to the stacks of one limited reader. */
+import type {
+  LiveChanges,
+  LiveLine,
+  LiveState,
+  TimelineEvent,
+  UsageTotals,
+} from "../../../../shared/features/live/protocol.ts";
+import { type Rights, sees } from "../rights.ts";
+import { problemListFor } from "./own-problems.ts";
+
+/** A service's event has the owner of its time, so a hand-over leaves the past to the admins. */
+export function seesEvent(rights: Rights, { kind, owner }: TimelineEvent): boolean {
+  return kind === "node" || kind === "election" || sees(rights, owner);
+}
+
+/** A patch does not say whose object it changes, so this remembers what the reader has got. */
+export class OwnLines {
+  readonly rights: Rights;
+  #services = new Set<string>();
+  #tasks = new Set<string>();
+
+  constructor(rights: Rights) {
+    this.rights = rights;
+  }
+
+  /** True if the line hands a service over. The reader then needs a whole state first. */
+  isOutdatedBy(line: LiveLine): boolean {
+    const patches = line.kind === "changes" ? (line.changes.set?.services ?? []) : [];
+    return patches.some(
+      ({ id, owner, createdMs }) =>
+        owner !== undefined &&
+        createdMs === undefined &&
+        sees(this.rights, owner ?? undefined) !== this.#services.has(id),
+    );
+  }
+
+  /** Returns undefined if nothing of the line is left. */
+  of(line: LiveLine): LiveLine | undefined {
+    switch (line.kind) {
+      case "state": {
+        const { kind, index, atMs, usage } = line;
+        const state = this.#state(line.state);
+        return { kind, index, atMs, state, ...(usage && { usage: this.#usage(usage) }) };
+      }
+      case "changes": {
+        const { kind, index, atMs } = line;
+        const changes = this.#changes(line.changes);
+        const events = line.events?.filter((event) => seesEvent(this.rights, event)) ?? [];
+        if (events.length === 0 && Object.keys(changes).length === 0) return undefined;
+        return { kind, index, atMs, changes, ...(events.length > 0 && { events }) };
+      }
+      case "problems":
+        return { kind: line.kind, ...problemListFor(this.rights, line) };
+      case "usage":
+        return { kind: line.kind, atMs: line.atMs, ...this.#usage(line) };
+      case "alive":
+        return line;
+    }
+  }
+
+  #state(all: LiveState): LiveState {
+    const services = all.services.filter(({ owner }) => sees(this.rights, owner));
+    this.#services = new Set(services.map(({ id }) => id));
+    const tasks = all.tasks.filter(({ service }) => this.#services.has(service));
+    this.#tasks = new Set(tasks.map(({ id }) => id));
+    return { nodes: all.nodes, services, tasks };
+  }
+
+  #changes({ set: patches = {}, removed: gone = {} }: LiveChanges): LiveChanges {
+    for (const { id, owner } of patches.services ?? []) {
+      if (sees(this.rights, owner ?? undefined)) this.#services.add(id);
+    }
+    for (const { id, service } of patches.tasks ?? []) {
+      if (this.#services.has(service ?? "")) this.#tasks.add(id);
+    }
+    const set = withoutEmpty({
+      nodes: patches.nodes,
+      services: patches.services?.filter(({ id }) => this.#services.has(id)),
+      tasks: patches.tasks?.filter(({ id }) => this.#tasks.has(id)),
+    });
+    const removed = withoutEmpty({
+      nodes: gone.nodes,
+      services: gone.services?.filter((id) => this.#services.delete(id)),
+      tasks: gone.tasks?.filter((id) => this.#tasks.delete(id)),
+    });
+    return { ...(set && { set }), ...(removed && { removed }) } as LiveChanges;
+  }
+
+  #usage({ nodes, services }: UsageTotals): UsageTotals {
+    const own = Object.entries(services).filter(([id]) => this.#services.has(id));
+    return { nodes, services: Object.fromEntries(own) };
+  }
+}
+
+function withoutEmpty(
+  tables: Readonly<Record<keyof LiveState, readonly unknown[] | undefined>>,
+): object | undefined {
+  const filled = Object.entries(tables).filter(([, rows = []]) => rows.length > 0);
+  return filled.length === 0 ? undefined : Object.fromEntries(filled);
+}

@@ -1,0 +1,96 @@
+/** Tells a limited caller its own problems, and of the others only what concerns its stacks. */
+import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
+import type {
+  Problem,
+  ProblemKind,
+  ProblemList,
+} from "../../../../shared/features/problems/problem.ts";
+import { namesOf } from "../../problems/wording.ts";
+import { type Rights, sees } from "../rights.ts";
+
+/**
+ * What a caller learns of a problem that is not its team's own.
+ *
+ * - `words`: the title and the cause, which name only nodes.
+ * - `title`: the title. The cause may name other stacks, or quote what they have printed.
+ * - `effect`: only that its services are affected, and nothing if none is.
+ */
+const TOLD: Readonly<Record<ProblemKind, "words" | "title" | "effect">> = {
+  quorum: "words",
+  "lost-node": "words",
+  engine: "words",
+  "second-cluster": "title",
+  disk: "title",
+  edge: "title",
+  "crash-loop": "effect",
+  "missing-replicas": "effect",
+  "waiting-tasks": "effect",
+  "rejected-tasks": "effect",
+  update: "effect",
+  "failed-job": "effect",
+  "failed-backup": "effect",
+  certificate: "effect",
+  "waiting-volume": "effect",
+  "mixed-versions": "effect",
+  notifications: "effect",
+};
+
+export function problemsFor(rights: Rights, problems: readonly Problem[]): readonly Problem[] {
+  return rights.seesAll ? problems : problems.flatMap((one) => problemFor(rights, one) ?? []);
+}
+
+function problemFor(rights: Rights, problem: Problem): Problem | undefined {
+  const { id, kind, severity, startedMs, endedMs, needsAction, nodes } = problem;
+  const services = problem.services.filter(({ owner }) => sees(rights, owner));
+  const isOwn = sees(rights, problem.owner);
+  const consequences = problem.consequences.filter(({ service }) =>
+    service === undefined ? isOwn || kind === "quorum" : services.some((one) => one.id === service),
+  );
+  if (isOwn) return { ...problem, services, consequences };
+  const told = TOLD[kind];
+  const isOthers = services.length === 0 && problem.services.length > 0;
+  // A lost node counts for all, but a site's broken rule only for that site.
+  if (services.length === 0 && (told === "effect" || (isOthers && kind === "edge")))
+    return undefined;
+  const names = namesOf(services.map(({ name }) => name));
+  const affected = `${names} ${services.length === 1 ? "is" : "are"} affected by a problem`;
+  return {
+    id,
+    kind,
+    severity: isOthers ? "warning" : severity,
+    title: told === "effect" ? affected : problem.title,
+    cause: told === "words" ? problem.cause : "The cause is not in this login's stacks alone.",
+    startedMs,
+    ...(endedMs !== undefined && { endedMs }),
+    ...(needsAction && { needsAction }),
+    evidence: {},
+    consequences,
+    next: { text: "Tell an admin of the cluster, whose skep status says more." },
+    services,
+    nodes,
+  };
+}
+
+/** The notice about backups counts the volumes of all stacks, so it is left out. */
+export function problemListFor(rights: Rights, list: ProblemList): ProblemList {
+  if (rights.seesAll) return list;
+  const { cluster, atMs, problems, settling } = list;
+  return { cluster, atMs, problems: problemsFor(rights, problems), ...(settling && { settling }) };
+}
+
+/** A verdict keeps its state. Its reason may be a problem's title, which can name other services. */
+export function verdictsFor(
+  rights: Rights,
+  own: readonly Verdict[],
+  problems: readonly Problem[],
+): readonly Verdict[] {
+  const titleIn = (list: readonly Problem[], id: string | undefined): string | undefined =>
+    list.find((problem) => problem.id === id)?.title;
+  const shown = problemsFor(rights, problems);
+  return own.map((verdict) => {
+    const title = titleIn(shown, verdict.problem);
+    return title === titleIn(problems, verdict.problem)
+      ? verdict
+      : { ...verdict, reason: title ?? "" };
+  });
+}

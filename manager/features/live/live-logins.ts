@@ -1,0 +1,46 @@
+/** The live thread's copy of the logins, from which it finds what each reader may see. */
+import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
+import type { Access, OwnedStack } from "../../../shared/domain/objects.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { removedServicesOf } from "../access/reads/removed-services.ts";
+import { type Rights, rightsOf } from "../access/rights.ts";
+
+export interface Logins {
+  readonly access: readonly Access[];
+  readonly ownedStack: readonly OwnedStack[];
+}
+
+export class LiveLogins {
+  #objects = new Map<string, Access | OwnedStack>();
+  readonly #tx = {
+    get: (table: string, id: string) => this.#objects.get(`${table} ${id}`),
+  } as Pick<ReadTx, "get">;
+
+  put(logins: Logins): void {
+    const tables = ["access", "ownedStack"] as const;
+    this.#objects = new Map(
+      tables.flatMap((table) => logins[table].map((one) => [`${table} ${one.id}`, one] as const)),
+    );
+  }
+
+  /** Returns undefined for a reader that sees everything. Throws for one that may see nothing. */
+  limitsOf(caller: ApiCaller | undefined, now: Instant): Rights | undefined {
+    // skepd has refused a removed login already, so this thread may just be behind.
+    if (caller?.accessId !== undefined && this.#tx.get("access", caller.accessId) === undefined) {
+      throw new ClusterError("UNAVAILABLE", `this manager does not know the login ${caller.name}`);
+    }
+    const rights = rightsOf(this.#tx, caller, now);
+    return rights?.seesAll ? undefined : rights;
+  }
+
+  /** True if the login was written after this Raft index. */
+  hasChangedSince({ accessId = "" }: ApiCaller, index: number): boolean {
+    return (this.#tx.get("access", accessId)?.meta.versionIndex ?? 0) > index;
+  }
+
+  removedServicesOf(rights: Rights): readonly string[] {
+    return removedServicesOf(this.#tx, rights);
+  }
+}
