@@ -7,7 +7,13 @@ import { build } from "esbuild";
 import { writeLicences } from "./deploy/package/licences.mjs";
 import { prune } from "./deploy/package/prune.mjs";
 
-const PROGRAMS = ["agent/**/main.ts", "manager/**/main.ts", "manager/**/*-main.ts", "cli/skep.ts"];
+const PROGRAMS = [
+  "agent/**/main.ts",
+  "manager/**/main.ts",
+  "manager/**/*-main.ts",
+  "cli/skep.ts",
+  "cli/daily.ts",
+];
 const CODE_CACHE = "dist/code-cache.js";
 /** Few nodes use these packages. Each gets a file of its own, which is read at its first use. */
 const LIBRARIES = ["acme-client", "ioredis", "yaml"];

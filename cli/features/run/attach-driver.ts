@@ -66,7 +66,7 @@ export async function runAttached(
   const watch = new RunWatch(context, run);
   const over = new AbortController();
   const session = { context, run, watch, over: over.signal };
-  // skep.ts would exit with 0 when the reader is gone, although that stops the command.
+  // run-program.ts would exit with 0 when the reader is gone, although that stops the command.
   process.stdout.prependListener("error", ({ code }: NodeJS.ErrnoException) => {
     if (code === "EPIPE" || code === "EIO") process.exit(BROKEN_PIPE);
   });
