@@ -166,6 +166,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "bench/network/bench.ts",
       "measures virtual addresses, published ports and health checks on real hosts",
     ],
+    neighbours: [
+      "bench/neighbours/bench.ts",
+      "measures what the change of one published service costs beside many other containers",
+    ],
     http: [
       "bench/http/bench.ts",
       "measures an edge that serves HTTPS, beside HAProxy alone and Traefik",
@@ -178,6 +182,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
     images: [
       "bench/images/bench.ts",
       "times a new image until it runs on three nodes, beside a registry",
+    ],
+    up: [
+      "bench/up/bench.ts",
+      "times `skep up` beside `docker compose up`, and `skep status` beside `docker service ls`",
     ],
     run: ["bench/run/bench.ts", "times `skep run` beside `docker compose run`"],
     exec: [

@@ -1,10 +1,11 @@
 /** Times `skep run` in turns with `docker compose run --rm`, from the folder of the same file. */
 import { Folder } from "../../features/run/folder.ts";
 import { startHosts } from "../../lib/hosts.ts";
-import { whole } from "../../lib/options.ts";
+import { flag, whole } from "../../lib/options.ts";
 import { eventually } from "../../lib/wait.ts";
 import { declare } from "../../programs/program.ts";
 import { median } from "../raft/quantile.ts";
+import { TRACING } from "../up/project.ts";
 
 const AIM = 1.5;
 const WAIT_MS = 60_000;
@@ -14,8 +15,9 @@ export const program = declare({
   options: {
     rounds: whole("how often each command runs", 7),
     mb: whole("the size of a stream", 200),
+    trace: flag("runs each of Skep's commands once more, and prints its requests"),
   },
-  async run({ rounds, mb }, run) {
+  async run({ rounds, mb, trace }, run) {
     const hosts = run.keep(await startHosts({ count: 2 }));
     hosts.image();
     await hosts.init();
@@ -55,6 +57,7 @@ export const program = declare({
       const ratio = median(pairs.map(([ours, theirs]) => ours / theirs));
       const verdict = `${AIM}: ${ratio <= AIM ? "met" : "missed"}`;
       console.log(`| ${[title, ...times, ratio.toFixed(2), verdict].join(" | ")} |`);
+      if (trace) console.error((await skep.sh(`export ${TRACING}; ${script}`)).stderr);
     }
   },
 });
