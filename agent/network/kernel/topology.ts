@@ -51,6 +51,10 @@ export const bare = (address: string): string => address.split("/")[0] ?? addres
 export const byId = (a: { readonly id: string }, b: { readonly id: string }): number =>
   a.id < b.id ? -1 : 1;
 
+export function virtualIpsOn(networkId: string, service: TopologyService): readonly IpAddress[] {
+  return service.virtualIps.filter((one) => one.networkId === networkId).map(({ addr }) => addr);
+}
+
 export function topologyOf(model: NetworkModel): Topology {
   const places = new SegmentIndex(model.networks());
   return {

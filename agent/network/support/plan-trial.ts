@@ -84,10 +84,10 @@ function trialTopology(scope: TrialScope): Topology {
     name: id,
     labels,
     networkIds: NETWORKS.map((network) => network.id),
-    virtualIps: [{ networkId: "front", addr: `10.0.1.${100 + at}` }],
+    virtualIps: NETWORKS.map(({ id, base }) => ({ networkId: id, addr: `${base}.${100 + at}` })),
     ports: ports.flatMap((port) => protocols.map((protocol) => published(protocol, port))),
     routedPorts: [8000],
-    boundPorts: [{ address: "127.0.0.1", ports: [published("tcp", 90 + at)] }],
+    boundPorts: at === 0 ? [{ address: "127.0.0.1", ports: [published("tcp", 90)] }] : [],
   }));
   const members = services.flatMap(({ id: serviceId }, at) =>
     NETWORKS.map(({ id: networkId, base }) => ({

@@ -5,7 +5,7 @@ import type { Station } from "../../lib/hosts/lan.ts";
 import type { Sandbox } from "../../lib/hosts/sandbox.ts";
 import { LONG } from "../../lib/later.ts";
 import { ips } from "../../lib/network-values.ts";
-import { ASKER, ROUTED } from "./cluster.ts";
+import { ASKER, type Ports, ROUTED, type Tasks, WEB_ON_INGRESS } from "./cluster.ts";
 import { Container, type Machine } from "./machine.ts";
 import { ask, hold, serve, whileRule } from "./traffic.ts";
 
@@ -19,7 +19,7 @@ export interface IngressWorld {
   readonly other: Machine;
   readonly tasks: readonly Container[];
   readonly asker: Container;
-  readonly tell: (options?: { closed: boolean }) => Promise<void>;
+  readonly tell: (options?: { closed?: boolean; tasks?: Tasks; ports?: Ports }) => Promise<void>;
 }
 
 const [PUBLISHED, PRIVATE, ECHO] = [80, 9900, 7];
@@ -76,6 +76,44 @@ export function closedIngress(world: () => IngressWorld): void {
       expect(await reached(world().asker, at)).toEqual(ONLY_PUBLISHED);
     },
   );
+
+  test("the host balances a virtual address, for the published ports' targets alone", async () => {
+    const { asker, tasks, tell } = world();
+    const namesAt = async (from: Station, protocol: "tcp" | "udp", port: number, count: number) => {
+      const answers = await ask(from, protocol, WEB_ON_INGRESS, port, count);
+      return [answers.length, new Set(answers.map(({ name }) => name)).size];
+    };
+    expect(await namesAt(asker, "tcp", PUBLISHED, 6)).toEqual([6, 3]);
+    expect((await namesAt(asker, "udp", PUBLISHED, 6))[0]).toBe(6);
+    for (const port of [ROUTED, PRIVATE])
+      expect(await namesAt(asker, "tcp", port, 1)).toEqual([0, 0]);
+    // One connection of three leads back to the task itself.
+    await world().edge.verify();
+    await tell({ ports: new Map([[9000, PRIVATE]]) });
+    onTestFinished(() => tell());
+    expect(await namesAt(tasks[0], "tcp", PUBLISHED, 6)).toEqual([6, 3]);
+  });
+
+  test("a virtual address without a task refuses at once", async () => {
+    const { asker, tell } = world();
+    await tell({ tasks: new Map() });
+    onTestFinished(() => tell());
+    const { stderr } = await asker.run("bash", "-c", `: </dev/tcp/${WEB_ON_INGRESS}/${PUBLISHED}`);
+    expect(stderr).toContain("Connection refused");
+  });
+
+  test("a flow of datagrams to a virtual address leaves a task that has gone", async () => {
+    const { asker, tell } = world();
+    onTestFinished(() => tell());
+    for (const [last, node] of [
+      [11, "n1"],
+      [12, "n2"],
+    ] as const) {
+      await tell({ tasks: new Map([[last, node]]) });
+      const answers = await ask(asker, "udp", WEB_ON_INGRESS, PUBLISHED, 1, 23_000);
+      expect(answers).toMatchObject([{ name: `task-${last}` }]);
+    }
+  });
 
   test("an edge reaches the routed port too, and another node does not", async () => {
     const { edge, other } = world();

@@ -23,7 +23,7 @@ export type Ports = ReadonlyMap<number, number>;
 
 const service = (id: string, virtual: number, ports: Ports, labels = {}) => ({
   ...{ id, name: id, labels, networkIds: ["front", "ingress"] },
-  virtualIps: [{ networkId: "front", addr: `10.0.1.${virtual}/24` }],
+  virtualIps: NETWORKS.map(({ id, base }) => ({ networkId: id, addr: `${base}.${virtual}/24` })),
   ports: [...ports].flatMap(([publishedPort, targetPort]) =>
     ["tcp", "udp"].map((protocol) => ({
       protocol,
@@ -37,6 +37,7 @@ const service = (id: string, virtual: number, ports: Ports, labels = {}) => ({
 export const WEB = { virtual: "10.0.1.100", port: 8080 };
 /** The first node is an edge, and routes to this port of web. */
 export const ROUTED = 8000;
+export const WEB_ON_INGRESS = "10.0.0.100";
 export const STICKY = { virtual: "10.0.1.101", port: 8081 };
 
 export function stateFor(

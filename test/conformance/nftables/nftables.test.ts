@@ -321,7 +321,7 @@ function rules(command: () => Promise<string>): void {
   describe("the closed ingress network", () =>
     closedIngress(() => ({
       ...{ nft, sandbox, asker, edge: first, other: third, host: second, tasks: containers },
-      tell: (options) => tell(TASKS, options),
+      tell: (options) => tell(options?.tasks ?? TASKS, options),
     })));
 
   test("traffic follows tasks that are added and removed", async () => {

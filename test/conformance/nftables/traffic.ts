@@ -24,7 +24,7 @@ const SERVER = `
 `;
 
 const CLIENT = `
-  const [protocol, address, port, count] = process.argv.slice(1);
+  const [protocol, address, port, count, from] = process.argv.slice(1);
   const ask = () => new Promise((resolve) => {
     const family = address.includes(":") ? "udp6" : "udp4";
     const isUdp = protocol === "udp";
@@ -42,6 +42,7 @@ const CLIENT = `
     socket.on("error", end);
     if (!isUdp) return socket.on("data", (text) => { heard += text; }).on("end", end);
     socket.on("message", (text) => { heard = String(text); end(); });
+    socket.bind(Number(from));
     socket.send("?", Number(port), address);
   });
   (async () => { for (let n = 0; n < Number(count); n++) await ask(); })();
@@ -93,14 +94,16 @@ export function hold(
   };
 }
 
+/** @param sourcePort of datagrams; any by default */
 export async function ask(
   who: Station,
   protocol: "tcp" | "udp",
   address: string,
   port: number,
   count: number,
+  sourcePort = 0,
 ): Promise<readonly Answer[]> {
-  const words = ["-e", CLIENT, protocol, address, String(port), String(count)];
+  const words = ["-e", CLIENT, protocol, address, ...[port, count, sourcePort].map(String)];
   const { stdout } = await who.run(process.execPath, ...words);
   return stdout
     .split("\n")

@@ -11,16 +11,17 @@ import { messageOf } from "../../../../shared/util/errors.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
 import type { DeviceMonitor, JoinedNode } from "../../../membership/lifecycle.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
+import type { LinkView } from "../commands/links.ts";
 import { LOOK_EVERY_MS } from "../pass-driver.ts";
 import type { ReconcileLoop } from "../reconcile-loop.ts";
-import { isOfOtherNamespace, isOfOwnNamespace } from "../watch/monitor-line.ts";
+import { isOfOwnNamespace, otherNamespaceOf } from "../watch/monitor-line.ts";
 import type { ContainerPlane } from "./container-plane-driver.ts";
 import { probeTable } from "./probe-driver.ts";
 
 export interface ContainerChecksOptions {
   readonly containers: Pick<ContainerPlane, "verify" | "suspectAll" | "size">;
   /** These run in the engine's namespace. */
-  readonly commands: Pick<NetCommands, "follow">;
+  readonly commands: Pick<NetCommands, "follow" | "list">;
   readonly passes: Pick<ReconcileLoop, "look">;
   /** True if the agent is in the engine's namespace, and so reaches the containers' addresses. */
   readonly isOwnNamespace: boolean;
@@ -40,7 +41,9 @@ const READ_EVERY_MS = 600_000;
 export function watchContainers(options: ContainerChecksOptions): void {
   const { containers, passes, isOwnNamespace, clock, logger, signal } = options;
   let readAt = clock.now();
+  const changed = new Set<number>();
   const pass = async (): Promise<Instant> => {
+    await suspectChanged(options, changed);
     const mustRead = !isOwnNamespace || Math.abs(clock.now() - readAt) >= READ_EVERY_MS;
     if (mustRead) readAt = clock.now();
     if (await containers.verify(mustRead ? undefined : probeTable, signal)) {
@@ -52,15 +55,31 @@ export function watchContainers(options: ContainerChecksOptions): void {
   const onFailure = (error: unknown): void =>
     logger.debug({ err: messageOf(error) }, "could not check containers");
   new Reconciler({ clock, signal, pass, onFailure, retryMs: PERIOD_MS }).wake();
-  void followNamespaces(options);
+  void followNamespaces(options, changed);
+}
+
+/** Empties `changed`, which has the ids of namespaces. The host's veths lead from those to containers. */
+async function suspectChanged(
+  { containers, commands, signal }: ContainerChecksOptions,
+  changed: Set<number>,
+): Promise<void> {
+  if (changed.size === 0) return;
+  const veths = await commands.list<LinkView>("ip", ["link", "show", "type", "veth"], signal);
+  const quiet = veths.filter(({ link_netnsid: id }) => id !== undefined && !changed.has(id));
+  changed.clear();
+  containers.suspectAll(new Set(quiet.flatMap(({ ifindex }) => ifindex ?? [])));
 }
 
 /** The kernel tells the host of every namespace that has the other end of one of its veths. */
-async function followNamespaces(options: ContainerChecksOptions): Promise<void> {
+async function followNamespaces(
+  options: ContainerChecksOptions,
+  changed: Set<number>,
+): Promise<void> {
   const { containers, commands, passes, isOwnNamespace, node, clock, signal } = options;
   let devices: DeviceMonitor | undefined;
   const onLine = (line: string): void => {
-    if (isOfOtherNamespace(line)) containers.suspectAll();
+    const other = otherNamespaceOf(line);
+    if (other !== undefined) changed.add(other);
     if (!isOfOwnNamespace(line)) return;
     // The host's own routes, addresses and MTU decide what the pass plans.
     passes.look("other", LOOK_EVERY_MS);

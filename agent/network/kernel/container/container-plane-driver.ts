@@ -2,6 +2,7 @@
  * Programs the network namespaces of this agent's containers: virtual addresses and reply routes.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import { SerialQueue } from "../../../../shared/node/slots.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { TaskId } from "../../../../shared/util/ids.ts";
@@ -20,6 +21,7 @@ import { diffTable, type NftTable, NOTHING, removeTable, renderTable } from "../
 import type { EngineNetworks } from "../overlay/engine-networks-driver.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
 import { isIpv6, type Topology, type TopologyMember } from "../topology.ts";
+import { balancedNetworks } from "./balanced-networks.ts";
 import { type ContainerRoute, planRoutes, routeWords } from "./plan-container-routes.ts";
 import { ANNOUNCE, planHardware } from "./plan-hardware.ts";
 import { ASK, askedServers, ROUTE_LOOPBACK, resolverChains, resolverOf } from "./plan-resolver.ts";
@@ -34,6 +36,10 @@ interface Container {
   plan: VirtualPlan;
   /** The table is null while its state is unknown. */
   table: NftTable | null;
+  /** All that the table was planned from. */
+  inputs: readonly string[];
+  /** The index of the host's end of one of its veths. */
+  hostPort: number | undefined;
   /** `words` are what LOOK must print for the plan `key`. This is undefined while unknown. */
   interfaces: { readonly key: string; readonly words: readonly string[] } | undefined;
   /** One of its IPv4 addresses on an overlay. */
@@ -115,6 +121,8 @@ export class ContainerPlane {
     const fresh = {
       plan: NO_VIRTUAL,
       table: null,
+      inputs: [],
+      hostPort: undefined,
       interfaces: undefined,
       address: undefined,
       isSuspect: true,
@@ -163,9 +171,12 @@ export class ContainerPlane {
     return this.#containers.size;
   }
 
-  /** Makes the next `verify` read the devices and routes of all containers. */
-  suspectAll(): void {
-    for (const container of this.#containers.values()) container.isSuspect = true;
+  /**
+   * Makes the next `verify` read the containers' devices and routes.
+   * @param quiet the indexes of the host's veths whose other namespace has not changed
+   */
+  suspectAll(quiet: ReadonlySet<number | undefined> = new Set()): void {
+    for (const one of this.#containers.values()) one.isSuspect ||= !quiet.has(one.hostPort);
   }
 
   /**
@@ -307,13 +318,23 @@ export class ContainerPlane {
     ]);
     for (const step of steps) if (step.status === "rejected") throw step.reason;
     const [salt = ""] = tasks;
-    const members = withOwnTask(topology.members, places, this.#selfChecking.has(salt));
+    const checksItself = this.#selfChecking.has(salt);
+    const asked = askedServers(await this.#engine.nameServersOf(pid, signal), overlays);
+    const resolver = resolverOf(overlays, overlayIds);
+    const networks = balancedNetworks(topology, networkIds);
+    const own = JSON.stringify([salt, checksItself, places, resolver, asked]);
+    const inputs = [own, ...networks.map(({ text }) => text)];
+    if (before !== null && isDeepStrictEqual(inputs, container.inputs)) return;
+    const ready = networks.flatMap(({ members }) => members);
+    const balanced = {
+      members: withOwnTask(ready, places, checksItself),
+      services: [...new Set(networks.flatMap(({ services }) => services))],
+    };
     const plan = planVirtual(
-      { topology: { ...topology, members }, networkIds, salt },
+      { topology: balanced, networkIds: new Set(networks.map(({ id }) => id)), salt },
       container.plan,
     );
-    const asked = askedServers(await this.#engine.nameServersOf(pid, signal), overlays);
-    const asking = resolverChains(resolverOf(overlays, overlayIds), asked);
+    const asking = resolverChains(resolver, asked);
     const table = { ...plan.table, chains: new Map([...plan.table.chains, ...asking]) };
     const script =
       before === null ? cmd`${renderTable(table)}${await restore}` : diffTable(before, table);
@@ -323,6 +344,7 @@ export class ContainerPlane {
     else await commands.nft(script, signal);
     container.table = table;
     container.plan = plan;
+    container.inputs = inputs;
     this.#logger.debug({ tasks: [...tasks], bytes: script.length }, "set virtual addresses");
   }
 
@@ -344,6 +366,9 @@ export class ContainerPlane {
     if (container.interfaces?.key === key) return;
     container.interfaces = undefined;
     const links = await commands.list<LinkView>("ip", ["addr", "show"], signal);
+    const isOurs = ({ addr_info = [] }: LinkView): boolean =>
+      addr_info.some(({ local }) => places.some((one) => one.addresses.some((ip) => ip === local)));
+    container.hostPort = links.find(isOurs)?.link_index;
     const addresses = await this.#address(commands, places, links, signal);
     const words = [...addresses, ...(await this.#route(commands, routes, links, signal))];
     container.interfaces = { key, words };

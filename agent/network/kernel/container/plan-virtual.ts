@@ -35,7 +35,7 @@ export interface VirtualPlan {
 }
 
 export interface DesiredVirtualIps {
-  readonly topology: Topology;
+  readonly topology: Pick<Topology, "members" | "services">;
   readonly networkIds: ReadonlySet<string>;
   /** The salt differs between containers, so that they do not all start with the same backend. */
   readonly salt: string;

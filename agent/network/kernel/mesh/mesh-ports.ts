@@ -119,3 +119,15 @@ export const layoutOf: (ports: PortGroup) => PortLayout = cachedByObject((ports)
 function textOf({ 0: { publishedPort: first }, length }: PortGroup): CommandText {
   return length === 1 ? cmd`${first}` : cmd`${first}-${first + length - 1}`;
 }
+
+/** Such as `{ 80, 8000-8099 }`. */
+export function setOf(ports: readonly number[]): CommandText {
+  const ranges: { readonly first: number; last: number }[] = [];
+  for (const port of ports.toSorted((a, b) => a - b)) {
+    const range = ranges.at(-1);
+    if (range !== undefined && port <= range.last + 1) range.last = port;
+    else ranges.push({ first: port, last: port });
+  }
+  const texts = ranges.map(({ first, last }) => (first === last ? first : cmd`${first}-${last}`));
+  return cmd`{ ${joined(texts, ", ")} }`;
+}

@@ -9,12 +9,12 @@
 
 import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { IpAddress } from "../../../../shared/util/ip.ts";
-import { type CommandText, cmd, identifier, joined } from "../commands/command-text.ts";
+import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
 import { eachFamily, FAMILIES, familyOf, WORDS } from "../nft/families.ts";
 import { type NftChain, type NftTable, named, nftMap, nftSet } from "../nft/nft-table.ts";
 import { macOf, type OverlayPlan } from "../overlay/plan-overlay.ts";
 import type { Topology, TopologyMember, TopologyService } from "../topology.ts";
-import { cachedByObject } from "./mesh-ports.ts";
+import { cachedByObject, setOf } from "./mesh-ports.ts";
 
 /** Rules for the forward hook. They belong before any rule that accepts. */
 export function checkAdmission({ closed, bridge }: OverlayPlan): readonly CommandText[] {
@@ -66,9 +66,11 @@ export function planAdmission(
     const senders = edges.flatMap(({ addresses }) =>
       fitting(addresses).map((address) => cmd`${macOf(addresses)} . ${address}`),
     );
-    const remote = fitting([...ingress.entries.neighbours.keys()]);
+    const { neighbours, virtual } = ingress.entries;
+    const remote = fitting([...neighbours.keys()]).filter((address) => !virtual.has(address));
+    const refused = fitting([...virtual]).map((one) => [cmd`${one}`, cmd`goto unserved`] as const);
     return [
-      [cmd`tasks_${suffix}`, nftMap(cmd`type ${type} : verdict`, tasks)],
+      [cmd`tasks_${suffix}`, nftMap(cmd`type ${type} : verdict`, [...tasks, ...refused])],
       [cmd`edges_${suffix}`, nftSet(cmd`type ether_addr . ${type}`, senders)],
       [cmd`remote_${suffix}`, nftSet(cmd`type ${type}`, remote)],
     ] as const;
@@ -92,6 +94,11 @@ function commonChains({ bridge, mac }: OverlayPlan): ReadonlyMap<CommandText, Nf
         cmd`meta l4proto { icmp, ipv6-icmp } accept`,
         cmd`drop`,
       ],
+    },
+    // NAT has found no task for a virtual address. It also skips invalid packets, and a reset
+    // would end their connection.
+    unserved: {
+      rules: [cmd`ct state invalid drop`, cmd`meta l4proto tcp reject with tcp reset`, cmd`reject`],
     },
     // Only its own node can send a hardware address: see plan-guard.ts and plan-return-routes.ts.
     from_edge: {
@@ -126,15 +133,3 @@ const acceptPublished = cachedByObject(({ ports, boundPorts = [] }: TopologyServ
       cmd`${protocol} dport ${setOf(alike.map(({ targetPort }) => targetPort))} accept`,
   );
 });
-
-/** Such as `{ 80, 8000-8099 }`. */
-function setOf(ports: readonly number[]): CommandText {
-  const ranges: { readonly first: number; last: number }[] = [];
-  for (const port of ports.toSorted((a, b) => a - b)) {
-    const range = ranges.at(-1);
-    if (range !== undefined && port <= range.last + 1) range.last = port;
-    else ranges.push({ first: port, last: port });
-  }
-  const texts = ranges.map(({ first, last }) => (first === last ? first : cmd`${first}-${last}`));
-  return cmd`{ ${joined(texts, ", ")} }`;
-}

@@ -57,7 +57,7 @@ export function planNeighbours(
   return { sets, chains: named({ neighbours }) };
 }
 
-function isBound({ boundPorts = [], labels }: TopologyService): boolean {
+export function isBound({ boundPorts = [], labels }: TopologyService): boolean {
   const only = parseIpAddress(labels[ADDRESS_LABEL.name] ?? "");
   if (only !== undefined && isLoopback(only)) return true;
   return boundPorts.some(({ address }) => !isWildcard(address));

@@ -23,6 +23,7 @@ import {
   ENTRY_ZONE_CHAINS,
   ZONE_ENTERING,
 } from "./plan-entry-zones.ts";
+import { lookUpVirtual } from "./plan-ingress-virtual.ts";
 
 /** Says which of the table's maps have elements. The rules skip the others. */
 export interface UsedMaps {
@@ -59,7 +60,13 @@ function filterHooks(
     ({ nft, suffix }) => cmd`${nft} daddr @own_${suffix} iifname != "skb*" iifname != "lo" drop`,
   );
   return named({
-    zoning: { rules: [cmd`fib daddr type local udp dport vmap @zones`, cmd`goto zones_of_ranges`] },
+    zoning: {
+      rules: [
+        ...lookUpVirtual(ingress, "zoned"),
+        cmd`fib daddr type local udp dport vmap @zones`,
+        cmd`goto zones_of_ranges`,
+      ],
+    },
     // These two chains run before the raw tables of others, which are at -300.
     early: baseChain(cmd`filter hook prerouting priority -305`, [
       ...ZONE_RENEWED,
@@ -102,7 +109,11 @@ function natHooks(
   ];
   return named({
     // This chain runs before the engine's, which is at -100.
-    asked: baseChain(cmd`nat hook prerouting priority -110`, [forged, ...lookups]),
+    asked: baseChain(cmd`nat hook prerouting priority -110`, [
+      forged,
+      ...lookUpVirtual(ingress, "virtual"),
+      ...lookups,
+    ]),
     asked_here: baseChain(cmd`nat hook output priority -110`, lookups),
     // This chain runs before the engine's masquerading, which is at 100.
     leaving: baseChain(cmd`nat hook postrouting priority 90`, [

@@ -38,6 +38,7 @@ import { planAdmission } from "./plan-admission.ts";
 import { planNeighbours, sentTo, suffixOf } from "./plan-bound.ts";
 import { entryZoneSets } from "./plan-entry-zones.ts";
 import { planHooks } from "./plan-hooks.ts";
+import { planIngressVirtual, type ServedPorts } from "./plan-ingress-virtual.ts";
 import { NO_RETURNS, planReturnRoutes, type ReturnRoutes } from "./plan-return-routes.ts";
 
 /** Lists all published ports, also those that other programs listen on. */
@@ -75,6 +76,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
   const returns = planReturnRoutes(ingress, topology, networkHost);
   const neighbours = planNeighbours(ingress, topology);
   const admission = planAdmission(ingress, topology, networkHost);
+  const virtual = planIngressVirtual(ingress, open);
   const chains = open.flatMap(({ name, rules, zones }) => [
     [cmd`p_${name}`, { rules }] as const,
     ...(zones.length === 0 ? [] : [[cmd`z_${name}`, { rules: zones }] as const]),
@@ -89,6 +91,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
         ...entryZoneSets(returns.numbers),
         ...neighbours.sets,
         ...admission.sets,
+        ...virtual.sets,
       ]),
       chains: new Map([
         ...chains,
@@ -99,6 +102,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
         }),
         ...neighbours.chains,
         ...admission.chains,
+        ...virtual.chains,
       ]),
     },
     returns: returns.table,
@@ -108,15 +112,12 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
 }
 
 /** Published ports that have a ready task and share a chain. */
-interface OpenPorts {
-  readonly ports: PortGroup;
+interface OpenPorts extends ServedPorts {
   /** The label `skep.publish.address` says this. Bound ports have an address of their own. */
   readonly at: IpAddress | "";
   /** Such as `tcp_80`, or `tcp_80_etc` for several. */
   readonly name: CommandText;
   readonly rules: readonly CommandText[];
-  /** These rules give each backend of datagrams a conntrack zone. */
-  readonly zones: readonly CommandText[];
 }
 
 function openPorts(
@@ -137,7 +138,7 @@ function openPorts(
       if (at === undefined && ports[0].address === undefined) return [];
       const open = planGroup(service, ports, members, balancer);
       // Without a ready task the ports get no rule, so the host itself refuses connections at once.
-      return open.rules.length === 0 ? [] : [{ ports, at: at ?? "", ...open }];
+      return open.rules.length === 0 ? [] : [{ service, ports, at: at ?? "", ...open }];
     });
   });
 }
@@ -160,7 +161,7 @@ function planGroup(
   ports: PortGroup,
   members: readonly TopologyMember[],
   balancer: Balancer,
-): Pick<OpenPorts, "name" | "rules" | "zones"> {
+): Pick<OpenPorts, "name" | "rules" | "toTargets" | "zones"> {
   const [port] = ports;
   const isShared = ports.length > 1;
   const suffixes = cmd`${isShared ? cmd`_etc` : cmd``}${suffixOf(port.address)}`;
@@ -171,6 +172,7 @@ function planGroup(
   const masked = ["off", "false", "0", "no"].includes(service.labels[CLIENT_IP_LABEL.name] ?? "");
   const mark = masked ? MARK_MASQUERADED : MARK_FORWARDED;
   const rules: CommandText[] = [];
+  const toTargets: CommandText[] = [];
   const zones: CommandText[] = [];
   for (const family of port.address === undefined ? FAMILIES : [familyOf(port.address)]) {
     const targets = isShared ? addressesOf(members, family) : targetsOf(members, port, family);
@@ -188,6 +190,7 @@ function planGroup(
         rules.push(cmd`${match} ${port.protocol} dport ${range} ${dnat} ${pick}`);
       }
       rules.push(cmd`${match} ${dnat} ${to}`);
+      toTargets.push(cmd`meta nfproto ${protocol} ${dnat} ${pick}`);
     }
     if (port.protocol !== "udp") continue;
     // Conntrack keeps sending datagrams to their first backend, even after that has gone. With a
@@ -197,7 +200,7 @@ function planGroup(
     balancer.sets.set(cmd`z_${map}`, slotMap(cmd`ct zone`, numbers));
     zones.push(cmd`meta nfproto ${protocol} ct original zone set ${by} map @z_${map}`);
   }
-  return { name, rules, zones };
+  return { name, rules, toTargets, zones };
 }
 
 /** Yields the key of each listed port, with the jump to its group's chain. */

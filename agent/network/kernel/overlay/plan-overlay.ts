@@ -13,7 +13,7 @@ import { encryptedMtu } from "../../tunnel/plan-tunnel.ts";
 import { tunnelAddress } from "../../tunnel/tunnel-address.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
 import { bridgeName, vxlanName } from "../names.ts";
-import { isIpv6, type Peer, type Topology } from "../topology.ts";
+import { isIpv6, type Peer, type Topology, virtualIpsOn } from "../topology.ts";
 
 interface Way {
   readonly bridge: CommandText;
@@ -41,10 +41,15 @@ export interface OverlayPlan extends Omit<Overlay, "subnets" | "options" | "data
 }
 
 export interface OverlayEntries {
-  /** Maps each remote IP address to its hardware address. */
+  /** Maps each remote IP address, and each of `virtual`, to its hardware address. */
   readonly neighbours: ReadonlyMap<IpAddress, MacAddress>;
   /** Maps each hardware address to the underlay or tunnel address of its node. */
-  readonly forwards: ReadonlyMap<MacAddress, IpAddress>;
+  readonly forwards: ReadonlyMap<MacAddress, IpAddress | "">;
+  /**
+   * The virtual addresses that this host balances: see plan-ingress-virtual.ts. The bridge answers
+   * ARP only for hardware addresses behind the VXLAN device, so theirs are there, without a node.
+   */
+  readonly virtual: ReadonlySet<IpAddress>;
   /** Maps each hardware address to the addresses that its VXLAN packets may come from. */
   readonly origins: ReadonlyMap<MacAddress, readonly IpAddress[]>;
 }
@@ -129,7 +134,7 @@ function isOn({ gateways }: Peer, { networkId }: Overlay, { networks }: Topology
 
 function entriesOf(overlay: Overlay, topology: Topology, networkHost: string): OverlayEntries {
   const neighbours = new Map<IpAddress, MacAddress>();
-  const forwards = new Map<MacAddress, IpAddress>();
+  const forwards = new Map<MacAddress, IpAddress | "">();
   const origins = new Map<MacAddress, readonly IpAddress[]>();
   const add = (addresses: readonly IpAddress[], places: readonly IpAddress[] = []): void => {
     const [first] = places;
@@ -157,7 +162,16 @@ function entriesOf(overlay: Overlay, topology: Topology, networkHost: string): O
     const places = others.flatMap((peer) => placesOf(overlay, peer));
     if (places.length > 0) origins.set(mac, [...new Set(places)]);
   }
-  return { neighbours, forwards, origins };
+  const virtual = new Set<IpAddress>();
+  for (const service of overlay.closed === true ? topology.services : []) {
+    const addresses = virtualIpsOn(overlay.networkId, service);
+    if (addresses.length > 0) forwards.set(macOf(addresses), "");
+    for (const address of addresses) {
+      virtual.add(address);
+      neighbours.set(address, macOf(addresses));
+    }
+  }
+  return { neighbours, forwards, virtual, origins };
 }
 
 export interface LinkCommands {
@@ -183,9 +197,11 @@ export function diffEntries(plan: OverlayPlan, old: SeenOverlayEntries): LinkCom
     if (!entries.neighbours.has(address)) ip.push(cmd`neigh del ${address} dev ${device}`);
   }
   for (const [mac, peer] of entries.forwards) {
-    if (old.forwards.get(mac) === peer) continue;
-    bridge.push(cmd`fdb replace ${mac} dev ${vxlan} dst ${peer} self permanent`);
-    if ((old.forwards.get(mac) ?? "") === "") {
+    const before = old.forwards.get(mac);
+    if (before === peer) continue;
+    if (peer !== "") bridge.push(cmd`fdb replace ${mac} dev ${vxlan} dst ${peer} self permanent`);
+    else if (before) bridge.push(cmd`fdb del ${mac} dev ${vxlan} dst ${before} self`);
+    if (!before) {
       // The entry is sticky, so a container that forges the address doesn't attract its frames.
       bridge.push(cmd`fdb replace ${mac} dev ${vxlan} master static sticky`);
     }

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { ip, mac } from "../../../../test/lib/network-values.ts";
 import { identifier as word } from "../commands/command-text.ts";
 import {
-  isOfOtherNamespace,
   isOfOwnNamespace,
+  otherNamespaceOf,
   type MonitorEvent,
   toldBy,
   touchedBy,
@@ -55,11 +55,11 @@ test.each([
 });
 
 test.each([
-  ["[nsid 0]Deleted default via 10.0.0.2 dev eth0 ", true],
-  ["[nsid 12]2: eth0@if3: <BROADCAST,MULTICAST> mtu 1500 qdisc noop state DOWN", true],
-  ["[nsid current]fe80::/64 dev veth1 proto kernel metric 256 pref medium", false],
-  ["    link/ether 02:00:00:00:00:09 brd ff:ff:ff:ff:ff:ff link-netnsid 0", false],
-])("ip monitor all-nsid: %s", (line, isOther) => {
-  expect(isOfOtherNamespace(line)).toBe(isOther);
+  ["[nsid 0]Deleted default via 10.0.0.2 dev eth0 ", 0],
+  ["[nsid 12]2: eth0@if3: <BROADCAST,MULTICAST> mtu 1500 qdisc noop state DOWN", 12],
+  ["[nsid current]fe80::/64 dev veth1 proto kernel metric 256 pref medium", undefined],
+  ["    link/ether 02:00:00:00:00:09 brd ff:ff:ff:ff:ff:ff link-netnsid 0", undefined],
+])("ip monitor all-nsid: %s", (line, id) => {
+  expect(otherNamespaceOf(line)).toBe(id);
   expect(isOfOwnNamespace(line)).toBe(line.includes("veth1"));
 });

@@ -43,9 +43,10 @@ export function toldBy(line: string): MonitorEvent {
   return /sk[bnx]/.test(line) ? "look" : "nothing";
 }
 
-/** True for a line of `ip monitor all-nsid` that tells of another namespace, such as a container's. */
-export function isOfOtherNamespace(line: string): boolean {
-  return /^\[nsid \d/.test(line);
+/** Returns the id of the other namespace, such as a container's, that a line of `ip monitor all-nsid` tells of. */
+export function otherNamespaceOf(line: string): number | undefined {
+  const [, id] = /^\[nsid (\d+)/.exec(line) ?? [];
+  return id === undefined ? undefined : Number(id);
 }
 
 /** True for a line of `ip monitor all-nsid` that tells of the host's own namespace. */
