@@ -27,6 +27,8 @@ export interface RunnableTask extends LogDefaults {
   readonly imageId?: string | undefined;
   readonly secrets: readonly RunnableFile[];
   readonly configs: readonly RunnableFile[];
+  /** The volumes that a team has claimed. Whatever else has such a name here is not the team's. */
+  readonly newVolumes?: readonly string[];
   /** Networks that the runtime creates itself. */
   readonly nodeLocalNetworks?: readonly NodeLocalNetwork[];
   /** Absent: the engine knows the spec's networks. */

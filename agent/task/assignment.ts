@@ -21,6 +21,8 @@ export interface AssignedSpec {
   readonly registryAuth?: Uint8Array;
   /** Absent in files of older agents. */
   readonly networks?: readonly NodeLocalNetwork[];
+  /** The indexes of the mounts that may get only a volume which Skep has made. */
+  readonly newVolumeMounts?: readonly number[];
 }
 
 export interface AssignedTask {
@@ -97,12 +99,19 @@ export class Assignment {
     const { task } = assigned;
     if (written === undefined) throw new TaskRejected(`spec ${assigned.specRevision} is missing`);
     const context = contextOf(task, written, nodeId, node);
-    const { registryAuth: auth, networks = [] } = this.specs.get(assigned.specRevision) ?? {};
+    const {
+      registryAuth: auth,
+      networks = [],
+      newVolumeMounts,
+    } = this.specs.get(assigned.specRevision) ?? {};
     try {
       const spec = expandSpec(written, context);
       const files = this.#files(spec, context);
       const credentials = auth === undefined ? {} : { registryAuth: auth };
-      return { task, spec, nodeLocalNetworks: networks, ...credentials, ...files };
+      const mounts = spec.TaskTemplate?.ContainerSpec?.Mounts;
+      const newVolumes = newVolumeMounts?.flatMap((at) => mounts?.[at]?.Source || []);
+      const own = { ...credentials, ...(newVolumes && { newVolumes }) };
+      return { task, spec, nodeLocalNetworks: networks, ...own, ...files };
     } catch (error) {
       if (error instanceof Error) throw new TaskRejected(error.message, { cause: error });
       throw error;

@@ -13,9 +13,11 @@ import {
   EXTERNAL,
   faultOf,
   faultText,
+  isMarked,
   isSameVolume,
   MISSING,
 } from "../../shared/domain/volume-identity.ts";
+import { stackOrRunsStack } from "../../shared/features/run/label.ts";
 import { SWARM_RUNS_IT } from "../../shared/features/migration/swarm-volumes.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
@@ -205,6 +207,30 @@ export class TaskVolumes {
     }
     return undefined;
   }
+}
+
+/**
+ * The managers know nothing of a volume that somebody has made on this engine. It may hold another
+ * program's data, or bind any folder. So a team's task gets only a volume with Skep's mark.
+ * @throws TaskRejected
+ */
+export async function withNewVolumes(
+  runtime: Pick<Runtime, "name" | "volumeIdentity">,
+  runnable: RunnableTask,
+  signal: AbortSignal,
+): Promise<RunnableTask> {
+  const { newVolumes = [], spec } = runnable;
+  // The volumes of processes have no marks, and only tasks make them.
+  if (runtime.name === "process") return runnable;
+  for (const name of newVolumes) {
+    const identity = (await runtime.volumeIdentity?.(name, signal)) ?? MISSING;
+    if (identity === MISSING || isMarked(identity)) continue;
+    throw new TaskRejected(
+      `this node has a volume ${name} that Skep has not made. An admin gives it to the stack with: ` +
+        `skep access hand-over ${stackOrRunsStack(spec) ?? "STACK"} --volume ${name}`,
+    );
+  }
+  return withMarks(runnable, newVolumes);
 }
 
 /** An engine gives a mount's labels to the volume only when it makes the volume. */

@@ -43,7 +43,8 @@ export function addVersion(
   const id = next.id as FileId;
   const replaced = { ...old, replacedBy: id, rolloutAtMs: next.now + delayMs };
   tx.update(kind, replaced);
-  tx.create(kind, { id, meta: newMeta(), spec, data, version: dataVersionOf(old) + 1 });
+  const owned = old.owner !== undefined && { owner: old.owner };
+  tx.create(kind, { id, meta: newMeta(), spec, data, version: dataVersionOf(old) + 1, ...owned });
   forgetVersions(tx, kind, old.spec.Name ?? "");
 }
 

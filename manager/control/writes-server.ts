@@ -261,7 +261,12 @@ export class LeaderWrites {
     };
     const write = this.#asked(
       request,
-      { call: "cluster-action", name: request.action, subject: context.subject },
+      {
+        call: "cluster-action",
+        name: request.action,
+        subject: context.subject,
+        argumentsJson: request.argumentsJson,
+      },
       (tx) => act(tx, context.now, context),
     );
     const result = await store.update(write, signal);
@@ -278,7 +283,7 @@ export class LeaderWrites {
   /** Every write of a client passes the features' `aroundWrite`. */
   #asked<R>(
     { caller = "" }: Sender,
-    what: Pick<ClientWrite, "call" | "name" | "subject">,
+    what: Pick<ClientWrite, "call" | "name" | "subject" | "argumentsJson">,
     write: (tx: WriteTx) => R,
   ): (tx: WriteTx) => R {
     const { features, rng, now } = this.#ports;

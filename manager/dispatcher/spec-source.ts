@@ -9,6 +9,8 @@ import type { Logger } from "../../shared/util/logger.ts";
 import { networksOf } from "../allocator/needs.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { SourceSpec } from "./assignment-set.ts";
+import { mountsOf } from "../../shared/features/migration/kept-mounts.ts";
+import { patternOf, recordOfVolume } from "../store/volume-patterns.ts";
 
 /** What agents need to create node-local networks. */
 function nodeLocalNetworks(
@@ -18,6 +20,15 @@ function nodeLocalNetworks(
   return networksOf(spec).flatMap(({ Target = "" }) => {
     const network = isNodeLocal(Target) ? tx.get("network", Target as NetworkId) : undefined;
     return network === undefined ? [] : [{ id: network.id, specJson: jsonBytes(network.spec) }];
+  });
+}
+
+/** Returns the indexes of the mounts whose volumes a team has claimed, and no admin has seen. */
+function newVolumeMounts(tx: ReadTx, spec: ServiceSpec): number[] {
+  return mountsOf(spec).flatMap(({ Type, Source = "" }, at) => {
+    const name = Type === "volume" ? patternOf(Source, spec.Name) : undefined;
+    const record = name ? recordOfVolume(tx, name) : undefined;
+    return record?.isNew && !record.hasOptions ? at : [];
   });
 }
 
@@ -43,15 +54,22 @@ export class SpecSource {
         : service?.previousSpecVersion === revision.specVersion
           ? service.previousRegistryAuth
           : undefined;
-    if (known !== undefined && (auth === undefined || known.wire.registryAuth === auth))
-      return known;
     const { spec, serviceId } = revision;
+    const guarded = service?.owner === undefined ? [] : newVolumeMounts(tx, spec);
+    const isCurrent = (known?.wire.newVolumeMounts?.length ?? 0) === guarded.length;
+    if (
+      known !== undefined &&
+      isCurrent &&
+      (auth === undefined || known.wire.registryAuth === auth)
+    )
+      return known;
     const wire: skep.v1.AssignedSpec.$Properties = {
       id,
       specJson: jsonBytes(spec),
       serviceId,
       networks: [...nodeLocalNetworks(tx, spec)],
     };
+    if (guarded.length > 0) wire.newVolumeMounts = guarded;
     if (auth !== undefined) wire.registryAuth = auth;
     const made = { spec, wire };
     this.#made.set(revision, made);

@@ -3,11 +3,12 @@ import { parseFolderName } from "../../shared/domain/folders.ts";
 import { placesOf } from "../../shared/features/sites/labels.ts";
 import { sitesIn } from "./sites.ts";
 import type { Change, ReadTx } from "./types.ts";
+import { recordOfVolume } from "./volume-patterns.ts";
 
 /** @param name a volume's name, or the name of a folder's home */
 export function ownerOfVolume(tx: Pick<ReadTx, "get" | "by">, name: string): string | undefined {
   const folder = parseFolderName(name);
-  if (folder === undefined) return tx.get("ownedVolume", name)?.owner;
+  if (folder === undefined) return recordOfVolume(tx, name)?.owner;
   return tx.by("service", "name", folder.service)[0]?.owner;
 }
 

@@ -376,7 +376,7 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     noun: "a team's volume",
     encode: encodeOwnedVolume,
     decode: decodeOwnedVolume,
-    indexes: {},
+    indexes: { form: single(({ id }) => (id.includes("#") ? "pattern" : "name")) },
     events: false,
   },
   uploadedImage: {

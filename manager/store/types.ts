@@ -94,7 +94,8 @@ export interface Indexes {
   readonly clusterBackup: never;
   readonly access: "name";
   readonly ownedStack: never;
-  readonly ownedVolume: never;
+  /** `form`: `pattern` or `name`. */
+  readonly ownedVolume: "form";
   readonly uploadedImage: "owner";
   readonly auditRecord: never;
 }

@@ -69,6 +69,8 @@ export interface StackRemark {
   readonly Kind: StackObjectKind;
   readonly Name: string;
   readonly Message: string;
+  /** True for a refusal that is about the caller's rights. */
+  readonly IsDenied?: boolean;
 }
 
 export interface StackResult {

@@ -2,6 +2,7 @@
 import type { AuditRecord, Service } from "../../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import { stackOrRunsStack } from "../../../shared/features/run/label.ts";
+import { ownerOfVolume } from "../../store/owners.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 
 export type Concerned = Pick<AuditRecord, "stacks" | "owners">;
@@ -44,7 +45,7 @@ function placeOfService({ spec, owner }: Service): Place {
 }
 
 function placesOf(tx: ReadTx, change: Change): readonly Place[] {
-  const ofVolume = (name: string): Place => ({ owner: tx.get("ownedVolume", name)?.owner });
+  const ofVolume = (name: string): Place => ({ owner: ownerOfVolume(tx, name) });
   switch (change.table) {
     case "service":
       return [placeOfService(change.after ?? change.before)];

@@ -45,13 +45,11 @@ export function adoptVolumes(
   if (found.length === 0) return stored;
   let spec = isCurrent ? stored.spec : withReplicasOf(stored.spec, own);
   for (const [path, name] of found) {
-    claim(tx, task, path, name);
     spec = withLastingMount(spec, path, task.slot === 1 ? inFirstSlot(name) : name);
   }
   const specVersion = stored.specVersion + 1;
   const id = specRevisionId(stored.id, specVersion);
   const cause = `the anonymous volume at ${found.map(([path]) => path).join(" and ")} is kept`;
-  keepRevision(tx, { id, meta: newMeta(), serviceId: stored.id, specVersion, spec, cause });
   // A canary and a hold would start tasks with the previous spec, which lacks the mounts.
   const { canary, hold, ...service } = stored;
   tx.update("service", {
@@ -60,6 +58,9 @@ export function adoptVolumes(
     specVersion,
     history: withVersion(stored, specVersion),
   });
+  // These come after the service, since a team's stack gets only a volume that no record has yet.
+  for (const [path, name] of found) claim(tx, task, path, name);
+  keepRevision(tx, { id, meta: newMeta(), serviceId: stored.id, specVersion, spec, cause });
   tx.update("task", { ...task, specVersion });
   return tx.get("service", stored.id) ?? stored;
 }

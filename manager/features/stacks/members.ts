@@ -27,8 +27,10 @@ export function membersOf<Kind extends StackObjectKind>(
   stack: string,
 ): readonly Tables[Kind][] {
   const members: Tables[Kind][] = [];
+  // A label that was changed later moves nothing into a team's stack, or out of one.
+  const owner = tx.get("ownedStack", stack)?.owner;
   tx.each(kind, (object) => {
-    if (stackOf(object) === stack) members.push(object);
+    if (stackOf(object) === stack && object.owner === owner) members.push(object);
   });
   return members.sort((a, b) => (`${nameOf(a)} ${a.id}` < `${nameOf(b)} ${b.id}` ? -1 : 1));
 }
@@ -46,7 +48,8 @@ export function ownObject<Kind extends "service" | "network">(
 ): Tables[Kind] | undefined {
   const [found] = tx.by(kind, "name", name);
   if (found === undefined || stackOf(found) === stack) return found;
-  const owner = stackOf(found) === undefined ? "no stack" : `the stack ${show(stackOf(found))}`;
+  const named = tx.get("ownedStack", stack) ? "another stack" : `the stack ${show(stackOf(found))}`;
+  const owner = stackOf(found) === undefined ? "no stack" : named;
   const otherwise = kind === "network" ? ", or declare it as external" : "";
   const message = `already exists and belongs to ${owner}: remove it or choose another name`;
   return refuse("", `${message}${otherwise}`, "ALREADY_EXISTS");

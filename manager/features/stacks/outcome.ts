@@ -30,7 +30,8 @@ class Outcome {
     } catch (error) {
       // The store runs the whole closure again in an entry of its own.
       if (!(error instanceof ClusterError) || error instanceof WriteTooLarge) throw error;
-      this.refusals.push({ Kind, Name, Message: error.message });
+      const denied = error.code === "PERMISSION_DENIED" && { IsDenied: true };
+      this.refusals.push({ Kind, Name, Message: error.message, ...denied });
       return undefined;
     }
   }

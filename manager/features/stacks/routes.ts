@@ -4,6 +4,7 @@ import type { StackVersion } from "../../../shared/domain/objects.ts";
 import type { ServiceDifference } from "../../../shared/domain/settings-report.ts";
 import {
   refusalText,
+  type StackRemark,
   type StackResult,
   type StackSummary,
   type StackVersionReport,
@@ -11,6 +12,7 @@ import {
 import { parseJson, refuse, show } from "../../../shared/util/document.ts";
 import { asking, askLeader } from "../../api/ask-leader.ts";
 import { timestamp } from "../../api/json.ts";
+import type { GatewayPorts } from "../../api/ports.ts";
 import { type Handler, idOf, json, type Route, read } from "../../api/route.ts";
 import { differenceOf, withoutPrivateValues } from "./difference.ts";
 import { stackOf } from "./members.ts";
@@ -20,14 +22,28 @@ import { historyOfStack } from "./versions.ts";
 
 /** The leader answers with its refusals as data, because gRPC has little room for an error's text. */
 export function actingOnStack(action: string): Handler {
-  return async (request, { control }) => {
+  return async (request, ports) => {
     const subject = idOf(request);
     const asked = { action, subject, argumentsJson: request.body };
-    const { answerJson } = await control.actOnCluster(asked, request.signal);
+    const { answerJson } = await ports.control.actOnCluster(asked, request.signal);
     const { IsCheck, ...result } = parseJson(answerJson) as StackResult & { IsCheck?: boolean };
-    if (result.Refusals.length > 0 && !IsCheck) refuse("", refusalText(subject, result.Refusals));
-    return json(result);
+    if (result.Refusals.length === 0 || IsCheck) return json(audited(ports, asked, result));
+    const code = result.Refusals.some(isDenial) ? "PERMISSION_DENIED" : "INVALID_ARGUMENT";
+    return refuse("", refusalText(subject, result.Refusals), code);
   };
+}
+
+const isDenial = ({ IsDenied }: StackRemark): boolean => IsDenied === true;
+
+/** A check answers with its denials as data, which the audit would miss. */
+function audited(
+  { audit }: GatewayPorts,
+  { action, subject }: { readonly action: string; readonly subject: string },
+  result: StackResult,
+): StackResult {
+  const denials = result.Refusals.filter(isDenial);
+  if (denials.length > 0) audit?.({ action, subject, refusal: refusalText(subject, denials) });
+  return result;
 }
 
 const checkRollback: Handler = async (request, ports) => {
@@ -35,7 +51,9 @@ const checkRollback: Handler = async (request, ports) => {
   if (to !== null && !/^\d{1,15}$/.test(to)) refuse("to", `${show(to)}: expected a version`);
   const argumentsJson = jsonBytes(to === null ? {} : { To: Number(to) });
   const asked = { action: "check-stack-rollback", subject: idOf(request), argumentsJson };
-  return json(await askLeader(ports, asked, request.signal));
+  return json(
+    audited(ports, asked, (await askLeader(ports, asked, request.signal)) as StackResult),
+  );
 };
 
 const listStacks: Handler = (request, ports) =>

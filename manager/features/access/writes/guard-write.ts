@@ -1,10 +1,161 @@
-/** On the leader: checks each write of a limited caller. */
-import type { ClientWrite } from "../../../api/feature.ts";
-import type { WriteTx } from "../../../store/types.ts";
-import { requireRole, rightsOf } from "../rights.ts";
+/**
+ * On the leader: gives a client's write a transaction that stamps owners, and that checks each
+ * object which a limited caller stores. So every way to a spec meets the same rule: a create, a
+ * rollback, a run, a stack's deploy, its check and a plan.
+ */
+import type {
+  Config,
+  FileKind,
+  Network,
+  Secret,
+  Service,
+} from "../../../../shared/domain/objects.ts";
+import { boolean, object } from "../../../../shared/util/document.ts";
+import type { ClientWrite, ServiceCheck } from "../../../api/feature.ts";
+import type { IdOf, ReadTx, TableName, Tables, WriteTx } from "../../../store/types.ts";
+import { stackOf } from "../../stacks/members.ts";
+import { deny, refuseLacking, sceneOf, ungranted } from "../needs/lacking.ts";
+import { needsOfFile, needsOfNetwork } from "../needs/needs.ts";
+import { rightsOf } from "../rights.ts";
+import { argumentsOf, checkRequest } from "./actions.ts";
+import { judgeFileUsers } from "./files.ts";
+import { checkRelabelling, type Guard, ownerOfNew } from "./guard.ts";
+import { hidingOthers } from "./hide-others.ts";
+import { judgeService, originOf, withoutStoredLogin } from "./services.ts";
+import {
+  checkNewVersion,
+  claimVolumes,
+  ownerByLabel,
+  sharingWarnings,
+  withOwner,
+} from "./stamps.ts";
+import { requireWritableObject } from "./tables.ts";
+
+type Member = Network | Secret | Config;
+
+const guards: WeakMap<ReadTx, Guard> = new WeakMap();
 
 export function guardWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: WriteTx) => R): R {
   const rights = rightsOf(tx, asked.caller, asked.now);
-  if (rights !== undefined) requireRole(rights, "admin", `${asked.call} ${asked.name}`);
-  return write(tx);
+  if (rights === undefined) return write(tx.count("ownedStack") === 0 ? tx : guarded(tx));
+  // `skep up` asks for a check before it builds its images.
+  const isCheck =
+    asked.name === "deploy-stack" && argumentsOf(asked, object({ Check: boolean })).Check === true;
+  const mayRun = (image: string): boolean => isCheck || !!asked.caller?.images?.includes(image);
+  const guard: Guard = { tx, rights, mayRun, originals: new Map(), claimed: new Set() };
+  checkRequest(guard, asked);
+  const limited = guarded(tx, guard);
+  guards.set(limited, guard);
+  return hidingOthers(guard, () => write(limited));
+}
+
+/** Judges a spec before the other features do, whose refusals could quote another stack's secret. */
+export const checkFirst: ServiceCheck = (tx, spec, stored) => {
+  const guard = guards.get(tx);
+  if (guard === undefined)
+    return tx.count("ownedVolume") > 0 ? sharingWarnings(tx, spec, stored) : [];
+  judgeService(guard, spec, stored && originalOf(guard, stored.id));
+  return [];
+};
+
+function originalOf({ tx, originals }: Guard, id: Service["id"]): Service | undefined {
+  if (!originals.has(id)) originals.set(id, tx.get("service", id));
+  return originals.get(id);
+}
+
+function admitService(tx: WriteTx, guard: Guard | undefined, given: Service): Service {
+  const before = tx.get("service", given.id);
+  const { spec } = given;
+  if (guard === undefined) {
+    const known = before ?? originOf(tx, spec);
+    const service = withOwner(given, given.owner ?? (known ? known.owner : ownerByLabel(tx, spec)));
+    if (spec !== before?.spec) claimVolumes(tx, service, false);
+    return service;
+  }
+  const original = originalOf(guard, given.id);
+  const service = withOwner(given, judgeService(guard, spec, original));
+  for (const name of claimVolumes(tx, service, true)) guard.claimed.add(name);
+  return withoutStoredLogin(service, original ?? originOf(tx, spec));
+}
+
+function admitMember(
+  tx: WriteTx,
+  guard: Guard | undefined,
+  table: FileKind | "network",
+  given: Member,
+): Member {
+  const before = tx.get(table, given.id as IdOf<typeof table>);
+  const isVersion = before === undefined && "version" in given;
+  if (isVersion) checkNewVersion(tx, given);
+  const isNew = before === undefined && !isVersion;
+  const { spec } = given;
+  if (guard === undefined) return isNew ? withOwner(given, ownerByLabel(tx, spec)) : given;
+  if (spec === before?.spec) return given;
+  if (!isNew) checkRelabelling(guard, before ?? { ...given, spec: {} }, spec);
+  const member = isNew
+    ? withOwner(given, ownerOfNew(guard, spec.Name ?? "", stackOf(given)))
+    : given;
+  const scene = sceneOf(tx, guard.rights, spec, member.owner);
+  const needs =
+    table === "network"
+      ? needsOfNetwork(spec as Network["spec"], scene)
+      : needsOfFile(spec as Secret["spec"], scene);
+  refuseLacking(guard.rights, ungranted(guard.rights, needs));
+  return member;
+}
+
+function isFile(table: TableName): table is FileKind {
+  return table === "secret" || table === "config";
+}
+
+/** True if the file's name leads to this version. */
+function isNewest(object: object | undefined): object is Secret | Config {
+  return object !== undefined && (object as Secret).replacedBy === undefined;
+}
+
+/** @param guard undefined for an admin */
+function guarded(tx: WriteTx, guard?: Guard): WriteTx {
+  const store = <T extends TableName>(
+    call: "create" | "update",
+    table: T,
+    given: Tables[T],
+  ): void => {
+    const before = tx.get(table, given.id as IdOf<T>);
+    if (guard && before) requireWritableObject(guard, table, before);
+    let admitted: object = given;
+    if (table === "service") admitted = admitService(tx, guard, given as Service);
+    else if (table === "network" || isFile(table)) {
+      admitted = admitMember(tx, guard, table, given as Member);
+    }
+    if (guard) requireWritableObject(guard, table, admitted as Tables[T], before === undefined);
+    tx[call](table, admitted as Tables[T]);
+    if (guard && isFile(table) && isNewest(admitted) && !isNewest(before)) {
+      judgeFileUsers(guard, table, admitted);
+    }
+  };
+  return {
+    index: tx.index,
+    get level() {
+      return tx.level;
+    },
+    get: (table, id) => tx.get(table, id),
+    all: (table) => tx.all(table),
+    each: (table, visit) => tx.each(table, visit),
+    by: (table, index, key) => tx.by(table, index, key),
+    byIdPrefix: (table, prefix, limit) => tx.byIdPrefix(table, prefix, limit),
+    count: (table) => tx.count(table),
+    changes: () => tx.changes(),
+    rehearse: (write, isGood) => tx.rehearse(write, isGood),
+    create: (table, given) => store("create", table, given),
+    update: (table, given) => store("update", table, given),
+    remove(table, id) {
+      const before = tx.get(table, id as IdOf<typeof table>);
+      if (guard && before) requireWritableObject(guard, table, before);
+      tx.remove(table, id);
+      if (guard && table === "secret" && isNewest(before))
+        judgeFileUsers(guard, table, before, true);
+    },
+    rewrite: (table, id) =>
+      guard ? deny("only an admin repairs the state") : tx.rewrite(table, id),
+  };
 }

@@ -1,17 +1,11 @@
 /** Begins and ends a team's hold on a stack's name. */
-import { stackOrRunsStack } from "../../../../shared/features/run/label.ts";
+import type { OwnedStack } from "../../../../shared/domain/objects.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import { MEMBER_KINDS } from "../../stacks/members.ts";
 import { forgetVersions } from "../../stacks/version-writes.ts";
+import { isStackInUse } from "../needs/names.ts";
 import { ALL_STACKS } from "../rights.ts";
-
-/** True if any object has the stack's label, whoever owns it. */
-export function isStackInUse(tx: ReadTx, stack: string): boolean {
-  return MEMBER_KINDS.some((kind) =>
-    [...tx.all(kind)].some(({ spec }) => stackOrRunsStack(spec) === stack),
-  );
-}
 
 /** Reserves the unused ones among a login's stacks. Returns a warning for each other one. */
 export function claimStacks(
@@ -32,10 +26,16 @@ export function claimStacks(
 }
 
 /** Lists the teams' stacks that no login names and that have no object. */
-export function abandonedStacks(tx: ReadTx): readonly string[] {
+export function abandonedStacks(tx: ReadTx): readonly OwnedStack[] {
   const named = new Set([...tx.all("access")].flatMap(({ stacks }) => stacks));
   const unnamed = [...tx.all("ownedStack")].filter(({ id }) => !named.has(id));
   if (unnamed.length === 0) return [];
   const owners = new Set(MEMBER_KINDS.flatMap((kind) => [...tx.all(kind)].map((one) => one.owner)));
-  return unnamed.filter(({ owner }) => !owners.has(owner)).map(({ id }) => id);
+  return unnamed.filter(({ owner }) => !owners.has(owner));
+}
+
+/** The records of its volumes stay, so that no later stack of that name claims the data. */
+export function releaseStack(tx: WriteTx, { id, owner }: OwnedStack): void {
+  for (const image of tx.by("uploadedImage", "owner", owner)) tx.remove("uploadedImage", image.id);
+  tx.remove("ownedStack", id);
 }

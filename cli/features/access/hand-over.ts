@@ -1,0 +1,47 @@
+/** `skep access hand-over` gives an existing stack to the logins that name it. */
+import type { Command } from "commander";
+import { grantOption } from "../../../shared/features/access/grants.ts";
+import {
+  HAND_OVER_PATH,
+  type HandOverReport,
+  type HandOverRequest,
+} from "../../../shared/features/access/hand-over.ts";
+import type { CliContext } from "../../context.ts";
+
+export function registerHandOver(access: Command, context: CliContext): void {
+  access
+    .command("hand-over")
+    .description("Give an existing stack and its volumes to the logins that name it")
+    .argument("<stack>")
+    .option(
+      "--volume <name>",
+      "Give it this volume too, even one that only a node's engine has",
+      (name: string, names: readonly string[] = []) => [...names, name],
+    )
+    .action(async (stack: string, { volume = [] }: { readonly volume?: readonly string[] }) => {
+      const path = HAND_OVER_PATH.replace(":id", encodeURIComponent(stack));
+      const body: HandOverRequest = { Volumes: volume };
+      const report = await context.api().call<HandOverReport>(path, { method: "POST", body });
+      context.write(`${linesOf(stack, report).join("\n")}\n`);
+    });
+}
+
+function linesOf(stack: string, { Given, Needs, Logins }: HandOverReport): readonly string[] {
+  const needs = Needs.map(
+    ({ Service, Field, Grant }) =>
+      `  ${Service}: ${Field} needs ${Grant === undefined ? "an admin" : grantOption(Grant)}`,
+  );
+  const commands = Logins.filter(({ Lacks }) => Lacks.length > 0).map(
+    ({ Name, Lacks }) => `  skep access update ${Name} ${Lacks.map(grantOption).join(" ")}`,
+  );
+  const limits = "Without these grants, a login can only scale, restart and remove such a service:";
+  return [
+    `The stack ${stack} belongs to the logins that name it.`,
+    ...Given.map(({ Kind, Name }) => `  ${Kind} ${Name}`),
+    ...(needs.length > 0 ? [limits, ...needs] : []),
+    ...(commands.length > 0 ? ["To give them:", ...commands] : []),
+    ...(Logins.length === 0
+      ? [`No login may deploy it yet: skep access create NAME --role deploy --stack ${stack}`]
+      : []),
+  ];
+}

@@ -1,0 +1,107 @@
+/**
+ * An admin may have given a team's service more than the team's grants cover. Such a service must
+ * run no code of the team's: not by exec, and not from a volume that the team can write.
+ */
+import type { Service, Task } from "../../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { isTerminal } from "../../../../shared/domain/task-state.ts";
+import { splitGrant } from "../../../../shared/features/access/grants.ts";
+import { specRevisionId } from "../../../../shared/util/ids.ts";
+import { hasUpdateEnded } from "../../../orchestrator/history.ts";
+import { mayBeSame } from "../../../store/volume-patterns.ts";
+import type { ReadTx } from "../../../store/types.ts";
+import { withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
+import { type Rights, requireRole } from "../rights.ts";
+import { deny, lackedFor, owns, refuseLacking } from "./lacking.ts";
+import type { Need } from "./rules.ts";
+import { volumesOf } from "./volumes.ts";
+
+/** The present spec, and during an update those that tasks have or that it may go back to. */
+export function specsInEffect(tx: ReadTx, service: Service): readonly ServiceSpec[] {
+  const { id, spec, previousSpec } = service;
+  if (hasUpdateEnded(service)) return [spec];
+  const live = tx.by("task", "service", id).filter(({ status }) => !isTerminal(status.state));
+  const versions = new Set(live.map(({ specVersion }) => specVersion));
+  return [
+    spec,
+    ...(previousSpec ? [withPresentVolumes(previousSpec, spec)] : []),
+    ...[...versions].flatMap((one) => tx.get("specRevision", specRevisionId(id, one))?.spec ?? []),
+  ];
+}
+
+const kindOf = ({ grant = "" }: Need): string => splitGrant(grant)[0];
+
+/** Ports and hosts only lead to a service. They give its code no power. */
+export function isPower(need: Need): boolean {
+  return !["port", "host", "label"].includes(kindOf(need));
+}
+
+function reachesNode(need: Need): boolean {
+  const isOfNode = ["path", "socket", "device", "capability", "allow"].includes(kindOf(need));
+  return isOfNode || need.grant === undefined || need.grant === "network=host";
+}
+
+/**
+ * Refuses to put code into a spec of this service, unless the caller has the grants for that spec.
+ * A refusal says nothing of another stack's service.
+ * @param what like `new data in the secret x`
+ * @param counts the needs that matter in the caller's own service
+ */
+export function refuseFeeding(
+  tx: ReadTx,
+  rights: Rights,
+  { spec, owner }: Pick<Service, "spec" | "owner">,
+  what: string,
+  counts: (need: Need) => boolean = () => true,
+): void {
+  const lacking = lackedFor(tx, rights, spec, owner);
+  if (owns(rights, owner)) {
+    refuseLacking(rights, lacking.filter(counts), `${what} would reach ${spec.Name}, which has `);
+  } else if (lacking.some(reachesNode)) {
+    deny(
+      `${what} would reach a service of another stack that has access to its node. Ask an admin`,
+    );
+  }
+}
+
+export function writtenVolumes(spec: ServiceSpec): readonly string[] {
+  return volumesOf(spec).flatMap(({ name, mount }) => (mount.ReadOnly ? [] : name));
+}
+
+export function sharedVolume(spec: ServiceSpec, names: readonly string[]): string | undefined {
+  const mounted = volumesOf(spec);
+  return names.find((name) => mounted.some((volume) => mayBeSame(volume.name, name)));
+}
+
+/** @param except the id of a service that the caller of this function judges itself */
+export function requireWritable(
+  tx: ReadTx,
+  rights: Rights,
+  volumes: readonly string[],
+  except?: string,
+): void {
+  if (volumes.length === 0) return;
+  for (const service of tx.all("service")) {
+    for (const spec of service.id === except ? [] : specsInEffect(tx, service)) {
+      const name = sharedVolume(spec, volumes);
+      if (name === undefined) continue;
+      refuseFeeding(tx, rights, { ...service, spec }, `a write to the volume ${name}`, isPower);
+    }
+  }
+}
+
+/**
+ * Throws PERMISSION_DENIED unless the caller may exec, copy, attach or forward in the task.
+ * @param tx the whole state, because another stack's service may share a volume with the task
+ */
+export function requireEntry(tx: ReadTx, rights: Rights, task: Task): void {
+  const what = `access to a task of ${task.serviceName}`;
+  requireRole(rights, "deploy", what);
+  const owner = tx.get("service", task.serviceId)?.owner;
+  const spec = tx.get("specRevision", specRevisionId(task.serviceId, task.specVersion))?.spec;
+  if (spec === undefined || !owns(rights, owner)) {
+    deny(`the task ${task.id} is in no stack of ${rights.name}`);
+  }
+  refuseLacking(rights, lackedFor(tx, rights, spec, owner), `${what} is refused, because it has `);
+  requireWritable(tx, rights, writtenVolumes(spec));
+}

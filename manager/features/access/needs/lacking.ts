@@ -1,0 +1,62 @@
+/** Compares what a spec needs with a caller's grants, and words the refusal. */
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { grantOption, isGranted } from "../../../../shared/features/access/grants.ts";
+import { ClusterError } from "../../../../shared/util/errors.ts";
+import type { ReadTx } from "../../../store/types.ts";
+import type { Rights } from "../rights.ts";
+import { needsOfService } from "./needs.ts";
+import type { Need, Scene } from "./rules.ts";
+
+/** A range may have thousands of ports, and an error has little room. */
+const MAX_NAMED = 6;
+
+export function deny(message: string): never {
+  throw new ClusterError("PERMISSION_DENIED", message);
+}
+
+export function owns({ owners }: Rights, owner: string | undefined): boolean {
+  return owner !== undefined && owners.has(owner);
+}
+
+/** For a spec of the caller's own object, whose owner this is. */
+export function sceneOf(
+  tx: ReadTx,
+  rights: Rights,
+  spec: ServiceSpec,
+  owner: string | undefined,
+): Scene {
+  const stack = rights.owners.get(owner ?? "") ?? "";
+  return { tx, spec, stack, isOwn: (other) => owns(rights, other) };
+}
+
+export function ungranted({ grants }: Rights, needs: readonly Need[]): readonly Need[] {
+  return needs.filter(({ grant }) => grant === undefined || !isGranted(grants, grant));
+}
+
+export function lackedFor(
+  tx: ReadTx,
+  rights: Rights,
+  spec: ServiceSpec,
+  owner: string | undefined,
+): readonly Need[] {
+  return ungranted(rights, needsOfService(sceneOf(tx, rights, spec, owner)));
+}
+
+/**
+ * Throws unless the list is empty.
+ * @param why says what is refused, if that is not the fields themselves
+ */
+export function refuseLacking({ name }: Rights, lacking: readonly Need[], why = ""): void {
+  if (lacking.length === 0) return;
+  const ofAdmin = lacking.filter(({ grant }) => grant === undefined);
+  const all = ofAdmin.length > 0 ? ofAdmin : lacking;
+  const named = all.slice(0, MAX_NAMED);
+  const fields = new Set(named.map(({ field, value }) => `${field}: ${value}`));
+  const more = all.length > named.length ? ` and ${all.length - named.length} more` : "";
+  const options = new Set(named.flatMap(({ grant }) => (grant ? grantOption(grant) : [])));
+  const remedy =
+    ofAdmin.length > 0
+      ? `no grant covers that, and ${name} is no admin`
+      : `${name} has no grant for that. An admin gives it with: skep access update ${name} ${[...options].join(" ")}`;
+  deny(`${why}${[...fields].join(", ")}${more}: ${remedy}`);
+}

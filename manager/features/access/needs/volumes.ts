@@ -1,0 +1,69 @@
+/** Decides which volumes a stack has, and which ones it may claim. */
+import { isEngineName, isLasting } from "../../../../shared/domain/image-volumes.ts";
+import type { Mount, ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { EXTERNAL } from "../../../../shared/domain/volume-identity.ts";
+import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
+import { parseCopyName } from "../../../../shared/features/volume-copies/copy-names.ts";
+import { mayBeSame, patternOf, recordOfVolume } from "../../../store/volume-patterns.ts";
+import { theCluster } from "../../../store/the-cluster.ts";
+import type { ReadTx } from "../../../store/types.ts";
+import { isNameOfStack } from "./names.ts";
+import type { Scene } from "./rules.ts";
+
+export interface NamedVolume {
+  /** With `#` for a template's slot or id. */
+  readonly name: string;
+  readonly mount: Mount;
+}
+
+/** Leaves out anonymous volumes, and those whose templates have no pattern. */
+export function volumesOf(spec: ServiceSpec): readonly NamedVolume[] {
+  return mountsOf(spec).flatMap((mount) => {
+    const name = mount.Type === "volume" ? patternOf(mount.Source ?? "", spec.Name) : undefined;
+    return name ? [{ name, mount }] : [];
+  });
+}
+
+export function hasOptions({ VolumeOptions }: Mount): boolean {
+  const { Name, Options = {} } = VolumeOptions?.DriverConfig ?? {};
+  return (Name || "local") !== "local" || Object.keys(Options).length > 0;
+}
+
+/** An engine ignores a plain mount's lack of options if it has the volume already. */
+export function hadOptions(tx: ReadTx, name: string): boolean {
+  if (recordOfVolume(tx, name)?.hasOptions) return true;
+  const home = tx.get("volumeHome", name);
+  return home?.identity === EXTERNAL || home?.former?.identity === EXTERNAL;
+}
+
+/** Returns every name of a volume that a record or a kept spec has. */
+export function knownVolumes(tx: ReadTx): ReadonlySet<string> {
+  const specs = [
+    ...[...tx.all("service")].flatMap(({ spec, previousSpec = {} }) => [spec, previousSpec]),
+    ...[...tx.all("specRevision")].map(({ spec }) => spec),
+    ...[...tx.all("stackVersion")].flatMap(({ services }) => services.map(({ spec }) => spec)),
+  ];
+  const moved = [...tx.all("volumeMove")].flatMap(({ volumes }) => volumes);
+  const awaited = theCluster(tx)?.awaitedVolumes ?? [];
+  const named = [...specs.flatMap(volumesOf), ...moved, ...awaited, ...tx.all("lastingVolume")];
+  const byId = [...tx.all("ownedVolume"), ...tx.all("volumeHome"), ...tx.all("volumeBackup")];
+  return new Set([
+    ...named.map(({ name }) => name),
+    ...byId.map(({ id }) => id),
+    ...[...tx.all("volumeCopy"), ...tx.all("backupRepository")].map(({ volume }) => volume),
+  ]);
+}
+
+export function isOwnVolume({ tx, isOwn }: Pick<Scene, "tx" | "isOwn">, name: string): boolean {
+  const record = recordOfVolume(tx, name);
+  return record !== undefined && isOwn(record.owner);
+}
+
+/** Nobody can guess an engine's name of an anonymous volume, so that one needs no prefix. */
+export function isClaimable(scene: Scene, { name, mount }: NamedVolume): boolean {
+  const { tx, stack } = scene;
+  const isAdopted = isEngineName(name) && isLasting(mount);
+  if (!isAdopted && !isNameOfStack(tx, stack, name)) return false;
+  if (parseCopyName(name.replaceAll("#", "1")) !== undefined) return false;
+  return [...knownVolumes(tx)].every((one) => !mayBeSame(one, name) || isOwnVolume(scene, one));
+}

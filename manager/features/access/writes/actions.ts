@@ -1,0 +1,160 @@
+/**
+ * Lists what a limited caller may ask of the leader, and checks the subject of each request. The
+ * checks of the writes are not enough for that, because a request may answer without a write.
+ */
+import type { Service } from "../../../../shared/domain/objects.ts";
+import { SECRET_ROLES } from "../../../../shared/features/volume-backups/backup-secrets.ts";
+import {
+  conform,
+  list,
+  object,
+  parseJson,
+  refuse,
+  type Shape,
+  show,
+  string,
+} from "../../../../shared/util/document.ts";
+import type { ClientWrite } from "../../../api/feature.ts";
+import { lookUp } from "../../../api/lookup.ts";
+import { FILE_KINDS } from "../../../control/file-versions.ts";
+import { ownerOfVolume } from "../../../store/owners.ts";
+import type { IdOf } from "../../../store/types.ts";
+import { MEMBER_KINDS } from "../../stacks/members.ts";
+import { parseDeploy } from "../../stacks/parse-deploy.ts";
+import { homeNamed, SECRETS, secretsOf } from "../../volume-backups/request.ts";
+import { requireWritable } from "../needs/entry.ts";
+import { ofBackupSecret } from "../needs/labels.ts";
+import { deny, lackedFor, owns, refuseLacking, sceneOf, ungranted } from "../needs/lacking.ts";
+import { requireRole } from "../rights.ts";
+import { type Guard, requireStack } from "./guard.ts";
+
+type Check = (guard: Guard, asked: ClientWrite) => unknown;
+
+export function argumentsOf<Of>({ argumentsJson }: ClientWrite, shape: Shape<Of>): Of {
+  return conform(argumentsJson?.length ? parseJson(argumentsJson) : {}, shape, "");
+}
+
+/** Another stack's service gets the same answer as one that does not exist. */
+function ownService({ tx, rights }: Guard, typed: string): Service {
+  const service = lookUp(tx, "service", typed);
+  if (owns(rights, service.owner)) return service;
+  return refuse("", `service ${typed} not found`, "NOT_FOUND");
+}
+
+function ownVolume({ tx, rights }: Guard, typed = ""): string {
+  const name = homeNamed(tx, typed);
+  if (owns(rights, ownerOfVolume(tx, name))) return name;
+  return deny(`the volume ${show(typed)} is in no stack of ${rights.name}`);
+}
+
+const ofStack: Check = ({ rights }, { subject }) => requireStack(rights, subject);
+const ofService: Check = (guard, { subject }) => ownService(guard, subject);
+const ofVolume: Check = (guard, { subject }) => ownVolume(guard, subject);
+
+const NAMED = object({ Name: string });
+const ofNamedVolume: Check = (guard, asked) => ownVolume(guard, argumentsOf(asked, NAMED).Name);
+
+const SERVICES = object({ Services: list(string), Again: list(string) });
+const ofServices: Check = (guard, asked) => {
+  const { Services = [], Again = [] } = argumentsOf(asked, SERVICES);
+  for (const name of [...Services, ...Again]) ownService(guard, name);
+};
+
+/** A request may name some secrets itself, and get the others from the volume's service. */
+function checkBackupSecrets(guard: Guard, asked: ClientWrite, volume: string): void {
+  const { tx, rights } = guard;
+  const { Secrets: given = {} } = argumentsOf(asked, object({ Secrets: SECRETS }));
+  if (!SECRET_ROLES.some((role) => given[role])) return;
+  const secrets = secretsOf(tx, volume, given);
+  const scene = sceneOf(tx, rights, {}, undefined);
+  const needs = SECRET_ROLES.flatMap((role) => {
+    const name = secrets[role];
+    if (name === undefined) return [];
+    return ofBackupSecret(scene, role, tx.by("secret", "name", name)[0], name).map((finding) => ({
+      field: `Secrets.${role}`,
+      value: show(name),
+      ...finding,
+    }));
+  });
+  refuseLacking(rights, ungranted(rights, needs));
+}
+
+const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
+  "deploy-stack": ofStack,
+  "roll-back-stack": ofStack,
+  "check-stack-rollback": ofStack,
+  "record-upload": ofStack,
+  "remove-upload": ofStack,
+  "stop-services": ofServices,
+  "start-services": ofServices,
+  "restart-services": ofServices,
+  "run-service": (guard, { subject }) => {
+    const { spec, owner } = ownService(guard, subject);
+    const lacking = lackedFor(guard.tx, guard.rights, spec, owner);
+    refuseLacking(guard.rights, lacking, `a run of ${spec.Name} is refused, because it has `);
+  },
+  "run-from-file": (guard, asked) => {
+    ofStack(guard, asked);
+    // The answer says whether a stored file has the request's data.
+    const { documents } = parseDeploy(argumentsOf(asked, object({})));
+    for (const kind of FILE_KINDS) {
+      for (const { Name = "" } of documents[kind]) {
+        const isOwn = guard.tx.by(kind, "name", Name).every((one) => owns(guard.rights, one.owner));
+        if (!isOwn) deny(`the ${kind} ${show(Name)} is in no stack of ${guard.rights.name}`);
+      }
+    }
+  },
+  "start-run": ofService,
+  "hold-run": ofService,
+  "back-up-volume": ofNamedVolume,
+  "accept-backup-change": ofNamedVolume,
+  "list-snapshots": (guard, asked) =>
+    checkBackupSecrets(guard, asked, ownVolume(guard, argumentsOf(asked, NAMED).Name)),
+  "restore-volumes": (guard, asked) => {
+    const { Volumes = [] } = argumentsOf(asked, object({ Volumes: list(NAMED) }));
+    const names = Volumes.map(({ Name }) => ownVolume(guard, Name));
+    for (const name of names) checkBackupSecrets(guard, asked, name);
+    requireWritable(guard.tx, guard.rights, names);
+  },
+  "use-copies": (guard, asked) => {
+    const { Names = [] } = argumentsOf(asked, object({ Names: list(string) }));
+    const names = Names.map((name) => ownVolume(guard, name));
+    requireWritable(guard.tx, guard.rights, names);
+  },
+  "move-volume": ofNamedVolume,
+  "cancel-volume-move": (guard, { subject }) => {
+    const { volumes = [{ name: subject }] } = guard.tx.get("volumeMove", subject) ?? {};
+    for (const { name } of volumes) ownVolume(guard, name);
+  },
+  "discard-old-copies": ofVolume,
+  "discard-copies": ofVolume,
+  "remove-volume": ofVolume,
+};
+
+const SERVICE_ACTIONS: readonly string[] = [
+  ...["restart", "rollback", "promote-update", "pause-update", "resume-update", "abort-update"],
+  ...["run", "pause-schedule", "resume-schedule", "rebalance", "pin", "unpin", "keep-volumes"],
+];
+
+function ofObject({ tx, rights }: Guard, { name, subject }: ClientWrite): void {
+  const kind = MEMBER_KINDS.find((one) => one === name);
+  const stored = kind && tx.get(kind, subject as IdOf<typeof kind>);
+  if (stored && !owns(rights, stored.owner)) {
+    deny(`the ${name} ${subject} is in no stack of ${rights.name}`);
+  }
+}
+
+function checkOf({ call, name }: ClientWrite): Check | undefined {
+  if (call === "service-action") return SERVICE_ACTIONS.includes(name) ? ofService : undefined;
+  if (call !== "cluster-action")
+    return MEMBER_KINDS.some((one) => one === name) ? ofObject : undefined;
+  return Object.hasOwn(CLUSTER_ACTIONS, name) ? CLUSTER_ACTIONS[name] : undefined;
+}
+
+/** What no list has takes an admin. */
+export function checkRequest(guard: Guard, asked: ClientWrite): void {
+  const check = checkOf(asked);
+  const what = asked.call.endsWith("action") ? asked.name : `${asked.call} ${asked.name}`;
+  requireRole(guard.rights, check === undefined ? "admin" : "deploy", what);
+  check?.(guard, asked);
+}

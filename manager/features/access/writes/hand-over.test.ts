@@ -1,0 +1,154 @@
+import { describe, expect, test } from "vitest";
+import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+import { silentLogger } from "../../../../shared/util/logger.ts";
+import { specRevisionId } from "../../../../shared/util/ids.ts";
+import { SpecSource } from "../../../dispatcher/spec-source.ts";
+import { NODE_ID } from "../../../gateway/testing/gateway.ts";
+import { ownerOfVolume } from "../../../store/owners.ts";
+import { homeAt } from "../../../volumes/home.ts";
+import { abandonedStacks, releaseStack } from "./owned-stacks.ts";
+import { app, bind, denied, file, ok, teamsForTest, volume } from "./testing.ts";
+
+const mounting = (name, ...Mounts) => app(name, { Mounts });
+const handOver = (client, stack, Volumes) =>
+  client.post(`/skep/v1/stacks/${stack}/hand-over`, { Volumes });
+
+test("a login gets an existing stack only by the hand-over, which says what it needs", async () => {
+  const { admin, login, named, store } = await teamsForTest();
+  const shared = volume("common", { Target: "/common" });
+  const agent = app("agent", { Mounts: [bind("/srv"), shared] }, {}, "billing");
+  await ok(admin.create(agent));
+  await ok(admin.create(app("other", { Mounts: [shared] }, {}, "misc")));
+  await ok(admin.change("secret", file("key", "second", "billing")));
+  const bob = await login("bob", "deploy", ["billing"]);
+  expect(bob.warnings).toEqual([expect.stringContaining("skep access hand-over billing")]);
+  const db = app("db", { Image: "app:2", Mounts: [volume("billing_data")] }, {}, "billing");
+  const deploy = () => bob.deploy({ Services: [db] }, {}, "billing");
+  expect(await denied(deploy())).toContain("skep access hand-over billing");
+  await denied(handOver(bob, "billing"));
+
+  const { specVersion } = named("service", "billing_db");
+  const report = await ok(handOver(admin, "billing"));
+  expect(report.Given.map(({ Name }) => Name).sort()).toEqual(
+    ["agent", "conf", "data", "db", "key", "net"].map((name) => `billing_${name}`),
+  );
+  expect(report.Logins).toEqual([{ Name: "bob", Lacks: ["path=/srv", "volume=common"] }]);
+  expect(named("service", "billing_db").specVersion).toBe(specVersion);
+  const owners = store.view((tx) => [...tx.all("secret")].map(({ owner }) => owner));
+  expect(owners).toEqual(Array(2).fill(named("service", "billing_db").owner));
+  await ok(deploy());
+  expect((await ok(handOver(admin, "billing"))).Given).toEqual([]);
+  expect((await handOver(admin, "typo")).status).toBe(404);
+});
+
+test("an owner lasts through an admin's deploys, new data and rollbacks, and follows no label", async () => {
+  const { admin, jane, named, secret } = await teamsForTest();
+  const stack = (data) => ({
+    Services: [app("web", secret("shop_key"))],
+    Secrets: [file("key", data)],
+  });
+  await ok(admin.deploy(stack("1")));
+  await ok(admin.deploy(stack("2")));
+  await ok(admin.deploy({}, { Prune: true }));
+  await ok(admin.post("/skep/v1/stacks/shop/rollback", { To: 1 }));
+  const run = await ok(admin.post("/skep/v1/runs?service=shop_web", { End: "day" }));
+  const objects = [
+    named("service", "shop_web"),
+    named("secret", "shop_key"),
+    named("service", run.Name),
+  ];
+  expect(objects.map(({ owner }) => owner)).toEqual(Array(3).fill("owner1"));
+
+  await ok(admin.update(app("db", {}, { Labels: { [STACK_LABEL]: "shop" } }, "billing")));
+  await ok(jane.deploy({}, { Prune: true }));
+  expect(named("service", "billing_db")).not.toHaveProperty("owner");
+  expect(named("service", "shop_web")).toBeUndefined();
+});
+
+describe("a volume", () => {
+  test("is claimed with all slots of its template, unless the cluster knows one", async () => {
+    const { jane, store } = await teamsForTest();
+    await store.update((tx) =>
+      tx.create(
+        "volumeHome",
+        homeAt("shop_old_7", NODE_ID, () => {}),
+      ),
+    );
+    await denied(jane.create(mounting("web", volume("shop_old_{{.Task.Slot}}"))));
+    await denied(jane.create(mounting("web", volume("shop_data.old.abc-0"))));
+    const chosen = volume('{{index .Service.Labels "x"}}');
+    expect(await denied(jane.create(mounting("web", chosen)))).toContain("no admin");
+    await ok(jane.create(mounting("web", volume("{{.Service.Name}}_{{ .Task.Slot }}"))));
+    const owners = ["shop_web_12", "shop_web_x"].map((name) =>
+      store.view((tx) => ownerOfVolume(tx, name)),
+    );
+    expect(owners).toEqual(["owner1", undefined]);
+  });
+
+  test("that had options needs their grant, also in a plain mount", async () => {
+    const { admin, jane } = await teamsForTest();
+    const VolumeOptions = { DriverConfig: { Options: { o: "bind", type: "none", device: "/" } } };
+    await ok(admin.create(mounting("tool", volume("shop_root", { VolumeOptions }))));
+    await ok(jane.send("DELETE", "/services/shop_tool"));
+    const message = await denied(jane.create(mounting("web", volume("shop_root"))));
+    expect(message).toContain("--allow volume-options");
+  });
+
+  test("that only an engine has waits for an admin's word", async () => {
+    const { admin, jane, named, store } = await teamsForTest();
+    const Services = [mounting("web", volume("shop_data"))];
+    const found = { FoundVolumes: { NodeID: NODE_ID, Names: ["shop_data"] } };
+    expect(await denied(jane.deploy({ Services }, found))).toContain(
+      "hand-over shop --volume shop_data",
+    );
+    await ok(jane.deploy({ Services }));
+    const source = new SpecSource(silentLogger);
+    const revision = specRevisionId(named("service", "shop_web").id, 1);
+    const guarded = () => store.view((tx) => source.get(tx, revision).wire.newVolumeMounts);
+    expect(guarded()).toEqual([0]);
+    await ok(handOver(admin, "shop", ["shop_data"]));
+    expect(guarded()).toBeUndefined();
+    await ok(jane.deploy({ Services }, found));
+  });
+
+  test("that was anonymous stays with a service that the caller may not change", async () => {
+    const { admin, jane, named, store } = await teamsForTest();
+    await ok(admin.create(mounting("web", bind("/srv"))));
+    const { id: serviceId } = named("service", "shop_web");
+    const status = { state: "running", timestampMs: 0, message: "" };
+    const lists = { networks: [], endpointPorts: [], assignedGeneric: [] };
+    const place = { serviceId, serviceName: "shop_web", slot: 1, nodeId: NODE_ID, specVersion: 1 };
+    const task = { id: "t", meta: {}, ...place, desiredState: "running", status, ...lists };
+    await store.update((tx) => tx.create("task", task));
+    const name = "a".repeat(64);
+    const Volumes = { "/var/lib/db": name };
+    await ok(jane.post("/skep/v1/services/shop_web/keep-volumes", { TaskID: "t", Volumes }));
+    expect(store.view((tx) => ownerOfVolume(tx, name))).toBe("owner1");
+  });
+
+  test("of a team gets a warning in another stack's service", async () => {
+    const { admin, jane } = await teamsForTest();
+    await ok(jane.create(mounting("web", volume("shop_x_data"))));
+    const { Warnings } = await ok(
+      admin.create(app("db", { Mounts: [volume("shop_x_data")] }, {}, "shop_x")),
+    );
+    expect(Warnings).toContainEqual(expect.stringContaining("logins of the stack shop"));
+  });
+
+  test("goes to a later stack of the same name only by the hand-over", async () => {
+    const { admin, jane, login, store } = await teamsForTest();
+    const spec = mounting("web", volume("shop_data"));
+    await ok(jane.create(spec));
+    await store.update((tx) => tx.remove("access", "jane"));
+    expect(store.view(abandonedStacks)).toEqual([]);
+    await ok(admin.send("DELETE", "/services/shop_web"));
+    const [stack] = store.view(abandonedStacks);
+    await store.update((tx) => releaseStack(tx, stack));
+    const bob = await login("bob", "deploy", ["shop"]);
+    await denied(bob.create(spec));
+    expect((await ok(handOver(admin, "shop"))).Given).toEqual([
+      { Kind: "volume", Name: "shop_data" },
+    ]);
+    await ok(bob.create(spec));
+  });
+});

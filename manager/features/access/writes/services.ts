@@ -1,0 +1,156 @@
+/** Judges the service that a limited caller's write is about to store. */
+import { isHostImage } from "../../../../shared/domain/host-image.ts";
+import { isLasting } from "../../../../shared/domain/image-volumes.ts";
+import type { Service } from "../../../../shared/domain/objects.ts";
+import { isSameSpec } from "../../../../shared/domain/same-spec.ts";
+import { HOOK_LABEL_NAMES, STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { asUpdateOf, imageOf, withReplicasOf } from "../../../../shared/domain/spec-parts.ts";
+import { mountsOf, withMounts } from "../../../../shared/features/migration/kept-mounts.ts";
+import { runOf, stackOrRunsStack } from "../../../../shared/features/run/label.ts";
+import { show } from "../../../../shared/util/document.ts";
+import { recordOfVolume } from "../../../store/volume-patterns.ts";
+import type { ReadTx } from "../../../store/types.ts";
+import { withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
+import {
+  isPower,
+  requireWritable,
+  sharedVolume,
+  specsInEffect,
+  writtenVolumes,
+} from "../needs/entry.ts";
+import { deny, lackedFor, owns, refuseLacking, sceneOf } from "../needs/lacking.ts";
+import { isClaimable, volumesOf } from "../needs/volumes.ts";
+import { checkRelabelling, type Guard, ownerOfNew } from "./guard.ts";
+
+/** Returns the service that a one-off run is a copy of, if the cluster has that. */
+export function originOf(tx: ReadTx, spec: ServiceSpec): Service | undefined {
+  const run = runOf(spec);
+  return run && tx.by("service", "name", run.Service)[0];
+}
+
+/**
+ * Throws PERMISSION_DENIED, or returns the service's owner.
+ * @param original the service before the client's write
+ */
+export function judgeService(
+  guard: Guard,
+  spec: ServiceSpec,
+  original: Service | undefined,
+): string | undefined {
+  const { tx, rights } = guard;
+  const known = original ?? originOf(tx, spec);
+  const name = runOf(spec)?.Service ?? spec.Name ?? "";
+  if (known && !owns(rights, known.owner)) deny(`${show(name)} is in no stack of ${rights.name}`);
+  const owner = known?.owner ?? ownerOfNew(guard, name, stackOrRunsStack(spec));
+  if (original?.spec === spec) return owner;
+  const asked = original ? withoutKeptVolumes(guard, original, spec) : spec;
+  if (original && isOnlyScaled(original.spec, asked)) return owner;
+  if (original) checkRelabelling(guard, original, spec);
+  refuseLacking(rights, lackedFor(tx, rights, spec, owner));
+  requireWritable(tx, rights, writtenVolumes(spec), original?.id);
+  if (original) checkDrop(guard, original, asked);
+  checkImage(guard, imageOf(spec), owner);
+  return owner;
+}
+
+/** A restart counts too, and so does a deploy of the same file. */
+function isOnlyScaled(before: ServiceSpec, after: ServiceSpec): boolean {
+  return isSameSpec(before, withReplicasOf(before, asUpdateOf(before, after)));
+}
+
+/** A new volume in place of an anonymous one holds only what the image has put there. */
+function withoutKeptVolumes(guard: Guard, original: Service, spec: ServiceSpec): ServiceSpec {
+  const { tx, rights, claimed } = guard;
+  const scene = sceneOf(tx, rights, spec, original.owner);
+  const plain = { Type: "volume", VolumeOptions: { Labels: {} } } as const;
+  const kept = volumesOf(spec).filter((volume) => {
+    const { name, mount } = volume;
+    const { Source, Target = "", VolumeOptions } = mount;
+    const { Labels = {} } = VolumeOptions ?? {};
+    const isPlain =
+      isLasting(mount) &&
+      /^[\w/.-]+$/.test(Target) &&
+      Object.keys(Labels).length === (Labels[STACK_LABEL] === scene.stack ? 2 : 1) &&
+      isSameSpec(
+        withMounts({}, [{ ...plain, Source: Source ?? "", Target, VolumeOptions: { Labels } }]),
+        withMounts({}, [mount]),
+      );
+    if (!isPlain) return false;
+    return claimed.has(name) || (!recordOfVolume(tx, name) && isClaimable(scene, volume));
+  });
+  if (kept.length === 0) return spec;
+  const others = mountsOf(spec).filter((mount) => !kept.some((one) => one.mount === mount));
+  return withMounts(spec, others);
+}
+
+/**
+ * An update may drop what the caller has no grant for. The old tasks run on for a while, and a
+ * failed update brings them back. So new code must not share a volume with them.
+ */
+function checkDrop({ tx, rights }: Guard, original: Service, spec: ServiceSpec): void {
+  const volumes = volumesOf(spec).map(({ name }) => name);
+  if (volumes.length === 0) return;
+  for (const earlier of specsInEffect(tx, original)) {
+    const name = sharedVolume(withPresentVolumes(earlier, spec), volumes);
+    if (name === undefined || runsSameCode(earlier, spec)) continue;
+    refuseLacking(
+      rights,
+      lackedFor(tx, rights, earlier, original.owner).filter(isPower),
+      `the new tasks would share the volume ${name} with the old ones. Change nothing else until an update has dropped `,
+    );
+  }
+}
+
+function runsSameCode(before: ServiceSpec, after: ServiceSpec): boolean {
+  const codeOf = ({ Labels = {}, TaskTemplate }: ServiceSpec): ServiceSpec => {
+    const { Mounts, Secrets, Configs, FromLabels, ...container } =
+      TaskTemplate?.ContainerSpec ?? {};
+    const { CapabilityAdd, Privileges, Sysctls, Ulimits, OomScoreAdj, ...code } = container;
+    const hooks = Object.values(HOOK_LABEL_NAMES).map((name) => [name, Labels[name] ?? ""]);
+    return { Labels: Object.fromEntries(hooks), TaskTemplate: { ContainerSpec: code } };
+  };
+  const filesOf = (spec: ServiceSpec): readonly string[] => {
+    const { Secrets = [], Configs = [] } = spec.TaskTemplate?.ContainerSpec ?? {};
+    return [
+      ...mountsOf(spec).map(({ Source, Target, ReadOnly = false, VolumeOptions }) =>
+        [Source, Target, ReadOnly, VolumeOptions?.Subpath].join(),
+      ),
+      ...Secrets.map(({ SecretID, File }) => [SecretID, File?.Name].join()),
+      ...Configs.map(({ ConfigID, File }) => [ConfigID, File?.Name].join()),
+    ];
+  };
+  const had = filesOf(before);
+  return (
+    isSameSpec(codeOf(before), codeOf(after)) && filesOf(after).every((one) => had.includes(one))
+  );
+}
+
+/** A node would run whatever image it has under that name, also one of another stack. */
+function checkImage({ tx, rights, mayRun }: Guard, image: string, owner: string): void {
+  if (isHostImage(image) || mayRun(image)) return;
+  const services = [...tx.all("service")].filter((service) => service.owner === owner);
+  const versions = tx.by("stackVersion", "stack", rights.owners.get(owner) ?? "");
+  const known = [
+    ...services.flatMap(({ spec, previousSpec = {} }) => [{ spec }, { spec: previousSpec }]),
+    ...services.flatMap(({ id }) => tx.by("specRevision", "service", id)),
+    ...versions.flatMap((version) => version.services),
+  ];
+  if (known.some(({ spec }) => imageOf(spec) === image)) return;
+  deny(
+    `TaskTemplate.ContainerSpec.Image: ${show(image)}: expected an image that ${rights.name} can pull from its registry, or has uploaded with skep up`,
+  );
+}
+
+/** A stored login may be an admin's. Nodes must not send it anywhere else than it was meant for. */
+export function withoutStoredLogin(service: Service, stored: Service | undefined): Service {
+  const { registryAuth, ...rest } = service;
+  if (registryAuth === undefined || stored === undefined) return service;
+  const repositoryOf = (spec: ServiceSpec = {}): string =>
+    imageOf(spec).replace(/(:[^/@]*)?(@.*)?$/, "");
+  const meantFor = [
+    ...(registryAuth === stored.registryAuth ? [stored.spec] : []),
+    ...(registryAuth === stored.previousRegistryAuth ? [stored.previousSpec] : []),
+  ].map(repositoryOf);
+  return meantFor.length === 0 || meantFor.includes(repositoryOf(service.spec)) ? service : rest;
+}

@@ -1,0 +1,78 @@
+/** Gives new objects and volumes their owner, also when an admin writes them. */
+import { isEngineName } from "../../../../shared/domain/image-volumes.ts";
+import type { Config, Secret, Service } from "../../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { stackOrRunsStack } from "../../../../shared/features/run/label.ts";
+import { refuse } from "../../../../shared/util/document.ts";
+import { newMeta } from "../../../store/new-meta.ts";
+import { recordOfVolume } from "../../../store/volume-patterns.ts";
+import type { ReadTx, WriteTx } from "../../../store/types.ts";
+import { stackOf } from "../../stacks/members.ts";
+import { hasOptions, isClaimable, volumesOf } from "../needs/volumes.ts";
+
+export function withOwner<Of extends { readonly owner?: string }>(
+  object: Of,
+  owner: string | undefined,
+): Of {
+  return owner === undefined || owner === object.owner ? object : { ...object, owner };
+}
+
+/** Returns the owner of what an admin creates with this spec's label. */
+export function ownerByLabel(tx: ReadTx, spec: ServiceSpec): string | undefined {
+  return tx.get("ownedStack", stackOrRunsStack(spec) ?? "")?.owner;
+}
+
+export function stackOfOwner(tx: ReadTx, owner: string | undefined): string | undefined {
+  return [...tx.all("ownedStack")].find((stack) => stack.owner === owner)?.id;
+}
+
+/**
+ * Records the service's volumes that are nobody's yet, and returns their names.
+ * @param isNew true unless an admin has named them, and so vouches for what nodes have already
+ */
+export function claimVolumes(
+  tx: WriteTx,
+  { spec, owner }: Service,
+  isNew: boolean,
+): readonly string[] {
+  const volumes = volumesOf(spec);
+  if (volumes.length === 0) return [];
+  const stack = stackOfOwner(tx, owner) ?? "";
+  const scene = { tx, spec, stack, isOwn: (other: string | undefined) => other === owner };
+  return volumes.flatMap((volume) => {
+    const { name: id, mount } = volume;
+    const record = recordOfVolume(tx, id);
+    const options = hasOptions(mount) && { hasOptions: true };
+    if (record && options && !record.hasOptions)
+      tx.update("ownedVolume", { ...record, ...options });
+    if (record || owner === undefined || !isClaimable(scene, volume)) return [];
+    const isChecked = isNew && !isEngineName(id) && { isNew };
+    tx.create("ownedVolume", { id, meta: newMeta(), owner, ...isChecked, ...options });
+    return id;
+  });
+}
+
+/** A team may have taken a name first. Another stack's deploy must not give it that stack's data. */
+export function checkNewVersion(tx: ReadTx, file: Secret | Config): void {
+  const [stack, label] = [stackOfOwner(tx, file.owner), stackOf(file)];
+  if (stack === undefined || label === undefined || label === stack) return;
+  const message = `${file.spec.Name} belongs to the stack ${stack}, whose logins could read the new data`;
+  refuse("", `${message}: remove it or choose another name`, "ALREADY_EXISTS");
+}
+
+/** Tells an admin that a team can read and write a volume which another stack's service gets. */
+export function sharingWarnings(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  stored: Service | undefined,
+): readonly string[] {
+  const owner = stored === undefined ? ownerByLabel(tx, spec) : stored.owner;
+  const had = volumesOf(stored?.spec ?? {}).map(({ name }) => name);
+  return volumesOf(spec).flatMap(({ name }) => {
+    const its = had.includes(name) ? undefined : recordOfVolume(tx, name)?.owner;
+    const stack = its === undefined || its === owner ? undefined : stackOfOwner(tx, its);
+    return stack
+      ? `${spec.Name}: the volume ${name} belongs to the logins of the stack ${stack}`
+      : [];
+  });
+}

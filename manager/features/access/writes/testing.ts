@@ -1,0 +1,117 @@
+/** A gateway with the team `shop` beside an admin's stack `billing`, for the tests of writes. */
+import { onTestFinished } from "vitest";
+import { CALLER_HEADER, formatApiCaller } from "../../../../shared/domain/api-caller.ts";
+import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+import { parseGrant } from "../../../../shared/features/access/grants.ts";
+import { gatewayForTest } from "../../../gateway/testing/gateway.ts";
+import { listen } from "../../../gateway/testing/http-client.ts";
+import { newMeta } from "../../../store/new-meta.ts";
+import { claimStacks } from "./owned-stacks.ts";
+
+export const IMAGES = ["app:1", "app:2"];
+
+export const inStack = (stack, name, rest = {}) => ({
+  Name: `${stack}_${name}`,
+  ...rest,
+  Labels: { [STACK_LABEL]: stack, ...rest.Labels },
+});
+
+export const app = (name, container = {}, rest = {}, stack = "shop") => ({
+  ...inStack(stack, name, rest),
+  TaskTemplate: { ...rest.TaskTemplate, ContainerSpec: { Image: "app:1", ...container } },
+});
+
+export const file = (name, text, stack = "shop") =>
+  inStack(stack, name, { Data: Buffer.from(text).toString("base64") });
+
+export const bind = (Source, rest = {}) => ({ Type: "bind", Source, Target: "/host", ...rest });
+export const volume = (Source, rest = {}) => ({ Type: "volume", Source, Target: "/data", ...rest });
+
+export async function teamsForTest(grants = []) {
+  const gateway = await gatewayForTest();
+  const { store } = gateway;
+  const { ask, close } = await listen(gateway.listener);
+  onTestFinished(close);
+  const named = (kind, name) => store.view((tx) => tx.by(kind, "name", name)[0]);
+
+  function client(name, accessId) {
+    const caller = formatApiCaller({ name, from: "test", accessId, images: IMAGES });
+    const send = async (method, path, body, headers = {}) => {
+      const answer = await ask(method, path, body, { [CALLER_HEADER]: caller, ...headers });
+      const json = answer.text === "" ? undefined : answer.json;
+      return { status: answer.status, json, message: json?.message };
+    };
+    const post = (path, body, headers) => send("POST", path, body, headers);
+    const change = (kind, spec, query = "", headers = {}) => {
+      const { id, meta } = named(kind, spec.Name);
+      return post(`/${kind}s/${id}/update?version=${meta.versionIndex}${query}`, spec, headers);
+    };
+    return {
+      send,
+      post,
+      change,
+      create: (spec, headers) => post("/services/create", spec, headers),
+      update: (spec, query) => change("service", spec, query),
+      deploy: (Spec, rest = {}, stack = "shop") =>
+        post(`/skep/v1/stacks/${stack}/deploy`, { Spec: { Services: [], ...Spec }, ...rest }),
+    };
+  }
+
+  let ids = 0;
+  async function login(name, role, stacks, granted = []) {
+    const warnings = await store.update((tx) => {
+      const rights = { name, role, stacks, grants: granted.map(parseGrant), expiresMs: 4e12 };
+      const before = tx.get("access", name);
+      if (before) tx.update("access", { ...before, ...rights });
+      else tx.create("access", { id: name, meta: newMeta(), ...rights });
+      return claimStacks(tx, stacks, () => `owner${++ids}`);
+    });
+    return { ...client(name, name), warnings };
+  }
+
+  const admin = client("root");
+  await admin.post("/networks/create", { Name: "ingress", Driver: "overlay", Ingress: true });
+  await ok(
+    admin.deploy(
+      {
+        Networks: [inStack("billing", "net")],
+        Secrets: [file("key", "billing's key", "billing")],
+        Configs: [file("conf", "billing's config", "billing")],
+        Services: [app("db", { Mounts: [volume("billing_data")] }, {}, "billing")],
+      },
+      {},
+      "billing",
+    ),
+  );
+  return {
+    ...gateway,
+    admin,
+    jane: await login("jane", "deploy", ["shop"], grants),
+    login,
+    named,
+    secret: (SecretName) => ({
+      Secrets: [{ SecretName, SecretID: named("secret", SecretName)?.id, File: { Name: "key" } }],
+    }),
+    /** Does what the orchestrator does when all tasks have the newest spec. */
+    finishUpdate: (name) =>
+      store.update((tx) => {
+        const [service] = tx.by("service", "name", name);
+        const updateStatus = { state: "completed", startedMs: 0, message: "" };
+        const history = [...(service.history ?? []), service.specVersion];
+        tx.update("service", { ...service, updateStatus, history });
+      }),
+  };
+}
+
+export async function ok(call) {
+  const { status, json, message } = await call;
+  if (status >= 300) throw new Error(`${status}: ${message}`);
+  return json;
+}
+
+/** Returns the message of a request that must end with 403. */
+export async function denied(call) {
+  const { status, message } = await call;
+  if (status !== 403) throw new Error(`expected 403, got ${status}: ${message}`);
+  return message;
+}

@@ -1,0 +1,51 @@
+/** Finds a team's volume. A name with a template stands for many volumes, and has one record. */
+import type { OwnedVolume } from "../../shared/domain/objects.ts";
+import type { ReadTx } from "./types.ts";
+
+const FIRST_SLOT = /^\{\{if eq \.Task\.Slot "1"\}\}([^{}]*)\{\{end\}\}$/;
+const ACTION = /\{\{\s*(?:"([\w.-]*)"|\.(\w+\.\w+))\s*\}\}/g;
+const SLOT_OR_ID = String.raw`(?:\d+|[a-z0-9]{25})`;
+
+/**
+ * Returns all that a mount's template can become, with `#` for each slot or id. Returns undefined
+ * for any other template, whose results nobody can list.
+ */
+export function patternOf(template: string, service = ""): string | undefined {
+  const fields: Readonly<Record<string, string>> = {
+    "Service.Name": service,
+    "Service.ID": "#",
+    "Node.ID": "#",
+    "Task.ID": "#",
+    "Task.Slot": "#",
+    "Task.Name": `${service}.#.#`,
+  };
+  const pattern = (FIRST_SLOT.exec(template)?.[1] ?? template).replace(
+    ACTION,
+    (action, quoted?: string, field = "") => quoted ?? fields[field] ?? action,
+  );
+  return pattern.includes("{") ? undefined : pattern;
+}
+
+function matches(pattern: string, name: string): boolean {
+  const [first = "", ...others] = pattern.split("#");
+  if (others.length === 0 || !name.startsWith(first)) return false;
+  const parts = [first, ...others].map((part) => part.replace(/[^\w-]/g, "\\$&"));
+  return new RegExp(`^${parts.join(SLOT_OR_ID)}$`).test(name.replaceAll("#", "1"));
+}
+
+/** True if two names or patterns may mean the same volume. */
+export function mayBeSame(a: string, b: string): boolean {
+  const outline = (pattern: string): string => pattern.replace(/[\d#]+/g, "#");
+  if (a.includes("#") && b.includes("#") && outline(a) === outline(b)) return true;
+  return a === b || matches(a, b) || matches(b, a);
+}
+
+/** Returns the record of a volume's name, or of a pattern. */
+export function recordOfVolume(
+  tx: Pick<ReadTx, "get" | "by">,
+  name: string,
+): OwnedVolume | undefined {
+  const exact = tx.get("ownedVolume", name);
+  if (exact !== undefined || name.includes("#")) return exact;
+  return tx.by("ownedVolume", "form", "pattern").find(({ id }) => matches(id, name));
+}
