@@ -20,7 +20,11 @@ const line = (id: string, ms: number) => ({
 const GOOD = [START, taskOf("a"), line("a", 1), line("a", 3), END];
 
 /** A node without an answer is down. The cluster lists the task "mine" on n1. */
-async function search(query: string, answers: Record<string, object[] | undefined>) {
+async function search(
+  query: string,
+  answers: Record<string, object[] | undefined>,
+  serviceIds?: string[],
+) {
   const { store } = storeForTest();
   await store.update((tx) => {
     for (const [id, answer] of Object.entries(answers)) {
@@ -39,7 +43,12 @@ async function search(query: string, answers: Record<string, object[] | undefine
   const end = new AbortController();
   onTestFinished(() => end.abort());
   const request = { query: new URLSearchParams(query), signal: end.signal, now: 0 };
-  const { chunks } = await searchLogs(request, { store, reachNode, passesBarrier: true });
+  const { chunks } = await searchLogs(request, {
+    store,
+    reachNode,
+    passesBarrier: true,
+    searchedServices: () => serviceIds,
+  });
   let text = "";
   for await (const chunk of chunks) text += Buffer.from(chunk);
   const entries = text
@@ -66,6 +75,16 @@ test.each([
     "a 1",
     "a 3",
     expect.stringMatching(`^node host-n2: .*${reason}`),
+  ]);
+});
+
+test("passes on nothing of a node that answers a limited search with other services", async () => {
+  const foreign = { ...taskOf("b"), serviceId: "s2" };
+  const n2 = [START, { kind: "dropped", text: "lines of blog" }, foreign, line("b", 2), END];
+  expect(await search("name=shop", { n1: GOOD, n2 }, ["s1"])).toEqual([
+    "a 1",
+    "a 3",
+    "node host-n2: it did not keep to the login's stacks, so its lines are missing",
   ]);
 });
 

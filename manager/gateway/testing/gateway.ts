@@ -18,6 +18,7 @@ import { NO_DETAILS } from "../../raft/node/loop-counters.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { RaftStore } from "../../store/store.ts";
 import { storeForTest } from "../../store/testing.ts";
+import { NO_VIEWS, type ViewReader } from "../../topics/duty-views.ts";
 import { createGateway } from "../gateway-server.ts";
 
 export const NODE_ID: NodeId = "node0000000000000000000m1" as NodeId;
@@ -106,6 +107,7 @@ const nowhere: LeaderControl = { call: () => Promise.reject(new Error("no leader
 
 export async function gatewayForTest(
   features: readonly ManagerFeature[] = FEATURES,
+  views: ViewReader = NO_VIEWS,
 ): Promise<GatewayForTest> {
   let time = START_MS;
   const now = (): number => time++;
@@ -119,6 +121,7 @@ export async function gatewayForTest(
     features,
     store,
     consensus,
+    views,
     leader: nowhere,
     rng: seededRng(1),
     hostNetworks: () => [],
