@@ -2,6 +2,7 @@
 
 import type { Duplex } from "node:stream";
 import type { ApiCaller } from "../../shared/domain/api-caller.ts";
+import type { Task } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
@@ -104,6 +105,8 @@ export interface GatewayPorts extends MemoryOption {
   readonly reachNode?: (nodeId: NodeId, signal: AbortSignal) => Promise<Duplex>;
   /** Returns the ids of the only services whose logs the caller may search. Undefined means all. */
   readonly searchedServices?: () => readonly string[] | undefined;
+  /** Set for a limited caller. Throws unless it may exec, copy, attach or forward in the task. */
+  readonly requireEntry?: (task: Task) => void;
   /** A plan has no views. */
   readonly views?: ViewReader;
   readonly metrics?: () => Promise<string>;

@@ -16,6 +16,7 @@ import type { Change, ChangeBatch, ReadTx, Store } from "../../../store/types.ts
 import type { UsageHistory } from "../../../telemetry/telemetry-store.ts";
 import type { DutyView, ViewReader } from "../../../topics/duty-views.ts";
 import { PROBLEMS_VIEW, type ProblemKeeper } from "../../problems/source.ts";
+import { requireEntry } from "../needs/entry.ts";
 import { type Rights, sees } from "../rights.ts";
 import { problemListFor, verdictsFor } from "./own-problems.ts";
 import { removedServicesOf } from "./removed-services.ts";
@@ -60,6 +61,8 @@ export function limitedPorts(ports: GatewayPorts, admitted: Admitted): GatewayPo
     // The search keeps to `searchedServices`. No other handler knows how to ask a node for less.
     reachNode: route.path === LOG_SEARCH_PATH ? ports.reachNode : undefined,
     searchedServices: () => (rights().seesAll ? undefined : serviceIds()),
+    // On the whole store, because a service that the caller does not see may share a volume.
+    requireEntry: (task) => ports.store.view((tx) => requireEntry(tx, rightsIn(tx), task)),
     metrics: undefined,
     consistency: undefined,
     details: closed,
