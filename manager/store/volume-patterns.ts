@@ -4,6 +4,8 @@ import type { ReadTx } from "./types.ts";
 
 const FIRST_SLOT = /^\{\{if eq \.Task\.Slot "1"\}\}([^{}]*)\{\{end\}\}$/;
 const ACTION = /\{\{\s*(?:"([\w.-]*)"|\.(\w+\.\w+))\s*\}\}/g;
+/** No engine takes a longer one, and a match could take very long. */
+const MAX_NAME = 255;
 const SLOT_OR_ID = String.raw`(?:\d+|[a-z0-9]{25})`;
 
 /**
@@ -23,12 +25,13 @@ export function patternOf(template: string, service = ""): string | undefined {
     ACTION,
     (action, quoted?: string, field = "") => quoted ?? fields[field] ?? action,
   );
-  return pattern.includes("{") ? undefined : pattern;
+  // Nothing would say where the first of two adjacent numbers ends.
+  return /\{|#\d*#/.test(pattern) ? undefined : pattern;
 }
 
 function matches(pattern: string, name: string): boolean {
   const [first = "", ...others] = pattern.split("#");
-  if (others.length === 0 || !name.startsWith(first)) return false;
+  if (others.length === 0 || name.length > MAX_NAME || !name.startsWith(first)) return false;
   const parts = [first, ...others].map((part) => part.replace(/[^\w-]/g, "\\$&"));
   return new RegExp(`^${parts.join(SLOT_OR_ID)}$`).test(name.replaceAll("#", "1"));
 }

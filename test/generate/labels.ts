@@ -23,10 +23,12 @@ ${rows.join("\n")}
 `;
 }
 
-export function renderLabelsReference(): string {
+export async function renderLabelsReference(): Promise<string> {
+  const { RULES_BY_LABEL } = await import("../../manager/features/access/needs/labels.ts");
+  const { needsText } = await import("./spec-reference.ts");
   const rows = LABELS.map(({ name, examples, about }) => {
     const values = examples.map((example) => `\`${example}\``).join(", ");
-    return `| \`${name}\` | ${values} | ${about} |`;
+    return `| \`${name}\` | ${values} | ${about} | ${needsText(RULES_BY_LABEL.get(name)?.needs)} |`;
   });
   return `# Labels
 
@@ -36,8 +38,8 @@ export function renderLabelsReference(): string {
 
 Services with these labels do more than in Swarm. Give them with \`--label\`, or in a stack file below \`deploy: labels:\`.
 
-| label | values, or examples | effect |
-|---|---|---|
+| label | values, or examples | effect | [a team needs](../guides/teams.md#grants) |
+|---|---|---|---|
 ${rows.join("\n")}
 
 - An **invalid value** of one of these labels is refused, and so is a **near miss** of its name: \`skep.corn\` and \`SKEP_CRON\`

@@ -1,3 +1,4 @@
+import { SERVICE_RULES } from "../../manager/features/access/needs/needs.ts";
 import { SERVICE_SPEC } from "../../shared/domain/spec.ts";
 import type { Fields, Shape } from "../../shared/util/document.ts";
 import { code, table } from "./markdown.ts";
@@ -19,19 +20,24 @@ and Skep keeps fields that it does not know. Durations are nanoseconds, memory i
 - **default** applies when the field is absent; Skep does not write it into the stored spec. A job with a
   [schedule](../guides/jobs.md) restarts a task at most 3 times unless \`MaxAttempts\` is given, and \`TotalCompletions\` defaults to
   \`MaxConcurrent\`.
+- **needs**: some values of the field take [this grant](../guides/teams.md#grants) from a login with the role \`deploy\`.
 - Managers write \`FromLabels\` from [the labels for devices](../guides/devices.md). They ignore it in a request, and leave it out of answers.
 
-${table(["field", "type", "limits", "since API", "default"], rowsOf(SERVICE_SPEC.fields, ""))}
+${table(["field", "type", "limits", "since API", "default", "needs"], rowsOf(SERVICE_SPEC.fields, "", SERVICE_RULES))}
 `;
 }
 
-function rowsOf(fields: Fields, prefix: string): readonly (readonly string[])[] {
+function rowsOf(fields: Fields, prefix: string, rules): readonly (readonly string[])[] {
   return Object.entries(fields).flatMap(([name, shape]) => {
     const path = prefix + name;
     const usual = shape.default === undefined ? "" : code(JSON.stringify(shape.default));
     const [inner, dot] = shape.kind === "list" ? [shape.of, "[]."] : [shape, "."];
-    const below = inner.kind === "object" ? rowsOf(inner.fields, path + dot) : [];
-    return [[code(path), typeOf(shape), limitsOf(shape), shape.since ?? "", usual], ...below];
+    const below = inner.kind === "object" ? rowsOf(inner.fields, path + dot, rules[name]) : [];
+    const needs = needsText(rules[name].needs);
+    return [
+      [code(path), typeOf(shape), limitsOf(shape), shape.since ?? "", usual, needs],
+      ...below,
+    ];
   });
 }
 
@@ -45,4 +51,9 @@ function limitsOf(shape: Shape): string {
   if (shape.kind !== "integer") return "";
   if (shape.max <= Number.MAX_SAFE_INTEGER) return `${shape.min} to ${shape.max}`;
   return shape.min === 0 ? "at least 0" : "";
+}
+
+/** Sets the options in a rule's text as code. */
+export function needsText(needs = ""): string {
+  return needs.replace(/--[a-z-]+(?: (?!or )[a-z-]+)?/g, code);
 }

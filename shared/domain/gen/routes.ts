@@ -127,6 +127,7 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "POST", path: "/skep/v1/stacks/:id/deploy", answeredBy: "stack-write", access: "deploy", plan: true },
   { method: "GET", path: "/skep/v1/stacks/:id/difference", answeredBy: "manager", access: "read", page: "read-only" },
   { method: "GET", path: "/skep/v1/stacks/:id/difference/whole", answeredBy: "manager", access: "deploy", page: "operator" },
+  { method: "POST", path: "/skep/v1/stacks/:id/hand-over", answeredBy: "manager", access: "admin" },
   { method: "GET", path: "/skep/v1/stacks/:id/history", answeredBy: "manager", access: "read", page: "read-only", plan: true },
   { method: "GET", path: "/skep/v1/stacks/:id/rollback", answeredBy: "manager", access: "deploy", page: "operator" },
   { method: "POST", path: "/skep/v1/stacks/:id/rollback", answeredBy: "manager", access: "deploy", page: "operator", plan: true },

@@ -55,7 +55,7 @@ const PRIVILEGES_RULES: Rules<Privileges> = {
 
 const RATE_RULES = { Path: KERNEL, Rate: FREE };
 
-export const ENGINE_OPTION_RULES: Rules<EngineOptions> = {
+const ENGINE_OPTION_RULES: Rules<EngineOptions> = {
   // Runtimes take orders from annotations.
   Annotations: allowance("privileged"),
   BlkioDeviceReadBps: RATE_RULES,

@@ -19,12 +19,14 @@ import { volumesOf } from "./volumes.ts";
 /** The present spec, and during an update those that tasks have or that it may go back to. */
 export function specsInEffect(tx: ReadTx, service: Service): readonly ServiceSpec[] {
   const { id, spec, previousSpec } = service;
-  if (hasUpdateEnded(service)) return [spec];
+  const hasEnded = hasUpdateEnded(service);
+  // A job has no update, and its old run may go on.
+  if (hasEnded && service.jobIteration === undefined && !service.schedule) return [spec];
   const live = tx.by("task", "service", id).filter(({ status }) => !isTerminal(status.state));
   const versions = new Set(live.map(({ specVersion }) => specVersion));
   return [
     spec,
-    ...(previousSpec ? [withPresentVolumes(previousSpec, spec)] : []),
+    ...(previousSpec && !hasEnded ? [withPresentVolumes(previousSpec, spec)] : []),
     ...[...versions].flatMap((one) => tx.get("specRevision", specRevisionId(id, one))?.spec ?? []),
   ];
 }

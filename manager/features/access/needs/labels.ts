@@ -103,7 +103,7 @@ function hosts(of: (spec: ServiceSpec) => readonly { readonly host: string }[]):
 const throughFromLabels = (needs: string): LabelRule => new Rule(needs);
 
 /** `npm run generate` adds each new label to `LABELS`, and then this table needs its row. */
-export const LABEL_RULES: Readonly<Record<keyof typeof LABELS, LabelRule>> = {
+const LABEL_RULES: Readonly<Record<keyof typeof LABELS, LabelRule>> = {
   address: new Rule("--allow shared-names", (spec, { tx, isOwn }) =>
     fixedAddressesOf(spec).flatMap(({ network }) => {
       const meant = fullNamesOf(spec, network).flatMap((one) => findNetwork(tx, one) ?? []);

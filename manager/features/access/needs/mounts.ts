@@ -70,10 +70,9 @@ function ofBind({ ReadOnly, BindOptions }: Mount, path: string, scene: Scene): r
 function ofVolume(mount: Mount, name: string, scene: Scene): readonly Finding[] {
   if (name === "") return [];
   if (!isVolumeName(name.replaceAll("#", "1"))) return [ADMIN];
-  if (isOwnVolume(scene, name)) {
+  if (isOwnVolume(scene, name) || isClaimable(scene, { name, mount })) {
     return hadOptions(scene.tx, name) && !hasOptions(mount) ? [allow("volume-options")] : [];
   }
-  if (isClaimable(scene, { name, mount })) return [];
   return [{ grant: `volume=${name}${mount.ReadOnly ? READ_ONLY : ""}` }];
 }
 

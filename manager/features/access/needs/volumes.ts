@@ -31,9 +31,11 @@ export function hasOptions({ VolumeOptions }: Mount): boolean {
 
 /** An engine ignores a plain mount's lack of options if it has the volume already. */
 export function hadOptions(tx: ReadTx, name: string): boolean {
-  if (recordOfVolume(tx, name)?.hasOptions) return true;
-  const home = tx.get("volumeHome", name);
-  return home?.identity === EXTERNAL || home?.former?.identity === EXTERNAL;
+  const records = [...tx.all("ownedVolume")].filter((record) => record.hasOptions);
+  const homes = [...tx.all("volumeHome")].filter(
+    ({ identity, former }) => identity === EXTERNAL || former?.identity === EXTERNAL,
+  );
+  return [...records, ...homes].some(({ id }) => mayBeSame(id, name));
 }
 
 /** Returns every name of a volume that a record or a kept spec has. */

@@ -121,6 +121,20 @@ describe.each(Object.entries(WAYS_OUT))("%s", (name, [specOf, field, grant]) => 
   });
 });
 
+test("a plan refuses the same", async () => {
+  const teams = await withBackupSecrets();
+  const { jane } = teams;
+  const plan = `/skep/v1/plans/${(await ok(jane.post("/skep/v1/plans"))).ID}/docker`;
+  for (const [specOf, , grant] of Object.values(WAYS_OUT)) {
+    const spec = specOf(teams);
+    const deploy = jane.post(`${plan}/skep/v1/stacks/shop/deploy`, { Spec: { Services: [spec] } });
+    for (const call of [deploy, jane.post(`${plan}/services/create`, spec)]) {
+      expect(await denied(call)).toContain(`--${grant.replace("=", " ")}`);
+    }
+  }
+  await ok(jane.post(`${plan}/services/create`, app("web")));
+}, 120_000);
+
 test("an everyday stack needs no grant", async () => {
   const { jane, named } = await teamsForTest();
   const Labels = { [STACK_LABEL]: "shop" };
@@ -375,6 +389,14 @@ describe("a service that has more than the caller's grants", () => {
     await ok(jane.create(mounting(volume("shop_evil"))));
     const lasting = { Target: "/bin", VolumeOptions: { Labels: { "skep.lasting": "image" } } };
     await denied(jane.update(agent({ Mounts: [volume("shop_evil", lasting)] })));
+    await ok(jane.create(app("other", { Mounts: [volume("shop_v1")] })));
+    const Labels = { [STACK_LABEL]: "shop", "skep.lasting": "image" };
+    const ofSlot = volume("shop_v{{.Task.Slot}}", { Target: "/bin", VolumeOptions: { Labels } });
+    const { Mounts } = agent().TaskTemplate.ContainerSpec;
+    await denied(jane.update(agent({ Mounts: [...Mounts, ofSlot] })));
+    const fresh = { ...ofSlot, Source: "shop_fresh" };
+    const writer = app("a", { Mounts: [volume("shop_fresh")] });
+    await denied(jane.deploy({ Services: [writer, agent({ Mounts: [...Mounts, fresh] })] }));
     await ok(jane.update(agent({ Mounts: [], Image: "app:2" })));
   });
 });

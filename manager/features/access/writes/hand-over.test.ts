@@ -1,12 +1,13 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
 import { silentLogger } from "../../../../shared/util/logger.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
+import { settle } from "../../../../test/lib/hand-clock.ts";
 import { SpecSource } from "../../../dispatcher/spec-source.ts";
 import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import { homeAt } from "../../../volumes/home.ts";
-import { abandonedStacks, releaseStack } from "./owned-stacks.ts";
+import { releaseAbandonedStacks } from "./abandoned-loop.ts";
 import { app, bind, denied, file, ok, teamsForTest, volume } from "./testing.ts";
 
 const mounting = (name, ...Mounts) => app(name, { Mounts });
@@ -88,10 +89,11 @@ describe("a volume", () => {
   test("that had options needs their grant, also in a plain mount", async () => {
     const { admin, jane } = await teamsForTest();
     const VolumeOptions = { DriverConfig: { Options: { o: "bind", type: "none", device: "/" } } };
-    await ok(admin.create(mounting("tool", volume("shop_root", { VolumeOptions }))));
+    await ok(admin.create(mounting("tool", volume("shop_root1", { VolumeOptions }))));
     await ok(jane.send("DELETE", "/services/shop_tool"));
-    const message = await denied(jane.create(mounting("web", volume("shop_root"))));
+    const message = await denied(jane.create(mounting("web", volume("shop_root1"))));
     expect(message).toContain("--allow volume-options");
+    await denied(jane.create(mounting("web", volume("shop_root{{.Task.Slot}}"))));
   });
 
   test("that only an engine has waits for an admin's word", async () => {
@@ -136,14 +138,20 @@ describe("a volume", () => {
   });
 
   test("goes to a later stack of the same name only by the hand-over", async () => {
-    const { admin, jane, login, store } = await teamsForTest();
+    const { admin, jane, login, store, clock } = await teamsForTest();
+    const leading = new AbortController();
+    onTestFinished(() => leading.abort());
+    releaseAbandonedStacks({ store, clock, logger: silentLogger }, leading.signal);
+    const isHeld = async () => {
+      await clock.advance(1_000).then(settle);
+      return store.view((tx) => tx.get("ownedStack", "shop")) !== undefined;
+    };
     const spec = mounting("web", volume("shop_data"));
     await ok(jane.create(spec));
     await store.update((tx) => tx.remove("access", "jane"));
-    expect(store.view(abandonedStacks)).toEqual([]);
+    expect(await isHeld()).toBe(true);
     await ok(admin.send("DELETE", "/services/shop_web"));
-    const [stack] = store.view(abandonedStacks);
-    await store.update((tx) => releaseStack(tx, stack));
+    expect(await isHeld()).toBe(false);
     const bob = await login("bob", "deploy", ["shop"]);
     await denied(bob.create(spec));
     expect((await ok(handOver(admin, "shop"))).Given).toEqual([

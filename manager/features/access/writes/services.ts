@@ -1,9 +1,9 @@
 /** Judges the service that a limited caller's write is about to store. */
+import { isAtOrIn } from "../../../../shared/domain/folders.ts";
 import { isHostImage } from "../../../../shared/domain/host-image.ts";
-import { isLasting } from "../../../../shared/domain/image-volumes.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
 import { isSameSpec } from "../../../../shared/domain/same-spec.ts";
-import { HOOK_LABEL_NAMES, STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+import { HOOK_LABEL_NAMES } from "../../../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { asUpdateOf, imageOf, withReplicasOf } from "../../../../shared/domain/spec-parts.ts";
 import { mountsOf, withMounts } from "../../../../shared/features/migration/kept-mounts.ts";
@@ -11,7 +11,7 @@ import { runOf, stackOrRunsStack } from "../../../../shared/features/run/label.t
 import { show } from "../../../../shared/util/document.ts";
 import { recordOfVolume } from "../../../store/volume-patterns.ts";
 import type { ReadTx } from "../../../store/types.ts";
-import { withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
+import { asLasting, withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
 import {
   isPower,
   requireWritable,
@@ -20,7 +20,7 @@ import {
   writtenVolumes,
 } from "../needs/entry.ts";
 import { deny, lackedFor, owns, refuseLacking, sceneOf } from "../needs/lacking.ts";
-import { isClaimable, volumesOf } from "../needs/volumes.ts";
+import { isClaimable, type NamedVolume, volumesOf } from "../needs/volumes.ts";
 import { checkRelabelling, type Guard, ownerOfNew } from "./guard.ts";
 
 /** Returns the service that a one-off run is a copy of, if the cluster has that. */
@@ -59,29 +59,27 @@ function isOnlyScaled(before: ServiceSpec, after: ServiceSpec): boolean {
   return isSameSpec(before, withReplicasOf(before, asUpdateOf(before, after)));
 }
 
-/** A new volume in place of an anonymous one holds only what the image has put there. */
+/**
+ * Leaves out the mounts that keep an image's `VOLUME` in a volume which nobody has had. Such a
+ * volume holds only what the image has put there, unless it hides a part of another mount.
+ */
 function withoutKeptVolumes(guard: Guard, original: Service, spec: ServiceSpec): ServiceSpec {
   const { tx, rights, claimed } = guard;
   const scene = sceneOf(tx, rights, spec, original.owner);
-  const plain = { Type: "volume", VolumeOptions: { Labels: {} } } as const;
-  const kept = volumesOf(spec).filter((volume) => {
+  const isKept = (volume: NamedVolume): boolean => {
     const { name, mount } = volume;
-    const { Source, Target = "", VolumeOptions } = mount;
-    const { Labels = {} } = VolumeOptions ?? {};
-    const isPlain =
-      isLasting(mount) &&
-      /^[\w/.-]+$/.test(Target) &&
-      Object.keys(Labels).length === (Labels[STACK_LABEL] === scene.stack ? 2 : 1) &&
-      isSameSpec(
-        withMounts({}, [{ ...plain, Source: Source ?? "", Target, VolumeOptions: { Labels } }]),
-        withMounts({}, [mount]),
-      );
-    if (!isPlain) return false;
-    return claimed.has(name) || (!recordOfVolume(tx, name) && isClaimable(scene, volume));
-  });
-  if (kept.length === 0) return spec;
-  const others = mountsOf(spec).filter((mount) => !kept.some((one) => one.mount === mount));
-  return withMounts(spec, others);
+    const { Source = "", Target = "" } = mount;
+    const plain = asLasting(spec, { Type: "volume", Target }, Source, "image");
+    return (
+      isSameSpec(withMounts({}, [plain]), withMounts({}, [mount])) &&
+      !/[^\w/.-]/.test(name + Target) &&
+      !mountsOf(original.spec).some((other) => isAtOrIn(Target, other.Target ?? "")) &&
+      (claimed.has(name) || (!recordOfVolume(tx, name) && isClaimable(scene, volume)))
+    );
+  };
+  const kept = volumesOf(spec).flatMap((volume) => (isKept(volume) ? volume.mount : []));
+  const others = mountsOf(spec).filter((mount) => !kept.includes(mount));
+  return kept.length === 0 ? spec : withMounts(spec, others);
 }
 
 /**

@@ -3,9 +3,13 @@ import { onTestFinished } from "vitest";
 import { CALLER_HEADER, formatApiCaller } from "../../../../shared/domain/api-caller.ts";
 import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
 import { parseGrant } from "../../../../shared/features/access/grants.ts";
-import { gatewayForTest } from "../../../gateway/testing/gateway.ts";
+import { seededRng } from "../../../../shared/util/rng.ts";
+import { HandClock } from "../../../../test/lib/hand-clock.ts";
+import { createGateway } from "../../../gateway/gateway-server.ts";
+import { gatewayForTest, NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { listen } from "../../../gateway/testing/http-client.ts";
 import { newMeta } from "../../../store/new-meta.ts";
+import { PlanThreads } from "../../plan/plans-driver.ts";
 import { claimStacks } from "./owned-stacks.ts";
 
 export const IMAGES = ["app:1", "app:2"];
@@ -30,7 +34,18 @@ export const volume = (Source, rest = {}) => ({ Type: "volume", Source, Target: 
 export async function teamsForTest(grants = []) {
   const gateway = await gatewayForTest();
   const { store } = gateway;
-  const { ask, close } = await listen(gateway.listener);
+  const clock = new HandClock();
+  const { features, consensus, image } = gateway.ports;
+  const plans = new PlanThreads({
+    features,
+    consensus,
+    image,
+    clock,
+    rng: seededRng(2),
+    nodeId: NODE_ID,
+  });
+  onTestFinished(() => plans.closeAll());
+  const { ask, close } = await listen(createGateway({ ...gateway.ports, plans }));
   onTestFinished(close);
   const named = (kind, name) => store.view((tx) => tx.by(kind, "name", name)[0]);
 
@@ -85,6 +100,7 @@ export async function teamsForTest(grants = []) {
   );
   return {
     ...gateway,
+    clock,
     admin,
     jane: await login("jane", "deploy", ["shop"], grants),
     login,
