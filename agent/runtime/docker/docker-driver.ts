@@ -41,7 +41,6 @@ import {
   type UsageSample,
 } from "../runtime.ts";
 import { ensureSubpaths } from "../subpaths-driver.ts";
-import { readUsage } from "../usage/cgroup-usage-driver.ts";
 import { ContainerFiles, requireBoundFiles } from "./container-files-driver.ts";
 import { type ContainerPlan, containerPlan, taskTemplate } from "./container-plan.ts";
 import { EngineLife } from "./engine-life-driver.ts";
@@ -421,8 +420,8 @@ export class DockerRuntime implements Runtime {
   async #sample(taskId: TaskId, signal: AbortSignal): Promise<UsageSample | undefined> {
     const containerId = await this.#containers.find(taskId, signal);
     if (containerId === undefined) return undefined;
-    const pid = this.#processes.pidOf(taskId) || (await this.inspect(taskId, signal))?.pid || 0;
-    const sample = await readUsage(taskId, pid, containerId);
+    if (this.#processes.pidOf(taskId) === 0) await this.inspect(taskId, signal);
+    const sample = await this.#processes.usageOf(taskId);
     if (sample !== null) return sample;
     const now = await this.inspect(taskId, signal);
     if (now?.state !== "running") return undefined;

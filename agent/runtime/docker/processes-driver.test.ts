@@ -24,3 +24,16 @@ test("assumes that a process runs if it could never see one", async () => {
   await processes.see({ taskId, pid: 0, containerId: "on-another-machine" });
   expect(await processes.haveAllEnded()).toBe(true);
 });
+
+test("samples a process until it ends, although its cgroup stays", async () => {
+  const processes = new ContainerProcesses();
+  const child = spawn("sleep", ["60"]);
+  await processes.see({ taskId, pid: child.pid ?? 0, containerId: "/" });
+  const first = await processes.usageOf(taskId);
+  const second = await processes.usageOf(taskId);
+  child.kill();
+  await once(child, "exit");
+  // The root cgroup of version 2 has no figures.
+  expect(second?.taskId).toBe(first?.taskId);
+  expect(await processes.usageOf(taskId)).toBeNull();
+});

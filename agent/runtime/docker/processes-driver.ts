@@ -1,12 +1,14 @@
 /** Remembers the containers' processes, to tell without the engine whether any still runs. */
 import { readFile } from "node:fs/promises";
 import type { TaskId } from "../../../shared/util/ids.ts";
-import type { Observed } from "../runtime.ts";
+import type { Observed, UsageSample } from "../runtime.ts";
+import type { UsageFiles } from "../usage/cgroup.ts";
+import { findUsageFiles, readUsage } from "../usage/cgroup-usage-driver.ts";
 
 type ContainerProcess = Pick<Observed, "pid" | "containerId">;
 
 export class ContainerProcesses {
-  readonly #running = new Map<TaskId, ContainerProcess>();
+  readonly #running = new Map<TaskId, ContainerProcess & { files?: UsageFiles | null }>();
   /** Stays false where the engine is on another machine, or skepd in a container of its own. */
   #areVisible = false;
 
@@ -23,6 +25,14 @@ export class ContainerProcesses {
   /** 0: unknown, or not running. */
   pidOf(taskId: TaskId): number {
     return this.#running.get(taskId)?.pid ?? 0;
+  }
+
+  /** Returns null if the process is unknown, has ended, or is out of skepd's sight. */
+  async usageOf(taskId: TaskId): Promise<UsageSample | null> {
+    const one = this.#running.get(taskId);
+    if (one === undefined) return null;
+    one.files ??= await findUsageFiles(one.pid, one.containerId);
+    return one.files && (await readUsage(taskId, one.pid, one.files));
   }
 
   /** True also for a process that has not started, or that skepd can't see. */

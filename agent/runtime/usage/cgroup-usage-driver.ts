@@ -11,6 +11,7 @@ import {
   parseMemoryLimit,
   parseNetworkBytes,
   parseProcCgroup,
+  type UsageFiles,
   usageFiles,
 } from "./cgroup.ts";
 import { readKernelCounter, readKernelFile } from "./kernel-file-driver.ts";
@@ -23,21 +24,20 @@ const MAY_WAIT = /(\.stat|\/cgroup)$/;
  * Returns null unless the cgroup of `pid` contains `marker` (a container's id): the pid may be
  * reused, or another host's.
  */
+export async function findUsageFiles(pid: number, marker: string): Promise<UsageFiles | null> {
+  const own = await readOptional(`/proc/${pid}/cgroup`);
+  if (!own.includes(marker)) return null;
+  return usageFiles(CGROUP_ROOT, containerPaths(parseProcCgroup(own), marker));
+}
+
+/** Adds the traffic of the process's network. Returns null if the process or the cgroup is gone. */
 export async function readUsage(
   taskId: TaskId,
   pid: number,
-  marker: string,
+  files: UsageFiles,
 ): Promise<UsageSample | null> {
-  if (pid <= 0) return null;
-  const [own, network] = await Promise.all([
-    readOptional(`/proc/${pid}/cgroup`),
-    readOptional(`/proc/${pid}/net/dev`),
-  ]);
-  if (!own.includes(marker)) return null;
-  const paths = containerPaths(parseProcCgroup(own), marker);
-  const sample = await readCgroupUsage(taskId, paths);
-  const { rx, tx } = parseNetworkBytes(network);
-  return sample === null ? null : { ...sample, networkRxBytes: rx, networkTxBytes: tx };
+  const network = readCounter(`/proc/${pid}/net/dev`);
+  return network === "" ? null : await readFiles(taskId, files, network);
 }
 
 export async function readCgroupUsage(
@@ -45,7 +45,14 @@ export async function readCgroupUsage(
   paths: CgroupPaths,
 ): Promise<UsageSample | null> {
   const files = usageFiles(CGROUP_ROOT, paths);
-  if (files === null) return null;
+  return files && (await readFiles(taskId, files, ""));
+}
+
+async function readFiles(
+  taskId: TaskId,
+  files: UsageFiles,
+  network: string,
+): Promise<UsageSample | null> {
   const [cpu, memory, stat, limit, io, pids] = await Promise.all(
     [files.cpu, files.memory, files.memoryStat, files.memoryLimit, files.io, files.pids].map(
       readOptional,
@@ -53,13 +60,14 @@ export async function readCgroupUsage(
   );
   if (memory === "") return null; // the cgroup is gone
   const { read, write } = parseIo(io ?? "");
+  const { rx, tx } = parseNetworkBytes(network);
   return {
     taskId,
     cpuSeconds: parseCpuSeconds(cpu ?? ""),
     memoryBytes: parseMemoryBytes(memory ?? "", stat ?? ""),
     memoryLimitBytes: parseMemoryLimit(limit ?? ""),
-    networkRxBytes: 0,
-    networkTxBytes: 0,
+    networkRxBytes: rx,
+    networkTxBytes: tx,
     ioReadBytes: read,
     ioWriteBytes: write,
     pids: number(pids ?? ""),
@@ -70,7 +78,10 @@ export async function readCgroupUsage(
  * Returns "" for a file that cannot be read. A disabled controller has no file, and counts as 0.
  */
 function readOptional(path: string): string | Promise<string> {
-  if (MAY_WAIT.test(path)) return readKernelFile(path).catch(() => "");
+  return MAY_WAIT.test(path) ? readKernelFile(path).catch(() => "") : readCounter(path);
+}
+
+function readCounter(path: string): string {
   try {
     return readKernelCounter(path);
   } catch {

@@ -49,7 +49,7 @@ const FILES = {
   pids: { controller: "pids", v1: "pids.current", v2: "pids.current" },
 } as const;
 
-type UsageFiles = Readonly<Record<keyof typeof FILES, string>>;
+export type UsageFiles = Readonly<Record<keyof typeof FILES, string>>;
 
 export function usageFiles(root: string, paths: CgroupPaths): UsageFiles | null {
   const memory = paths.v1.get("memory");

@@ -1,6 +1,6 @@
 /**
  * Reads a small file of /proc or /sys. `readFile` would wake the thread pool five times and allocate
- * 64 KiB, for each of a task's eight files in every sample.
+ * 64 KiB, for each of a task's seven files in every sample.
  */
 import { closeSync, openSync, read, readSync } from "node:fs";
 import { promisify } from "node:util";
@@ -16,7 +16,10 @@ const part = Buffer.allocUnsafeSlow(PART_BYTES);
 export function readKernelCounter(path: string): string {
   const file = openSync(path, "r");
   try {
-    return readRest(file);
+    const bytes = readSync(file, part);
+    const text = part.toString("latin1", 0, bytes);
+    // These files have short lines, so the kernel fills the buffer unless the text ends.
+    return bytes < PART_BYTES ? text : text + readRest(file);
   } finally {
     closeSync(file);
   }
