@@ -280,19 +280,27 @@ class Manager implements RunningManager {
   }
 
   onStatus(listener: (status: ManagerStatus) => void): void {
+    const seesSecondCluster = (): boolean =>
+      this.succession.successor !== undefined || this.succession.stillManaging.size > 0;
+    let sawSecondCluster = false;
     const tell = (): void => {
       const { role, leader, members } = this.consensus.status();
-      const { successor, stillManaging } = this.succession;
+      sawSecondCluster = seesSecondCluster();
       listener({
         leader: role === "leader",
         hasLeader: leader !== undefined,
-        seesSecondCluster: successor !== undefined || stillManaging.size > 0,
+        seesSecondCluster: sawSecondCluster,
         backupError: this.#backups?.error,
         managers: members.map(({ nodeId, addr, reachable }) => ({ nodeId, addr, reachable })),
       });
     };
     tell();
     this.consensus.onStatus(tell);
+    // A second cluster falls silent without an event.
+    this.consensus.onStatus(
+      () => sawSecondCluster === seesSecondCluster() || tell(),
+      "each-report",
+    );
     this.#backups?.onError(tell);
   }
 

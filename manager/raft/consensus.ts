@@ -52,7 +52,11 @@ export interface Leadership {
 
 export interface Consensus {
   status(): RaftStatus;
-  onStatus(listener: (status: RaftStatus) => void): { close(): void };
+  /**
+   * Raft reports its status after a change, and once a second. A listener gets each new status, and
+   * an unchanged one every ten seconds, unless it asks for `each-report`.
+   */
+  onStatus(listener: (status: RaftStatus) => void, when?: "each-report"): { close(): void };
   /** Undefined until this manager has applied everything that earlier leaders committed. */
   leadership(): Leadership | undefined;
   onLeadership(listener: (leadership: Leadership | undefined) => void): { close(): void };

@@ -94,7 +94,7 @@ export class SuccessionLoop implements SecondCluster {
         logger.error({ err: messageOf(error) }, "cannot look for a new cluster"),
       retryMs: LOOK_MS,
     });
-    const status = consensus.onStatus(({ leader }) => leader && this.#noteLeader());
+    const status = consensus.onStatus(({ leader }) => leader && this.#noteLeader(), "each-report");
     signal.addEventListener("abort", () => status.close(), { once: true });
   }
 

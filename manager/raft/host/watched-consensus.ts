@@ -4,15 +4,20 @@ import type { Leadership, RaftStatus } from "../consensus.ts";
 
 type Listener<T> = (value: T) => void;
 
+/** Most listeners plan anew after each call, which is work for a manager at rest. */
+const REPORTS_A_REPEAT = 10;
+
 export abstract class WatchedConsensus {
-  readonly #statusListeners = new Set<Listener<RaftStatus>>();
+  readonly #statusListeners = new Map<Listener<RaftStatus>, "each-report" | undefined>();
   readonly #leadListeners = new Set<Listener<Leadership | undefined>>();
   #lead: { readonly leadership: Leadership; readonly abort: AbortController } | undefined;
+  #told = "";
+  #repeats = 0;
 
   abstract status(): RaftStatus;
 
-  onStatus(listener: Listener<RaftStatus>): { close(): void } {
-    this.#statusListeners.add(listener);
+  onStatus(listener: Listener<RaftStatus>, when?: "each-report"): { close(): void } {
+    this.#statusListeners.set(listener, when);
     return { close: () => this.#statusListeners.delete(listener) };
   }
 
@@ -27,7 +32,13 @@ export abstract class WatchedConsensus {
 
   protected announceStatus(): void {
     const status = this.status();
-    for (const listener of [...this.#statusListeners]) listener(status);
+    const text = JSON.stringify(status);
+    this.#repeats = text === this.#told ? (this.#repeats + 1) % REPORTS_A_REPEAT : 0;
+    this.#told = text;
+    const isForAll = this.#repeats === 0;
+    for (const [listener, when] of [...this.#statusListeners]) {
+      if (isForAll || when === "each-report") listener(status);
+    }
   }
 
   protected beginLead(term: number): void {
