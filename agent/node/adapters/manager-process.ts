@@ -10,6 +10,12 @@ import { notePid } from "./orphan.ts";
 /** A manager that has not stopped after this time is killed. */
 export const STOP_GRACE_MS = 10_000;
 
+/**
+ * Once glibc has freed one large buffer, as each start does, it keeps twice that size unused for
+ * every thread. Fixed limits save a fifth of a resting manager's memory. Lower ones cost page faults.
+ */
+const ALLOCATOR = { MALLOC_TRIM_THRESHOLD_: "1048576", MALLOC_MMAP_THRESHOLD_: "1048576" };
+
 export type ManagerReady = Extract<FromManager, { kind: "ready" }>;
 
 export interface ManagerExit {
@@ -46,6 +52,7 @@ export class ManagerProcess implements Child {
     // Not detached, so that a `kill` of the process group reaches both. The argument is for `ps`
     // and orphan.ts.
     this.#child = startProgram([...node, options.modulePath, options.start.stateDir], {
+      env: { ...ALLOCATOR, ...process.env },
       stdio: ["ignore", "inherit", "inherit", "ipc"],
       serialization: "json",
       isOwned: true,

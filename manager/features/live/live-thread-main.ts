@@ -6,6 +6,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import { PageFiles } from "../../../shared/node/page-server/page-files.ts";
+import { compactHeapAtRest } from "../../../shared/node/resting-heap.ts";
 import { Slots } from "../../../shared/node/slots.ts";
 import { listenOnSocket } from "../../../shared/node/unix-socket.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
@@ -125,6 +126,7 @@ port.on("message", (message: ToLive) => {
   }
 });
 
+compactHeapAtRest({ debug: () => {}, info: () => {} });
 await listenOnSocket(server, socket);
 // Of this thread only, and not before it serves: a busy machine would take long to start it.
 setPriority(0, Math.max(getPriority(), NICE));
