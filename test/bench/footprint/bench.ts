@@ -32,7 +32,7 @@ type Settings = Values<typeof OPTIONS>;
 /** The hosts' roles for each number of managers, in the order of the hosts with the leader first. */
 const ROLES = { 1: ["manager", "worker"], 3: ["leader", "follower", "follower"] };
 /** The most that Skep may need, as multiples of Docker Swarm. */
-const AIMS = { manager: { cpu: 2, pss: 2 }, worker: { cpu: 2, pss: 1.6 } };
+const AIMS = { manager: { cpu: 1.5, pss: 1.8 }, worker: { cpu: 1.4, pss: 1.6 } };
 const START_MS = 120_000;
 /** Test hosts sample usage more often than skepd does by default. */
 const SKEPD_DEFAULTS = ["--usage-interval", "5s"];
