@@ -78,7 +78,7 @@ export class LocalManager {
 
   get state(): ManagerState {
     const { phase, restartAt } = this.#supervisor;
-    return { ...this.#reports, phase, restartAt };
+    return { phase, restartAt, ...this.#reports };
   }
 
   forgetRemoval(): void {

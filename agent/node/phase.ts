@@ -89,8 +89,9 @@ export function statusOf(
       }
       const isManager = member.certified === "manager";
       return {
-        ...place(member.state),
         state: "active",
+        // Not first: a literal that begins with a spread is slow, and each request asks for this.
+        ...place(member.state),
         controlAvailable: isManager && manager.phase === "up",
         isManager,
         error: isManager ? manager.error : "",

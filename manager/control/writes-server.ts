@@ -288,8 +288,8 @@ export class LeaderWrites {
   ): (tx: WriteTx) => R {
     const { features, rng, now } = this.#ports;
     const asked = {
-      ...what,
       caller: parseApiCaller(caller),
+      ...what,
       now: now(),
       newId: () => newId<string>(rng),
     };

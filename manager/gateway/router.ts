@@ -66,11 +66,21 @@ export function createRouter(ports: GatewayPorts): Router {
     const { params } = found;
     const query = new URLSearchParams(target.query);
     const version = target.version ?? MAX_API_VERSION;
-    return async (call) => {
-      const [client = "", text = ""] = [call.header(CLIENT_HEADER), call.header(CALLER_HEADER)];
+    return async ({ header, body, signal }) => {
+      const [client = "", text = ""] = [header(CLIENT_HEADER), header(CALLER_HEADER)];
       const caller = parseApiCaller(text);
       const control = sentBy(ports.control, { client, caller: text });
-      const request = { ...call, url, params, query, version, caller, now: ports.now() };
+      const request = {
+        header,
+        body,
+        signal,
+        url,
+        params,
+        query,
+        version,
+        caller,
+        now: ports.now(),
+      };
       return await handler(request, { ...ports, control });
     };
   };
