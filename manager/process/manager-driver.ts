@@ -297,10 +297,9 @@ class Manager implements RunningManager {
     tell();
     this.consensus.onStatus(tell);
     // A second cluster falls silent without an event.
-    this.consensus.onStatus(
-      () => sawSecondCluster === seesSecondCluster() || tell(),
-      "each-report",
-    );
+    this.consensus.onStatus(() => {
+      if (sawSecondCluster !== seesSecondCluster()) tell();
+    }, "each-report");
     this.#backups?.onError(tell);
   }
 
