@@ -27,10 +27,15 @@ export class DataAddresses {
     nodes: Iterable<Node>,
   ): readonly NodeId[] {
     const subnets = subnetsOf(network);
-    if (subnets.length === (this.#subnets.get(id)?.length ?? 0)) return [];
-    this.#subnets.set(id, subnets);
+    const before = this.#subnets.get(id) ?? [];
+    if (subnets.length === before.length) return [];
+    if (subnets.length === 0) this.#subnets.delete(id);
+    else this.#subnets.set(id, subnets);
+    const touched = [...before, ...subnets];
     const changed: NodeId[] = [];
-    for (const node of nodes) if (this.putNode(node)) changed.push(node.id);
+    for (const node of nodes) {
+      if (isInside(dataAddressOf(node), touched) && this.putNode(node)) changed.push(node.id);
+    }
     return changed;
   }
 

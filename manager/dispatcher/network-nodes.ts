@@ -16,6 +16,25 @@ export function sameNode(a: Node, b: Node): boolean {
   return samePlace(a, b) && isSame(a.attachments ?? [], b.attachments ?? []) && sameKeys(a, b);
 }
 
+/**
+ * Returns the networks whose hosts see a change of the node. A host learns only of the networks that
+ * it shares with a peer, so joining a small network is no news for the whole ingress network.
+ */
+export function changedFor(
+  before: Node | undefined,
+  after: Node | undefined,
+): readonly NetworkAttachment[] {
+  const [was, is] = [attachmentsOf(before), attachmentsOf(after)];
+  if (!before || !after || !samePlace(before, after) || !sameKeys(before, after)) {
+    return [...was, ...is];
+  }
+  const lacking = (some: typeof was, others: typeof was): typeof was => {
+    const byId = new Map(others.map((one) => [one.networkId, one]));
+    return some.filter((one) => !isSame(one, byId.get(one.networkId)));
+  };
+  return [...lacking(was, is), ...lacking(is, was)];
+}
+
 function sameKeys(a: Node, b: Node): boolean {
   const [one, other] = [a, b].map(({ description }) => [
     description?.wireguardPublicKey,

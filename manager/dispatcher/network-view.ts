@@ -27,7 +27,7 @@ import { MemberNames } from "./member-names.ts";
 import { NetworkAudience } from "./network-audience.ts";
 import { NetworkCursor, type NetworkRows } from "./network-cursor.ts";
 import type { ServiceEntry } from "./network-entries.ts";
-import { attachmentsOf, networkHostOf, sameNode, samePlace } from "./network-nodes.ts";
+import { attachmentsOf, changedFor, networkHostOf, sameNode, samePlace } from "./network-nodes.ts";
 import {
   isLeaving,
   isPlaced,
@@ -279,7 +279,8 @@ export class NetworkView {
     } else this.#nodes.set(id, after);
     if (this.#edges.put(id, after)) this.#notePeer(id, after);
     if (before !== undefined && after !== undefined && sameNode(before, after)) return;
-    if (after !== undefined) this.#addresses.putNode(after);
+    const hasMoved = before === undefined || after === undefined || !samePlace(before, after);
+    if (after !== undefined && hasMoved) this.#addresses.putNode(after);
     const [was, is] = [networkHostOf(before), networkHostOf(after)];
     if (was !== is) {
       if (was !== "") this.#audience.networkHost(was).nodes.delete(id);
@@ -287,21 +288,20 @@ export class NetworkView {
     }
     for (const networkHost of new Set([was, is]))
       if (networkHost !== "") this.#audience.reattach(networkHost, this.#nodes);
-    this.#notePeer(id, before, after);
+    for (const cursor of this.#audience.cursorsOnAny(changedFor(before, after))) {
+      cursor.note("peer", id);
+    }
     const cursor = this.#cursors.get(id);
     if (cursor !== undefined && cursor.networkHost !== is) this.#audience.enter(cursor, is);
     const [old, next] = [before, after].map((one) => one?.description?.wireguardNextPublicKey);
     if (!isSame(old, next)) this.#announce(id);
-    if (before === undefined || after === undefined || !samePlace(before, after)) {
-      this.#noteMembersOf(id);
-    }
+    if (hasMoved) this.#noteMembersOf(id);
     this.#audience.forgetIdleHost(was);
     this.#audience.forgetIdleHost(is);
   }
 
-  #notePeer(id: NodeId, ...versions: readonly (Node | undefined)[]): void {
-    const networks = versions.flatMap(attachmentsOf);
-    for (const cursor of this.#audience.cursorsOnAny(networks)) cursor.note("peer", id);
+  #notePeer(id: NodeId, node: Node | undefined): void {
+    for (const cursor of this.#audience.cursorsOnAny(attachmentsOf(node))) cursor.note("peer", id);
   }
 
   #noteMembersOf(nodeId: NodeId): void {
