@@ -3,6 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { ALONE, type Turn } from "../beside.ts";
 import { Fleet } from "./fleet-process.ts";
 import type { BenchManager } from "./managers.ts";
+import { networkingOf } from "./networks.ts";
 import { usageOf } from "./process-usage.ts";
 import type { RunningTask } from "./protocol.ts";
 
@@ -46,16 +47,27 @@ export class BenchCluster {
   readonly phases: Phase[] = [];
   /** Their tasks can run on no other agent. */
   singleServices = 0;
+  /** Every service has an overlay: see networks.ts. */
+  readonly hasNetworks: boolean;
   readonly #agents: number;
 
-  constructor(managers: readonly BenchManager[], agents: number, turn: Turn = ALONE) {
+  constructor(
+    managers: readonly BenchManager[],
+    agents: number,
+    turn: Turn = ALONE,
+    hasNetworks = false,
+  ) {
     const { build } = turn;
     this.turn = turn;
     this.managers = managers;
-    this.single = new Fleet(build);
+    this.hasNetworks = hasNetworks;
+    this.single = new Fleet(build, hasNetworks);
     this.#agents = agents;
     const processes = Math.ceil((agents - 1) / AGENTS_A_PROCESS);
-    this.fleets = [...Array.from({ length: processes }, () => new Fleet(build)), this.single];
+    this.fleets = [
+      ...Array.from({ length: processes }, () => new Fleet(build, hasNetworks)),
+      this.single,
+    ];
   }
 
   get leader(): BenchManager {
@@ -64,7 +76,7 @@ export class BenchCluster {
     return leader;
   }
 
-  count(what: "running" | "lost" | "connected"): number {
+  count(what: "running" | "lost" | "connected" | "networkRows"): number {
     return this.fleets.reduce((sum, fleet) => sum + fleet[what], 0);
   }
 
@@ -93,15 +105,18 @@ export class BenchCluster {
     replicas: number,
     Constraints: readonly string[] = [],
   ): Promise<CreatedService> {
+    const { Labels, Networks } = this.hasNetworks ? networkingOf(name) : {};
     const requestedAt = Date.now();
     const { ID } = await this.leader.api.call<{ ID: string }>("/services/create", {
       method: "POST",
       body: {
         Name: name,
+        Labels,
         TaskTemplate: {
           ContainerSpec: { Image: "fake/fast:1", Env: ["GREETING=hello"] },
           Resources: { Reservations: { NanoCPUs: 1_000_000, MemoryBytes: 4 << 20 } },
           Placement: { Constraints },
+          Networks,
         },
         Mode: { Replicated: { Replicas: replicas } },
       },

@@ -24,21 +24,30 @@ import {
 } from "./figures.ts";
 import { growthPlot } from "./growth-plot.ts";
 import { startManagers } from "./managers.ts";
+import { createNetworks } from "./networks.ts";
 import * as phases from "./phases.ts";
 import { printProfile } from "./profile.ts";
 
 const TASKS_AN_AGENT = 10;
+const SERVICES = 10;
+const REPLICAS_WITH_NETWORKS = 20;
 const PLOTTED_AGENTS = [10, 100, 1_000, 3_000, 10_000];
 
 interface Size {
   readonly agents: number;
+  readonly services: number;
   readonly replicasPerService: number;
 }
 
 const OPTIONS = {
   agents: optional("1000 by default", "N", wholeFrom(2)),
   tasks: optional(`${TASKS_AN_AGENT} for each agent by default`, "N", wholeFrom(1)),
-  services: whole("how many services have the tasks", 10),
+  services: optional(
+    `${SERVICES} by default, or one for ${REPLICAS_WITH_NETWORKS} tasks with --networks`,
+    "N",
+    wholeFrom(1),
+  ),
+  networks: flag("gives every service an overlay, and a tenth of them a route"),
   managers: whole("how many managers", 3),
   small: flag("200 agents"),
   full: flag("5,000 agents"),
@@ -59,12 +68,13 @@ interface Result {
 
 /** Gives way only while its cluster is at rest, without handshakes for standby connections. */
 async function measure(cluster: BenchCluster, size: Size, settings: Settings): Promise<Result> {
-  const { agents, replicasPerService } = size;
-  const { services, managers, until, cold, kill } = settings;
+  const { agents, services, replicasPerService } = size;
+  const { networks, managers, until, cold, kill } = settings;
   const joinCpuMs = await phases.joinNodes(cluster, agents);
   const compared = [joinFigure(joinCpuMs)];
   if (until === "joins") return { compared };
   if (!cold) await phases.awaitStandbys(cluster, agents);
+  if (networks) await createNetworks(cluster, services);
   await cluster.turn.giveWay();
   const burst = await phases.startTasks(cluster, services, replicasPerService);
   const figures = { ...burst, joinCpuMs, quietMs: await phases.startOneAtATime(cluster) };
@@ -93,7 +103,7 @@ async function measureNewCluster(size: Size, turn: Turn, settings: Settings): Pr
   process.once("exit", remove);
   try {
     const options = { folder, count: managers, profileFolder: profile, build: turn.build };
-    cluster = new BenchCluster(await startManagers(options), size.agents, turn);
+    cluster = new BenchCluster(await startManagers(options), size.agents, turn, settings.networks);
     const { pid } = cluster.leader;
     const result = await measure(cluster, size, settings);
     await cluster.stop();
@@ -107,13 +117,14 @@ async function measureNewCluster(size: Size, turn: Turn, settings: Settings): Pr
 }
 
 function measureSize(agents: number, turn: Turn, settings: Settings): Promise<Result> {
-  const { managers, services, tasks = TASKS_AN_AGENT * agents } = settings;
+  const { managers, networks, tasks = TASKS_AN_AGENT * agents } = settings;
+  const { services = networks ? Math.ceil(tasks / REPLICAS_WITH_NETWORKS) : SERVICES } = settings;
   turn.print(
     `\n== ${managers} managers, ${agents} agents, ${tasks} tasks of ${services} services, ` +
       `${cpus().length} processors shared by all\n`,
   );
   return measureNewCluster(
-    { agents, replicasPerService: Math.ceil(tasks / services) },
+    { agents, services, replicasPerService: Math.ceil(tasks / services) },
     turn,
     settings,
   );
@@ -142,6 +153,9 @@ export const program = declare({
   needs: "build",
   options: OPTIONS,
   run(settings) {
+    if (settings.networks && settings.beside !== undefined) {
+      refuse("--beside", settings.beside, "none with --networks, which a release's agents lack");
+    }
     if (settings.plot !== undefined) return plot(settings.plot, settings);
     const { full, small, cold, agents = full ? 5_000 : small ? 200 : 1_000 } = settings;
     return runBeside(settings, async (turn) => {

@@ -26,14 +26,17 @@ export class Fleet {
   running = 0;
   lost = 0;
   connected = 0;
+  networkRows = 0;
   lateMs = 0;
   readonly #child: ChildProcess;
   readonly #waiters: ((message: FromFleet) => void)[] = [];
   #ended = "";
 
-  constructor(build: Build = THIS_BUILD) {
+  constructor(build: Build = THIS_BUILD, hasNetworks = false) {
     const program = programOf(build);
-    this.#child = fork(program, [], { execArgv: [...YOUNG_GENERATION, "--import", PROBE] });
+    this.#child = fork(program, hasNetworks ? ["--networks"] : [], {
+      execArgv: [...YOUNG_GENERATION, "--import", PROBE],
+    });
     this.#child.on("message", (message: FromFleet) => this.#hear(message));
     this.#child.once("exit", (code, signal) => {
       this.#ended = `a process of agents ended: ${signal ?? code}`;
@@ -59,6 +62,7 @@ export class Fleet {
       this.running = message.running;
       this.lost = message.lost;
       this.connected = message.connected;
+      this.networkRows = message.networkRows ?? 0;
     } else for (const waiter of this.#waiters.splice(0)) waiter(message);
   }
 

@@ -1,4 +1,5 @@
 /** A process full of agents with fake runtimes, without disk or Docker API. */
+import { randomBytes } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { ChannelCredentials } from "@grpc/grpc-js";
 import { LogPublisher } from "../../../agent/features/logs/log-loop.ts";
@@ -11,6 +12,7 @@ import { ManagerChannels } from "../../../agent/session/grpc-driver.ts";
 import type { ManagerConnection } from "../../../agent/session/manager-connection.ts";
 import { TaskWorker } from "../../../agent/task/worker-loop.ts";
 import { nodeCaService } from "../../../proto/gen/services.ts";
+import type { skep } from "../../../proto/messages.ts";
 import { SERVER_NAMES } from "../../../shared/domain/caller.ts";
 import { parseJoinToken } from "../../../shared/domain/join-token.ts";
 import type { NodeDescription } from "../../../shared/domain/objects.ts";
@@ -39,6 +41,8 @@ const COUNT_MS = 50;
 /** 2 MB/s for each reader. */
 const LINES_AT_ONCE = 1_000;
 const LINES_EVERY_MS = 100;
+
+const HAS_NETWORKS = process.argv.includes("--networks");
 
 const logger = createLogger({ name: "fleet", level: "warn", format: "json" });
 const rng = systemRng();
@@ -70,6 +74,7 @@ let members: readonly Member[] = [];
 let managers: readonly ManagerAddr[] = [];
 let opened = 0;
 let lost = 0;
+let networkRows = 0;
 const running = new Map<string, RunningTask>();
 const sessions: AgentSession[] = [];
 const allChannels: ManagerChannels[] = [];
@@ -169,6 +174,15 @@ async function* endlessLog(signal: AbortSignal): AsyncIterable<LogChunk> {
   }
 }
 
+/** Counts and acknowledges. Each real agent keeps its rows on a machine of its own. */
+const networks = {
+  receive(state: skep.v1.NetworkState, acknowledge: (ack: object) => void): void {
+    for (const rows of Object.values(state)) if (Array.isArray(rows)) networkRows += rows.length;
+    if (!state.more) acknowledge({ version: state.version });
+  },
+  reset(): void {},
+};
+
 async function startAgent(
   { nodeId, hostname, identity }: Member,
   tls: NonNullable<NodeDescription["tls"]>,
@@ -178,6 +192,7 @@ async function startAgent(
     ...(await runtime.describe()),
     tls,
     skepVersion: SKEP_VERSION,
+    ...(HAS_NETWORKS && { networkHostSecret: `${randomBytes(32).toString("base64url")}/1` }),
   };
   const worker = new TaskWorker({ nodeId, node: description, runtime, clock, rng, logger });
   const acceptedAt = new Map<string, number>();
@@ -211,6 +226,7 @@ async function startAgent(
     },
     standBy: channels.standBy,
     worker,
+    networks,
     logs: new LogPublisher({
       ...{ nodeId, clock, logger },
       runtime: { logs: (_task, _request, reading) => endlessLog(reading) },
@@ -242,9 +258,9 @@ function refuse(reason: string): never {
 function watchCounts(): void {
   let told = 0;
   setInterval(() => {
-    if (running.size + opened + lost === told) return;
-    told = running.size + opened + lost;
-    tell({ kind: "count", running: running.size, lost, connected: opened - lost });
+    if (running.size + opened + lost + networkRows === told) return;
+    told = running.size + opened + lost + networkRows;
+    tell({ kind: "count", running: running.size, lost, connected: opened - lost, networkRows });
   }, COUNT_MS).unref();
 }
 

@@ -120,6 +120,10 @@ export async function startTasks(
     `changes of the leader ${phase.leaderChanges}, sessions lost ${phase.lostSessions}`,
   );
   cluster.turn.print(useTable(phase, burstMs.length, "A TASK"));
+  if (cluster.hasNetworks) {
+    const each = (cluster.count("networkRows") / burstMs.length).toFixed(0);
+    cluster.turn.print(`rows of networks that agents have got, for each task: ${each}`);
+  }
   cluster.turn.print(`create to RUNNING, all at once:   ${spread(burstMs)}`);
   cluster.turn.print(`a single service among them:      ${spread(amongMs)}`);
   const { cpuMs, pauseMs, rssMiB } = phase.leader;

@@ -25,6 +25,8 @@ export type FromFleet =
       readonly running: number;
       readonly lost: number;
       readonly connected: number;
+      /** Absent from the agents of a release. */
+      readonly networkRows?: number;
     }
   | { readonly kind: "times"; readonly tasks: readonly RunningTask[] }
   | { readonly kind: "standbys"; readonly open: number }

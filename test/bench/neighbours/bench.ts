@@ -58,7 +58,7 @@ export const program = declare({
   options: {
     containers: wholes("the numbers of other containers, rising, up to 220", [20, 200]),
     rounds: whole("how often the service changes", 5),
-    checks: flag("also measures the periodic check that follows; two more seconds a container"),
+    checks: flag("also measures the periodic check that follows; a second for each container"),
   },
   async run({ containers, rounds, checks }, run) {
     const hosts = run.keep(await startHosts({ count: 1 }));
@@ -113,7 +113,8 @@ export const program = declare({
       countRuns(host);
       // See container-checks-loop.ts.
       const awaitCheck = (): Promise<void> => pause((others + 6) * 1_000);
-      if (checks) await awaitCheck();
+      // The first check reads every new container.
+      await awaitCheck();
       const costs: Cost[][] = [[], [], []];
       for (let round = 0; round < rounds; round++) {
         costs[0].push(await costOf(host, () => serve(create, `created-${round}`)));
