@@ -164,7 +164,7 @@ async function createCore(
     },
     onEngine: (state) => (state === "ended" ? presence.engineEnded() : presence.engineAnswers()),
   });
-  const streams = new TaskStreamClient({ identity, clock, serve: options.serveTask });
+  const streams = new TaskStreamClient({ identity, clock, logger, serve: options.serveTask });
   const { connect, standBy } = new ManagerChannels(identity);
   const session = new AgentSession({
     membership,

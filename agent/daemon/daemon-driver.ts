@@ -25,6 +25,7 @@ import { MigrationCalls } from "../features/migration/calls-server.ts";
 import { removeEdge } from "../features/sites/capability.ts";
 import { ClusterImages } from "../images/cluster-images-loop.ts";
 import { Images } from "../images/images-driver.ts";
+import { serveKeptImages } from "../images/node-images-server.ts";
 import type { LocalNodeStatus, StartAgent } from "../membership/lifecycle.ts";
 import { NetworkSupport } from "../network/support/support-driver.ts";
 import { NodeLifecycle } from "../node/node-loop.ts";
@@ -106,6 +107,7 @@ class Daemon {
     this.#metrics.attach(images);
     const agent = this.#agentOptions();
     this.#life = createLifecycle(machine, (membership) => startAgent(agent, membership));
+    this.#life.handed.serveImages = serveKeptImages(images);
     this.#proxy = this.#createProxy();
   }
 

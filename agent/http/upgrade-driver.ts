@@ -4,6 +4,7 @@
  */
 import { type IncomingMessage, STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
+import { pipeBytes } from "../../shared/node/direct-streams/pipe-bytes.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { endToEnd } from "./forward-driver.ts";
 import { readUpgradeBody } from "./upgrade-body-driver.ts";
@@ -35,8 +36,8 @@ export async function forwardUpgrade(
 /** Passes bytes both ways. Each side may end its half, and an error closes both. */
 export function join(client: Duplex, engine: Duplex, fromClient: Buffer): void {
   if (fromClient.length > 0) engine.write(fromClient);
-  client.pipe(engine);
-  engine.pipe(client);
+  pipeBytes(client, engine);
+  pipeBytes(engine, client);
   const drop = (): void => {
     client.destroy();
     engine.destroy();

@@ -11,7 +11,7 @@ export function imageExchange(images: Pick<Images, "join">): Capability {
         new ClusterContent({
           nodeId: membership.nodeId,
           managers: () => membership.managers(),
-          connect: (address) => streams.toImages(address),
+          connect: (address, signal) => streams.toImages(address, signal),
           rng,
           logger,
         }),

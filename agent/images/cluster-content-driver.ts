@@ -16,7 +16,7 @@ export interface ClusterContentOptions {
   readonly nodeId: NodeId;
   readonly managers: () => readonly ManagerAddr[];
   /** Opens a connection to the images that a manager keeps. */
-  readonly connect: (address: string) => Duplex;
+  readonly connect: (address: string, signal: AbortSignal) => Promise<Duplex>;
   readonly rng: Rng;
   readonly logger: Logger;
 }
@@ -91,11 +91,11 @@ export class ClusterContent {
     { method, path, from, timeoutMs }: Question,
     signal: AbortSignal,
   ): Promise<IncomingMessage | undefined> {
-    const socket = this.#options.connect(addr);
     const end = new AbortController();
     abortWith(end, [signal]);
     const timer = setTimeout(() => end.abort(new Error("no answer")), timeoutMs);
     try {
+      const socket = await this.#options.connect(addr, end.signal);
       const upstream = new Upstream({ kind: "open", socket }, `the manager at ${addr}`);
       const headers = from > 0 ? { range: `bytes=${from}-` } : {};
       const target = `/v2/image/${path.kind}/${path.digest}`;

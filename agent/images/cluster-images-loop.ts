@@ -20,7 +20,7 @@ import { sweepNodes } from "./sweep-loop.ts";
 
 export interface ClusterImagesOptions {
   readonly images: Images;
-  readonly life: Pick<NodeLife, "status" | "apiSocket">;
+  readonly life: Pick<NodeLife, "status" | "apiSocket" | "handed">;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly signal: AbortSignal;

@@ -1,4 +1,4 @@
-/** Answers a manager's calls about the images of this node. */
+/** Answers the calls of managers and nodes about the images of this node. */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { parseDigest } from "../../shared/domain/image-manifest.ts";
@@ -104,6 +104,12 @@ export function serveNodeImages(
     });
   });
   return (connection) => server.emit("connection", connection);
+}
+
+/** On a manager: answers other nodes that read the images which it keeps. */
+export function serveKeptImages(images: Images): (connection: Duplex, nodeId: string) => void {
+  const listenerFor = serveContent(images.store);
+  return (connection, nodeId) => createServer(listenerFor(nodeId)).emit("connection", connection);
 }
 
 function nameOf(query: URLSearchParams): string {

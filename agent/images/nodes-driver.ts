@@ -11,7 +11,7 @@ import type { NodeLife } from "../membership/lifecycle.ts";
 import { contentOf } from "./cluster-content-driver.ts";
 
 export interface NodesOptions {
-  readonly life: Pick<NodeLife, "status" | "apiSocket">;
+  readonly life: Pick<NodeLife, "status" | "apiSocket" | "handed">;
   readonly signal: AbortSignal;
 }
 
@@ -75,7 +75,7 @@ export class Nodes {
   /** Returns what the engine of a task's node says of its container; undefined without a container. */
   async inspect(taskId: string, signal: AbortSignal): Promise<unknown> {
     const asksFor = { container: taskId, "task-ids": "1" };
-    const found = await openNodeStream(this.#options.life.apiSocket, asksFor, signal);
+    const found = await openNodeStream(this.#options.life, asksFor, signal);
     if (found === undefined) return undefined;
     const node = new Upstream({ kind: "open", socket: found.socket }, `the node of task ${taskId}`);
     try {
@@ -102,7 +102,7 @@ export class Nodes {
 
   async #connect(node: NodeId, signal: AbortSignal): Promise<Upstream> {
     const asksFor = { "images-of": node };
-    const found = await openNodeStream(this.#options.life.apiSocket, asksFor, signal);
+    const found = await openNodeStream(this.#options.life, asksFor, signal);
     if (found === undefined)
       throw new ClusterError("UNAVAILABLE", `node ${node} cannot be reached`);
     return new Upstream({ kind: "open", socket: found.socket }, `node ${node}`);

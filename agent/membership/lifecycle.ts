@@ -1,5 +1,6 @@
 /** This node's membership in a cluster, as skepd's other parts see it. */
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
+import type { HandedStreams } from "../../shared/node/direct-streams/handed-streams.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
 import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
 
@@ -71,6 +72,8 @@ export interface NodeLife {
   status(): LocalNodeStatus;
   onChange(listener: (status: LocalNodeStatus) => void): { close(): void };
   readonly apiSocket: string;
+  /** The streams to other nodes that the local manager hands over. */
+  readonly handed: HandedStreams;
   init(request: InitRequest): Promise<NodeId>;
   /** Makes this node the only manager of the cluster in the backup. */
   restore(request: RestoreRequest, bytes: AsyncIterable<Uint8Array>): Promise<NodeId>;

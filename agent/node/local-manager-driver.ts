@@ -6,6 +6,7 @@ import type {
   Successor,
   ToManager,
 } from "../../shared/domain/manager-ipc.ts";
+import { HandedStreams } from "../../shared/node/direct-streams/handed-streams.ts";
 import { processMemory } from "../../shared/node/process-memory.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
@@ -54,6 +55,7 @@ export interface ManagerState extends ManagerReports {
 }
 
 export class LocalManager {
+  readonly handed: HandedStreams = new HandedStreams((message) => this.send(message));
   readonly #options: LocalManagerOptions;
   readonly #supervisor: Supervisor<ManagerProcess, ManagerExit>;
   #listener: (event: ManagerEvent) => void = () => {};
@@ -93,7 +95,7 @@ export class LocalManager {
     const heapMib = this.#heapMib;
     if (heapMib !== undefined)
       log.warn({ heapMib }, "skep-manager aborted, and gets a larger heap");
-    const options = { modulePath, execArgv, heapMib, start, log, onMessage };
+    const options = { modulePath, execArgv, heapMib, start, log, onMessage, handed: this.handed };
     const { ready } = this.#supervisor.start((events) => new ManagerProcess(options, events));
     this.#changed({});
     return ready;
@@ -146,6 +148,8 @@ export class LocalManager {
         this.#listener(message);
         return;
       case "failed":
+      case "stream":
+      case "stream-closed":
         return;
     }
   }

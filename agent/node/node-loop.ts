@@ -99,6 +99,7 @@ const WELCOME_MS = 5_000;
 
 export class NodeLifecycle implements NodeLife {
   readonly apiSocket: string;
+  readonly handed: NodeLife["handed"];
   readonly #options: NodeLifecycleOptions;
   readonly #manager: LocalManager;
   readonly #listeners = new Set<(status: LocalNodeStatus) => void>();
@@ -112,6 +113,7 @@ export class NodeLifecycle implements NodeLife {
     this.apiSocket = options.apiSocket;
     const { managerModule: modulePath, clock, log } = options;
     this.#manager = new LocalManager({ modulePath, clock, log });
+    this.handed = this.#manager.handed;
   }
 
   status(): LocalNodeStatus {

@@ -16,7 +16,12 @@ test("close() breaks off the streams of tasks", async () => {
   const certPem = await issueCertificate({ root, csrPem, ...who, now, lifeMs: 3_600_000 });
   const identity = new TlsIdentity(root.certPem, { certPem, keyPem });
   const server = new GrpcServer({ identity, authorize: () => undefined, log: silentLogger });
-  const streams = new TaskStreamClient({ identity, clock: systemClock, serve: () => {} });
+  const streams = new TaskStreamClient({
+    identity,
+    clock: systemClock,
+    logger: silentLogger,
+    serve: () => {},
+  });
   const ended = new Promise((resolve) => {
     server.stream(taskStreamsService.open, (stream) => {
       stream.onClose(resolve);

@@ -3,15 +3,20 @@
  * which this node reads the images that they keep, and those that carry a volume to another node.
  */
 import { setMaxListeners } from "node:events";
-import { addAbortSignal, type Duplex } from "node:stream";
+import type { Duplex } from "node:stream";
 import { taskStreamsService } from "../../proto/gen/services.ts";
 import type { skep } from "../../proto/messages.ts";
+import type { Method } from "../../proto/method.ts";
 import { SERVER_NAMES } from "../../shared/domain/caller.ts";
-import { ByteStream } from "../../shared/node/grpc/byte-stream.ts";
+import { connectDirectly } from "../../shared/node/direct-streams/connect.ts";
+import { ByteStream, type ChunkStream } from "../../shared/node/grpc/byte-stream.ts";
 import { GrpcChannel } from "../../shared/node/grpc/channel.ts";
+import type { MessageStream } from "../../shared/node/grpc/stream.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
 import type { Clock, Timer } from "../../shared/util/clock.ts";
+import { asClusterError, type ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
+import type { Logger } from "../../shared/util/logger.ts";
 
 /** The task that a stream of a manager asks for. */
 export interface ServedTask {
@@ -23,16 +28,21 @@ export interface ServedTask {
 export interface TaskStreamClientOptions {
   readonly identity: TlsIdentity;
   readonly clock: Clock;
+  readonly logger: Logger;
   /** Answers HTTP requests on the connection. Without a task, they are about images. */
   readonly serve: (connection: Duplex, task: ServedTask | undefined) => void;
 }
 
-/** Managers limit a node's connections, so the streams of one manager share one. */
+/** Managers limit a node's connections, so the calls to one manager share one. */
 interface Line {
   readonly channel: GrpcChannel;
-  streams: number;
+  calls: number;
+  /** The manager runs 0.3.0, which takes a stream's bytes only in messages. */
+  isOld: boolean;
   idle: Timer | undefined;
 }
+
+type Purpose = skep.v1.ConnectRequest.$Properties;
 
 /** A terminal needs several calls in a row. */
 const IDLE_MS = 10_000;
@@ -51,31 +61,65 @@ export class TaskStreamClient {
 
   open({ streamId, taskId, taskName, manager }: skep.v1.TaskStreamRequest.$Properties): void {
     const task = { id: (taskId ?? "") as TaskId, name: taskName ?? "" };
-    const connection = this.#connect(manager?.addr ?? "", { streamId: streamId ?? "" });
-    this.#options.serve(connection, task.id === "" ? undefined : task);
+    const { serve, logger } = this.#options;
+    this.#connect(manager?.addr ?? "", { streamId: streamId ?? "" }).then(
+      (connection) => serve(connection, task.id === "" ? undefined : task),
+      // The manager tells its client.
+      (error: unknown) => logger.debug({ err: messageOf(error) }, "cannot open a stream"),
+    );
   }
 
-  /** @returns a connection for HTTP requests to the images that this manager keeps */
-  toImages(address: string): Duplex {
-    return this.#connect(address, { images: true });
+  /** Opens a connection for HTTP requests to the images that this manager keeps. */
+  toImages(address: string, signal: AbortSignal): Promise<Duplex> {
+    return this.#connect(address, { images: true }, signal);
   }
 
-  /** The manager joins this stream with that of the transfer's other node. The signal breaks it. */
-  toTransfer(address: string, transferId: string, signal: AbortSignal): Duplex {
-    // A volume's data would delay a terminal on the same connection.
-    return addAbortSignal(signal, this.#connect(address, { transferId }, `${address} volumes`));
+  /** The manager joins this stream with that of the transfer's other node, and may wait for it. */
+  toTransfer(address: string, transferId: string, signal: AbortSignal): Promise<Duplex> {
+    return this.#connect(address, { transferId }, signal);
   }
 
-  #connect(address: string, first: skep.v1.TaskStreamChunk.$Properties, key = address): Duplex {
+  /** @param signal breaks the stream, also when it is open */
+  async #connect(address: string, purpose: Purpose, signal?: AbortSignal): Promise<Duplex> {
+    signal?.throwIfAborted();
+    this.#life.signal.throwIfAborted();
+    let breakOff = (_why: ClusterError): void => {};
+    const onAbort = (): void => breakOff(asClusterError(signal?.reason));
+    const forget = (): void => signal?.removeEventListener("abort", onAbort);
+    signal?.addEventListener("abort", onAbort);
+    // With a manager of 0.3.0, a volume's data would delay a terminal on the same connection.
+    const key = purpose.transferId ? `${address} volumes` : address;
     const line = this.#lineTo(address, key);
-    const stream = line.channel.open(taskStreamsService.open, { signal: this.#life.signal });
-    const connection = new ByteStream(stream, "client");
-    stream.onMessage((chunk) => connection.receive(chunk));
-    // The server's errors end the connection; "close" follows.
-    connection.on("error", () => {});
-    connection.once("close", () => this.#release(key, line));
-    stream.send(first);
-    return connection;
+    try {
+      let stream: Duplex | undefined;
+      if (!line.isOld) {
+        const call = this.#call(address, key, taskStreamsService.connect);
+        breakOff = (why) => call.fail(why);
+        stream = await connectDirectly(call, address, purpose);
+        if (stream === undefined) line.isOld = true;
+      }
+      const open = stream ?? inMessages(this.#call(address, key, taskStreamsService.open), purpose);
+      breakOff = (why) => open.destroy(why);
+      if (signal?.aborted) onAbort();
+      return open.once("close", forget);
+    } catch (error) {
+      forget();
+      throw error;
+    } finally {
+      this.#release(key, line);
+    }
+  }
+
+  #call<Request extends object, Response extends object>(
+    address: string,
+    key: string,
+    method: Method<Request, Response>,
+  ): MessageStream<Response, Request> {
+    this.#life.signal.throwIfAborted();
+    const line = this.#lineTo(address, key);
+    const call = line.channel.open(method, { signal: this.#life.signal });
+    call.onClose(() => this.#release(key, line));
+    return call;
   }
 
   #lineTo(address: string, key: string): Line {
@@ -86,18 +130,19 @@ export class TaskStreamClient {
         serverName: SERVER_NAMES.manager,
         windowBytes: WINDOW_BYTES,
       }),
-      streams: 0,
+      calls: 0,
+      isOld: false,
       idle: undefined,
     };
     this.#lines.set(key, line);
     line.idle?.cancel();
-    line.streams++;
+    line.calls++;
     return line;
   }
 
   #release(key: string, line: Line): void {
-    line.streams--;
-    if (line.streams > 0) return;
+    line.calls--;
+    if (line.calls > 0 || this.#life.signal.aborted) return;
     line.idle = this.#options.clock.after(IDLE_MS, () => {
       this.#lines.delete(key);
       line.channel.close();
@@ -114,4 +159,13 @@ export class TaskStreamClient {
     }
     this.#lines.clear();
   }
+}
+
+function inMessages(call: ChunkStream, purpose: Purpose): Duplex {
+  const stream = new ByteStream(call, "client");
+  call.onMessage((chunk) => stream.receive(chunk));
+  // The server's errors end the stream; "close" follows.
+  stream.on("error", () => {});
+  call.send(purpose);
+  return stream;
 }

@@ -66,8 +66,8 @@ export const RULES: Rules = {
     reachTask: manager(1 * KB),
     exchangeMemory: manager(1 * KB),
   },
-  // Pieces of 256 KB. The handler accepts only the node of the task.
-  taskStreamsService: { open: node(1 * MB) },
+  // The handlers accept only the node of the task. `open` carries pieces of 256 KB.
+  taskStreamsService: { connect: node(1 * KB), open: node(1 * MB) },
   // The handler answers only a node that holds a task with the label skep.api=read.
   readApiService: { get: node(8 * KB) },
   resourceAllocatorService: {

@@ -36,6 +36,10 @@ export async function openControlPort(options: ControlPortOptions): Promise<Cont
       if (server === undefined) connection.socket.destroy();
       else server.serve(connection);
     },
+    onTicket: (ticket, socket) => {
+      if (server === undefined) socket.destroy();
+      else server.tickets.redeem(ticket, socket);
+    },
   });
   // Demoted and removed nodes lose their rights on open connections too.
   const roles = onChange(store, concernsRoles, () => server?.recheck());

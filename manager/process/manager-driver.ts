@@ -25,6 +25,7 @@ import { sealingKeyOf } from "../raft/options.ts";
 import { RaftStore } from "../store/store.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx } from "../store/types.ts";
+import type { HandOver } from "../task-streams/hand-over-driver.ts";
 import type { ManagerMetrics } from "../telemetry/metrics/metrics-loop.ts";
 import { serveApis } from "./api-server.ts";
 import { CertificateReloads } from "./certificate-loop.ts";
@@ -40,6 +41,7 @@ export interface ManagerOptions {
   readonly start: ManagerStart;
   /** The key is empty without autolock. */
   readonly onUnlockKey: (key: Uint8Array) => void;
+  readonly handOver: HandOver;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
@@ -210,7 +212,7 @@ class Manager implements RunningManager {
   }
 
   async #serve(port: ControlPort): Promise<void> {
-    const { start, clock, rng, logger, onUnlockKey } = this.#options;
+    const { start, clock, rng, logger, onUnlockKey, handOver } = this.#options;
     const { consensus } = this;
     const store = this.#store;
     const { signal } = this.#life;
@@ -219,6 +221,7 @@ class Manager implements RunningManager {
       identity: this.#identity,
       store,
       consensus,
+      handOver,
       clock,
       rng,
       logger,

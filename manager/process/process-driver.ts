@@ -18,6 +18,7 @@ import type { Logger } from "../../shared/util/logger.ts";
 import { startConsensusThread } from "../raft/host/consensus-driver.ts";
 import { RemovedError } from "../raft/host/host-consensus.ts";
 import { StateLockedError } from "../raft/log/keyring.ts";
+import { HandOver, tellParent } from "../task-streams/hand-over-driver.ts";
 import { LockedError } from "./identity-driver.ts";
 import { type RunningManager, startManager } from "./manager-driver.ts";
 
@@ -25,6 +26,7 @@ const STOP_TIMEOUT_MS = 15_000;
 /** Enough to fetch a large snapshot. */
 const READABLE_TIMEOUT_MS = 120_000;
 
+const handOver = new HandOver(tellParent);
 let running: RunningManager | undefined;
 /** The certificate read during start-up may be old. */
 let renewedDuringStart = false;
@@ -58,6 +60,7 @@ async function start(message: ManagerStart, raftThread: Worker): Promise<void> {
     running = await startManager({
       start: message,
       onUnlockKey: (key) => tell({ kind: "unlock-key", unlockKey: formatUnlockKey(key) }),
+      handOver,
       clock: systemClock,
       rng: systemRng(),
       logger,
@@ -140,6 +143,9 @@ export function serveParent(raftThread: Worker): void {
         break;
       case "sealed":
         running?.sealed(message.unlockKey);
+        break;
+      case "stream-closed":
+        handOver.hear(message);
         break;
       case "stop":
         void stop();

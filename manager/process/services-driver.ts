@@ -39,6 +39,7 @@ import type { SchedulerLoop } from "../scheduler/scheduler-loop.ts";
 import type { RaftStore } from "../store/store.ts";
 import type { Store } from "../store/types.ts";
 import { MemoryExchange } from "../task-limit/memory-driver.ts";
+import type { HandOver } from "../task-streams/hand-over-driver.ts";
 import { TaskStreams } from "../task-streams/task-streams-server.ts";
 import { ManagerMetrics } from "../telemetry/metrics/metrics-loop.ts";
 import { openTelemetry, type Telemetry } from "../telemetry/telemetry-driver.ts";
@@ -52,6 +53,7 @@ export interface ManagerBase {
   readonly identity: ManagerIdentity;
   readonly store: RaftStore;
   readonly consensus: RunningConsensus;
+  readonly handOver: HandOver;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
@@ -138,6 +140,7 @@ export async function openServices(base: ManagerBase): Promise<ManagerServices> 
     control,
     rng,
     serveImages,
+    handOver: base.handOver,
     transferEnds: (transferId) => store.view((tx) => transferEnds(tx, transferId)),
   });
   const logs = new LogBroker({

@@ -1,11 +1,11 @@
 /**
  * Connects skepd to another node: `POST /skep/v1/task-stream` with an upgrade. After the 101, the
  * connection carries HTTP to the API of a task's container (`?container=web.1`), or of the node's
- * images (`?images-of=NODE_ID`).
+ * images (`?images-of=NODE_ID`). With `&hand-over=ID`, skepd gets the node's own connection instead.
  */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { TASK_STREAM_PATH } from "../../shared/domain/docker-api.ts";
+import { HANDED_OVER_HEADER, TASK_STREAM_PATH } from "../../shared/domain/docker-api.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import { joinStreams } from "../../shared/node/join-streams.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
@@ -17,12 +17,13 @@ import { refusalOf } from "../api/refusal.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Store } from "../store/types.ts";
 import { findTask } from "./find-task.ts";
+import { NodeConnection, type NodeStream } from "./node-stream-driver.ts";
 import type { TaskStreams } from "./task-streams-server.ts";
 
 export interface StreamGatewayOptions {
   readonly store: Store;
   readonly consensus: Pick<Consensus, "readBarrier">;
-  readonly taskStreams: Pick<TaskStreams, "open">;
+  readonly taskStreams: Pick<TaskStreams, "reach">;
   readonly logger: Logger;
 }
 
@@ -36,17 +37,23 @@ export function createStreamGateway(options: StreamGatewayOptions): UpgradeListe
     const reason = new ClusterError("CANCELLED", "the client disconnected");
     socket.on("error", () => socket.destroy());
     socket.once("close", () => gone.abort(reason));
-    connect(options, request.url ?? "", gone.signal).then(
-      ({ taskId = "", stream }) => {
-        socket.write(
+    connect(options, request.url ?? "", gone.signal)
+      .then(async ({ taskId = "", stream }) => {
+        const upgraded =
           "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n" +
-            `Skep-Task: ${taskId}\r\n\r\n`,
-        );
-        if (head.length > 0) stream.write(head);
-        joinStreams(socket, stream);
-      },
-      (error: unknown) => refuse(socket, error, options.logger),
-    );
+          `Skep-Task: ${taskId}\r\n`;
+        const id = new URL(request.url ?? "", "http://manager").searchParams.get("hand-over");
+        if (id !== null && stream instanceof NodeConnection) {
+          await stream.toClient(id);
+          socket.resume().end(`${upgraded}${HANDED_OVER_HEADER}: 1\r\n\r\n`);
+          return;
+        }
+        const bytes = await stream.open();
+        socket.write(`${upgraded}\r\n`);
+        if (head.length > 0) bytes.write(head);
+        joinStreams(socket, bytes);
+      })
+      .catch((error: unknown) => refuse(socket, error, options.logger));
   };
 }
 
@@ -54,18 +61,18 @@ async function connect(
   options: StreamGatewayOptions,
   url: string,
   signal: AbortSignal,
-): Promise<{ readonly taskId?: string; readonly stream: Duplex }> {
+): Promise<{ readonly taskId?: string; readonly stream: NodeStream }> {
   const { pathname, searchParams } = new URL(url, "http://manager");
   if (pathname !== TASK_STREAM_PATH) throw new ClusterError("NOT_FOUND", "page not found");
   const imagesOf = searchParams.get("images-of");
   if (imagesOf !== null) {
-    return { stream: await options.taskStreams.open({ nodeId: imagesOf as NodeId }, signal) };
+    return { stream: await options.taskStreams.reach({ nodeId: imagesOf as NodeId }, signal) };
   }
   const container = searchParams.get("container") ?? "";
   const task = await find(options, container, searchParams.get("task-ids") === "1", signal);
   if (task === undefined) throw new ClusterError("NOT_FOUND", `No such container: ${container}`);
   const { id: taskId, nodeId } = task;
-  return { taskId, stream: await options.taskStreams.open({ taskId, nodeId }, signal) };
+  return { taskId, stream: await options.taskStreams.reach({ taskId, nodeId }, signal) };
 }
 
 /** Answers from the local state where it can, so that tasks are found without a leader too. */

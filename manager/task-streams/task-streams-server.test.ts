@@ -40,6 +40,7 @@ test("a node that breaks off at once ends the client's connection, not the manag
   const context = { caller: { kind: "node", nodeId: "n1" } } as unknown as CallContext;
   let accept: (call: ChunkStream) => void = () => {};
   const server = {
+    serverStream: () => {},
     stream: (_method: unknown, handle: (call: ChunkStream, from: CallContext) => void) => {
       accept = (call) => handle(call, context);
     },

@@ -7,20 +7,32 @@
 import { createServer, type RequestListener } from "node:http";
 import type { Duplex } from "node:stream";
 import { taskStreamsService } from "../../proto/gen/services.ts";
+import type { skep } from "../../proto/messages.ts";
+import { tuneSocket } from "../../shared/node/direct-streams/handshake.ts";
 import { ByteStream, type ChunkStream } from "../../shared/node/grpc/byte-stream.ts";
+import { CALLER_LIMITS } from "../../shared/node/grpc/caller-limits.ts";
 import type { CallContext, GrpcServer } from "../../shared/node/grpc/server.ts";
+import type { Tickets } from "../../shared/node/listener/tickets.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import { ClusterError } from "../../shared/util/errors.ts";
+import { asClusterError, ClusterError } from "../../shared/util/errors.ts";
 import { type NodeId, newId, type TaskId } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import type { Control } from "../control/control-server.ts";
+import type { HandOver } from "./hand-over-driver.ts";
+import {
+  type ConnectCall,
+  inMessages,
+  NodeConnection,
+  type NodeStream,
+} from "./node-stream-driver.ts";
 import { type TransferEnds, TransferRelay } from "./transfer-relay.ts";
 
 export interface TaskStreamsOptions {
   readonly control: Pick<Control, "reachTask">;
   readonly rng: Rng;
-  /** Answers a node's requests for the content of images. */
+  /** Answers the requests for images of a node of 0.3.0. skepd answers the other nodes. */
   readonly serveImages: (nodeId: NodeId) => RequestListener;
+  readonly handOver: HandOver;
   readonly transferEnds: TransferEnds;
 }
 
@@ -30,18 +42,21 @@ export interface StreamTarget {
   readonly taskId?: TaskId;
 }
 
-type Chunk = Parameters<ByteStream["receive"]>[0];
+type Purpose = skep.v1.ConnectRequest.$Properties;
+type Caller = CallContext["caller"];
 
 const OPEN_TIMEOUT_MS = 10_000;
 
 interface Awaited {
   readonly nodeId: NodeId;
-  readonly opened: (stream: Duplex) => void;
+  readonly opened: (stream: NodeStream) => void;
 }
 
 export class TaskStreams {
   readonly #options: TaskStreamsOptions;
   readonly #awaited = new Map<string, Awaited>();
+  /** How many streams to this manager's images each node has. */
+  readonly #imageStreams = new Map<NodeId, number>();
   readonly #relay: TransferRelay;
   #open = 0;
   #opened = 0;
@@ -55,16 +70,24 @@ export class TaskStreams {
     return { open: this.#open, opened: this.#opened };
   }
 
-  register(server: Pick<GrpcServer, "stream">): void {
+  register(server: Pick<GrpcServer, "stream" | "serverStream" | "tickets">): void {
+    server.serverStream(taskStreamsService.connect, (purpose, call, { caller }) =>
+      this.#connect(purpose, call, caller, server.tickets),
+    );
     server.stream(taskStreamsService.open, (stream, context) => this.#accept(stream, context));
   }
 
+  /** Returns a stream that this process reads and writes. */
+  async open(target: StreamTarget, signal: AbortSignal): Promise<Duplex> {
+    return (await this.reach(target, signal)).open();
+  }
+
   /** @throws UNAVAILABLE when the node can't be reached */
-  async open({ nodeId, taskId }: StreamTarget, signal: AbortSignal): Promise<Duplex> {
+  async reach({ nodeId, taskId }: StreamTarget, signal: AbortSignal): Promise<NodeStream> {
     const streamId = newId<string>(this.#options.rng);
     const bounded = withTimeout(signal, OPEN_TIMEOUT_MS);
     try {
-      return await new Promise<Duplex>((resolve, reject) => {
+      return await new Promise<NodeStream>((resolve, reject) => {
         const what = taskId === undefined ? "its images" : `task ${taskId}`;
         const late = `node ${nodeId} did not open a stream to ${what} within 10 s`;
         bounded.addEventListener("abort", () => reject(new ClusterError("UNAVAILABLE", late)));
@@ -77,6 +100,24 @@ export class TaskStreams {
     }
   }
 
+  #connect(purpose: Purpose, call: ConnectCall, caller: Caller, tickets: Tickets): void {
+    this.#expected(purpose, caller);
+    const late = new ClusterError("DEADLINE_EXCEEDED", "the stream's connection did not come");
+    const timer = setTimeout(() => call.fail(late), OPEN_TIMEOUT_MS);
+    call.onClose(() => clearTimeout(timer));
+    const ticket = tickets.issue(call.signal, (socket) => {
+      clearTimeout(timer);
+      const connection = new NodeConnection(call, tuneSocket(socket), this.#options.handOver);
+      try {
+        // The client may have left meanwhile.
+        this.#expected(purpose, caller)(this.#count(connection));
+      } catch (error) {
+        call.fail(asClusterError(error));
+      }
+    });
+    call.send({ ticket });
+  }
+
   #accept(stream: ChunkStream, { caller, widenWindow }: CallContext): void {
     let bytes: ByteStream | undefined;
     stream.onMessage((chunk) => {
@@ -86,30 +127,53 @@ export class TaskStreams {
       bytes = new ByteStream(stream, "server");
       // The node may break off before the client's connection is joined. "close" follows.
       bytes.on("error", () => {});
-      this.#count(bytes);
-      opened(bytes);
+      opened(this.#count(inMessages(bytes)));
     });
   }
 
-  #expected(first: Chunk, caller: CallContext["caller"]): (bytes: Duplex) => void {
-    const { images, streamId, transferId } = first;
+  /** Returns the function that takes the node's stream, or throws if nothing waits for it. */
+  #expected(purpose: Purpose, caller: Caller): (stream: NodeStream) => void {
+    const { images, transferId } = purpose;
     if (caller.kind === "node" && transferId) return this.#relay.admit(transferId, caller.nodeId);
-    if (caller.kind === "node" && images === true) {
-      const listener = this.#options.serveImages(caller.nodeId);
-      return (bytes) => createServer(listener).emit("connection", bytes);
-    }
-    const awaited = this.#awaited.get(streamId ?? "");
+    if (caller.kind === "node" && images === true) return this.#admitToImages(caller);
+    const streamId = purpose.streamId ?? "";
+    const awaited = this.#awaited.get(streamId);
     // A node may serve only its own tasks.
     if (awaited === undefined || caller.kind !== "node" || caller.nodeId !== awaited.nodeId) {
       throw new ClusterError("NOT_FOUND", "no client waits for this stream");
     }
-    this.#awaited.delete(streamId ?? "");
-    return awaited.opened;
+    return (stream) => {
+      this.#awaited.delete(streamId);
+      awaited.opened(stream);
+    };
   }
 
-  #count(bytes: Duplex): void {
+  /** Only these streams need no partner, so a node could otherwise open one for each call it may have. */
+  #admitToImages({ nodeId, role }: Caller & { kind: "node" }): (stream: NodeStream) => void {
+    const count = (): number => this.#imageStreams.get(nodeId) ?? 0;
+    const { streams } = CALLER_LIMITS[role];
+    if (count() >= streams) {
+      const message = `node ${nodeId} has ${streams} streams to the images already`;
+      throw new ClusterError("RESOURCE_EXHAUSTED", message);
+    }
+    return (stream) => {
+      if (!(stream instanceof NodeConnection)) {
+        const server = createServer(this.#options.serveImages(nodeId));
+        return void stream.open().then((bytes) => server.emit("connection", bytes));
+      }
+      this.#imageStreams.set(nodeId, count() + 1);
+      stream.onClose(() => {
+        if (count() === 1) this.#imageStreams.delete(nodeId);
+        else this.#imageStreams.set(nodeId, count() - 1);
+      });
+      void stream.toImages(nodeId);
+    };
+  }
+
+  #count(stream: NodeStream): NodeStream {
     this.#opened++;
     this.#open++;
-    bytes.once("close", () => this.#open--);
+    stream.onClose(() => this.#open--);
+    return stream;
   }
 }

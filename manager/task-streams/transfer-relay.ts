@@ -1,11 +1,11 @@
 /**
  * Joins the streams of a volume's old and new home (agent/volumes). Both nodes call this manager,
- * so neither needs an open port. The relay holds a few chunks, and then slows the sender.
+ * so neither needs an open port.
  */
-import type { Duplex } from "node:stream";
 import { joinStreams } from "../../shared/node/join-streams.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
+import { NodeConnection, type NodeStream } from "./node-stream-driver.ts";
 
 /** Returns the two nodes of a transfer that the store has, while they may exchange its data. */
 export type TransferEnds = (
@@ -14,7 +14,7 @@ export type TransferEnds = (
 
 interface Held {
   readonly nodeId: NodeId;
-  readonly stream: Duplex;
+  readonly stream: NodeStream;
 }
 
 export class TransferRelay {
@@ -31,7 +31,7 @@ export class TransferRelay {
    *
    * @throws NOT_FOUND unless the node is an end of the transfer
    */
-  admit(transferId: string, nodeId: NodeId): (stream: Duplex) => void {
+  admit(transferId: string, nodeId: NodeId): (stream: NodeStream) => void {
     const ends = this.#endsOf(transferId);
     if (ends === undefined || (nodeId !== ends.source && nodeId !== ends.target)) {
       throw new ClusterError("NOT_FOUND", "no move of a volume waits for this stream");
@@ -39,13 +39,26 @@ export class TransferRelay {
     return (stream) => {
       const other = this.#waiting.get(transferId);
       this.#waiting.delete(transferId);
-      if (other !== undefined && other.nodeId !== nodeId) return joinStreams(other.stream, stream);
+      if (other !== undefined && other.nodeId !== nodeId) return join(other.stream, stream);
       // The node has restarted, and this manager has not noticed that its old connection is dead.
-      other?.stream.destroy();
+      other?.stream.close();
       this.#waiting.set(transferId, { nodeId, stream });
-      stream.once("close", () => {
+      stream.onClose(() => {
         if (this.#waiting.get(transferId)?.stream === stream) this.#waiting.delete(transferId);
       });
     };
   }
+}
+
+function join(a: NodeStream, b: NodeStream): void {
+  if (a instanceof NodeConnection && b instanceof NodeConnection) return void a.toNode(b);
+  // A node of 0.3.0 needs this process to put the bytes into messages.
+  Promise.all([a.open(), b.open()]).then(
+    ([one, other]) => joinStreams(one, other),
+    () => {
+      // Both nodes see their streams break, and try again.
+      a.close();
+      b.close();
+    },
+  );
 }

@@ -88,7 +88,9 @@ export const resourceAllocatorService: {
 };
 
 export const taskStreamsService: {
+  readonly connect: Method<skep.v1.ConnectRequest.$Properties, skep.v1.ConnectStep.$Properties>;
   readonly open: Method<skep.v1.TaskStreamChunk.$Properties, skep.v1.TaskStreamChunk.$Properties>;
 } = {
+  connect: method("/skep.v1.TaskStreams/Connect", skep.v1.ConnectRequest, skep.v1.ConnectStep, false, true),
   open: method("/skep.v1.TaskStreams/Open", skep.v1.TaskStreamChunk, skep.v1.TaskStreamChunk, true, true),
 };

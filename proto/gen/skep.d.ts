@@ -9328,6 +9328,92 @@ export namespace skep {
             type $Shape = skep.v1.ReadApiChunk.$Properties;
         }
 
+        interface IConnectRequest extends skep.v1.ConnectRequest.$Properties {
+        }
+
+        class ConnectRequest {
+
+            constructor(properties?: skep.v1.ConnectRequest.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            streamId: string;
+
+            images: boolean;
+
+            transferId: string;
+
+            static create(properties: skep.v1.ConnectRequest.$Shape): skep.v1.ConnectRequest & skep.v1.ConnectRequest.$Shape;
+            static create(properties?: skep.v1.ConnectRequest.$Properties): skep.v1.ConnectRequest;
+
+            static encode(message: skep.v1.ConnectRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ConnectRequest & skep.v1.ConnectRequest.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ConnectRequest {
+
+            interface $Properties {
+
+                streamId?: (string|null);
+
+                images?: (boolean|null);
+
+                transferId?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.ConnectRequest.$Properties;
+        }
+
+        interface IConnectStep extends skep.v1.ConnectStep.$Properties {
+        }
+
+        class ConnectStep {
+
+            constructor(properties?: skep.v1.ConnectStep.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            ticket: Uint8Array;
+
+            key: string;
+
+            isClient: boolean;
+
+            static create(properties: skep.v1.ConnectStep.$Shape): skep.v1.ConnectStep & skep.v1.ConnectStep.$Shape;
+            static create(properties?: skep.v1.ConnectStep.$Properties): skep.v1.ConnectStep;
+
+            static encode(message: skep.v1.ConnectStep.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ConnectStep & skep.v1.ConnectStep.$Shape;
+
+            static verify(message: { [k: string]: any }): (string|null);
+
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ConnectStep {
+
+            interface $Properties {
+
+                ticket?: (Uint8Array|null);
+
+                key?: (string|null);
+
+                isClient?: (boolean|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.ConnectStep.$Properties;
+        }
+
         interface ITaskStreamChunk extends skep.v1.TaskStreamChunk.$Properties {
         }
 

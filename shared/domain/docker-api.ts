@@ -113,6 +113,8 @@ export function requireJson(contentType: string | undefined): void {
 
 /** The manager's route that connects skepd to a task's node. */
 export const TASK_STREAM_PATH = "/skep/v1/task-stream";
+/** In the 101 of that route: the stream comes over the IPC channel, and not on this connection. */
+export const HANDED_OVER_HEADER = "skep-handed-over";
 
 /** Whether the swarm makes the network of this document, not an engine. */
 export function isSwarmNetwork(document: unknown): boolean {

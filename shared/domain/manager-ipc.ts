@@ -72,8 +72,31 @@ export interface ManagerStart {
   readonly logFormat: "json" | "pretty";
 }
 
+/** What skepd does with a node's connection. A key is that of the connection's TLS. */
+export type StreamUse =
+  /** skepd has asked for the stream. */
+  | { readonly kind: "client"; readonly key: string }
+  /** The node reads the images that this manager keeps. */
+  | { readonly kind: "images"; readonly key: string; readonly nodeId: string }
+  /** Two nodes talk to each other. The second connection names the first. */
+  | { readonly kind: "relay"; readonly partnerId?: string };
+
+/** Comes with the socket of a node's stream. */
+export interface HandedStream {
+  readonly kind: "stream";
+  readonly id: string;
+  readonly use: StreamUse;
+}
+
+/** A handed stream is over. Either process may notice that first. */
+export interface StreamClosed {
+  readonly kind: "stream-closed";
+  readonly id: string;
+}
+
 export type ToManager =
   | ManagerStart
+  | StreamClosed
   /** Reload stateDir/certificates. */
   | { readonly kind: "certificate-renewed" }
   /** The node's certificate has expired: sign another with the root key. */
@@ -84,6 +107,8 @@ export type ToManager =
   | { readonly kind: "stop" };
 
 export type FromManager =
+  | HandedStream
+  | StreamClosed
   /** The control port listens and the state is readable. */
   | { readonly kind: "ready"; readonly nodeId: string; readonly clusterId: string }
   /** The process exits next. `locked`: it needs the unlock key. */

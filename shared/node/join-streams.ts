@@ -1,10 +1,11 @@
 /** Connects two byte streams, each of which may stop sending first. */
 import type { Duplex } from "node:stream";
+import { pipeBytes } from "./direct-streams/pipe-bytes.ts";
 
 /** When one breaks off, the other one is destroyed. */
 export function joinStreams(a: Duplex, b: Duplex): void {
-  a.pipe(b);
-  b.pipe(a);
+  pipeBytes(a, b);
+  pipeBytes(b, a);
   endWith(a, b);
   endWith(b, a);
 }

@@ -78,11 +78,14 @@ describe("a worker that lies", () => {
     await expect(
       channel.call(controlService.reachTask, { streamId: "mine", taskId }),
     ).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
-    const guess = channel.open(taskStreamsService.open);
-    const refused = new Promise((resolve) => guess.onClose(resolve));
-    guess.onMessage(() => {});
-    guess.send({ streamId: "guess" });
-    expect(await refused).toMatchObject({ code: "NOT_FOUND" });
+    for (const method of [taskStreamsService.connect, taskStreamsService.open]) {
+      const guess = channel.open(method);
+      const refused = new Promise((resolve) => guess.onClose(resolve));
+      guess.onMessage(() => {});
+      guess.send({ streamId: "guess" });
+      guess.end();
+      expect(await refused).toMatchObject({ code: "NOT_FOUND" });
+    }
     expect((await cluster.named("worker-1").docker("top", "target.1")).code).toBe(1);
     expect(await manager.dockerOk("top", "target.1")).toContain("sleep 100000");
     await manager.dockerOk("service", "rm", "target");

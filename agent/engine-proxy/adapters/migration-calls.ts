@@ -22,7 +22,7 @@ async function callNode(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const refusal = refusalOfSwarmRoute(parts.life.status());
   if (refusal !== undefined) throw refusal;
   const [node = "", ...call] = target.path.slice(NODES_PATH.length + 1).split("/");
-  const found = await openNodeStream(parts.life.apiSocket, { "images-of": node }, signal);
+  const found = await openNodeStream(parts.life, { "images-of": node }, signal);
   if (found === undefined) throw new ClusterError("NOT_FOUND", `node ${node} not found`);
   const { socket } = found;
   response.once("close", () => socket.destroy());

@@ -98,7 +98,7 @@ async function findRemoteTask(parts: ProxyParts, asked: Asked): Promise<RemoteTa
   // `docker inspect TASK` first looks for a container, and must then find the task.
   const isInspect = call.kind === "container" && call.action === "json";
   const asksFor = { container: name, "task-ids": isInspect ? "0" : "1" };
-  const found = await openNodeStream(parts.life.apiSocket, asksFor, signal);
+  const found = await openNodeStream(parts.life, asksFor, signal);
   if (found === undefined) return undefined;
   const { socket, taskId } = found;
   const upstream = new Upstream({ kind: "open", socket }, `the node of ${name}`);

@@ -1,4 +1,5 @@
 /** A fake engine and node for the proxy's tests. */
+import { HandedStreams } from "../../../shared/node/direct-streams/handed-streams.ts";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer, type IncomingMessage, type RequestListener } from "node:http";
 import { connect, createServer as createSocketServer, type Server, type Socket } from "node:net";
@@ -90,6 +91,7 @@ export async function proxyForTest(options: ProxyForTestOptions): Promise<ProxyF
       return { close: () => listeners.delete(listener) };
     },
     apiSocket,
+    handed: new HandedStreams(() => {}),
     init: async (request) => {
       inits.push(request);
       return "n1" as NodeId;

@@ -1,21 +1,28 @@
 /** Opens streams to a transfer's other node. Both nodes call the leader, which pairs them. */
-import { Duplex } from "node:stream";
+import { abortWith } from "../../../shared/node/abort-with.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
 import type { PeerStream } from "./rsync/ports.ts";
+import { BrokenStream } from "./rsync/record-stream-driver.ts";
 
-export function openPeerStream(
+export async function openPeerStream(
   { session, streams }: Pick<CapabilityNode, "session" | "streams">,
   transferId: string,
   signal: AbortSignal,
-): PeerStream {
+): Promise<PeerStream> {
   const { leaderAddr } = session;
-  if (leaderAddr === undefined) {
-    const stream = new Duplex().on("error", () => {}); // The caller reads `errored`.
-    return { stream: stream.destroy(new Error("this node has no leader")), paired: () => {} };
-  }
-  const stream = streams.toTransfer(leaderAddr, transferId, signal);
+  if (leaderAddr === undefined) throw new BrokenStream("this node has no leader");
+  const end = new AbortController();
   // The other node would wait at the new leader.
-  const watch = session.onConnected(() => stream.destroy(new Error("the leader has changed")));
-  stream.once("close", watch.close);
-  return { stream, paired: watch.close };
+  const watch = session.onConnected(() => end.abort(new Error("the leader has changed")));
+  end.signal.addEventListener("abort", watch.close);
+  abortWith(end, [signal]);
+  try {
+    const stream = await streams.toTransfer(leaderAddr, transferId, end.signal);
+    stream.once("close", () => end.abort());
+    return { stream, paired: watch.close };
+  } catch (error) {
+    end.abort();
+    throw new BrokenStream(messageOf(error));
+  }
 }

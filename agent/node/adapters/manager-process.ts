@@ -1,5 +1,7 @@
 /** Runs the skep-manager child process, and talks to it over IPC. */
+import type { Socket } from "node:net";
 import type { FromManager, ManagerStart, ToManager } from "../../../shared/domain/manager-ipc.ts";
+import type { HandedStreams } from "../../../shared/node/direct-streams/handed-streams.ts";
 import { processMemory } from "../../../shared/node/process-memory.ts";
 import { ClusterError, isErrorCode } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
@@ -36,6 +38,7 @@ export interface ManagerProcessOptions {
   readonly start: ManagerStart;
   readonly log: Logger;
   readonly onMessage: (message: FromManager) => void;
+  readonly handed: Pick<HandedStreams, "hear" | "closeAll">;
 }
 
 export class ManagerProcess implements Child {
@@ -74,9 +77,13 @@ export class ManagerProcess implements Child {
         if (this.#child.pid === undefined) exited(`it could not be started: ${error.message}`);
         else this.#log.warn({ error: error.message }, "skep-manager");
       });
-      this.#child.on("message", (message) => {
+      this.#child.once("disconnect", () => options.handed.closeAll());
+      this.#child.on("message", (message, socket) => {
         // The message needs no check, since the child is of the same build.
         const said = message as FromManager;
+        if (said.kind === "stream" || said.kind === "stream-closed") {
+          return options.handed.hear(said, socket as Socket | undefined);
+        }
         if (said.kind === "failed") failure = said;
         if (said.kind === "removed" || said.kind === "superseded") isFinal = true;
         if (said.kind === "ready") events.ready();

@@ -13,6 +13,7 @@ import { ClusterError } from "../../util/errors.ts";
 import { RepeatedWarning } from "../../util/repeated-warning.ts";
 import { formatPeer, originOf } from "../listener/peer-address.ts";
 import { SharedSlots } from "../listener/shared-slots.ts";
+import { Tickets } from "../listener/tickets.ts";
 import {
   type TlsConnection,
   TlsListener,
@@ -67,7 +68,10 @@ interface Share {
  */
 export function openGrpcPort(
   address: string,
-  options: Pick<TlsListenerOptions, "identity" | "onConnection" | "logger" | "expects">,
+  options: Pick<
+    TlsListenerOptions,
+    "identity" | "onConnection" | "onTicket" | "logger" | "expects"
+  >,
 ): Promise<TlsListener> {
   const colon = address.lastIndexOf(":");
   const host = address.slice(0, colon).replace(/^\[|\]$/g, "");
@@ -76,6 +80,8 @@ export function openGrpcPort(
 }
 
 export class GrpcServer extends ServedMethods {
+  /** With a ticket, a call's handler lets its caller open a further connection to the port. */
+  readonly tickets: Tickets = new Tickets();
   readonly #options: GrpcServerOptions;
   readonly #http = new Map<CallerKind, Http2Server>();
   readonly #shares = new Map<string, Share>();
@@ -94,7 +100,8 @@ export class GrpcServer extends ServedMethods {
   async listen(address: string): Promise<number> {
     const { identity, log: logger } = this.#options;
     const onConnection = (connection: TlsConnection): void => this.serve(connection);
-    this.#listener = await openGrpcPort(address, { identity, logger, onConnection });
+    const onTicket = this.tickets.redeem.bind(this.tickets);
+    this.#listener = await openGrpcPort(address, { identity, logger, onConnection, onTicket });
     return this.#listener.port;
   }
 

@@ -17,15 +17,22 @@ export class Arrival {
   readonly origin: string;
   readonly #socket: Socket;
   readonly #onHello: () => void;
+  readonly #onTicket: (ticket: Buffer) => void;
   #timer: NodeJS.Timeout;
   #pieces = 0;
   #hello: Buffer = Buffer.alloc(0);
 
-  constructor(socket: Socket, from: PeerAddress, onHello: () => void) {
+  constructor(
+    socket: Socket,
+    from: PeerAddress,
+    onHello: () => void,
+    onTicket: (ticket: Buffer) => void,
+  ) {
     this.#socket = socket;
     this.from = from;
     this.origin = originOf(from);
     this.#onHello = onHello;
+    this.#onTicket = onTicket;
     this.#timer = setTimeout(this.end, HELLO_TIMEOUT_MS);
     socket.on("data", this.#onData);
     socket.on("end", this.end);
@@ -34,12 +41,16 @@ export class Arrival {
 
   /** Returns the socket with the hello unread. */
   release(): Socket {
+    this.#stopReading();
+    this.#socket.unshift(this.#hello);
+    return this.#socket;
+  }
+
+  #stopReading(): void {
     clearTimeout(this.#timer);
     this.#socket.off("data", this.#onData);
     this.#socket.off("end", this.end);
     this.#socket.pause();
-    this.#socket.unshift(this.#hello);
-    return this.#socket;
   }
 
   readonly end = (): void => {
@@ -54,6 +65,9 @@ export class Arrival {
       clearTimeout(this.#timer);
       this.#timer = setTimeout(this.end, TURN_TIMEOUT_MS);
       this.#onHello();
+    } else if (progress === "ticket") {
+      this.#stopReading();
+      this.#onTicket(this.#hello);
     } else if (progress === "wrong" || this.#pieces >= MAX_PIECES) this.end();
   };
 }

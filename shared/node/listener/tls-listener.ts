@@ -43,6 +43,8 @@ export interface TlsListenerOptions {
   /** Called after each handshake, and by `recheck`. */
   readonly admit: (caller: Caller, from: PeerAddress) => ClusterError | undefined;
   readonly onConnection: (connection: TlsConnection) => void;
+  /** Takes a connection that begins with a ticket (tickets.ts). Default: closes it. */
+  readonly onTicket?: (ticket: Buffer, socket: Socket) => void;
   /**
    * Whether a cluster member should be at this address. Members go first in a flood, and a new
    * manager hasn't met them yet.
@@ -164,16 +166,27 @@ export class TlsListener {
       socket.destroy();
       return;
     }
-    const arrival = new Arrival(socket, peerAddress(remoteAddress, remotePort), () => {
-      this.#queue.helloCame(arrival);
-      this.#schedule();
-    });
     const ends = endsOf(socket);
-    this.#arrivals.set(ends, arrival);
-    socket.once("close", () => {
+    const leave = (): void => {
       this.#queue.leave(arrival);
       if (this.#arrivals.get(ends) === arrival) this.#arrivals.delete(ends);
-    });
+    };
+    const onHello = (): void => {
+      this.#queue.helloCame(arrival);
+      this.#schedule();
+    };
+    const arrival = new Arrival(
+      socket,
+      peerAddress(remoteAddress, remotePort),
+      onHello,
+      (ticket) => {
+        leave();
+        const { onTicket = () => socket.destroy() } = this.#options;
+        onTicket(ticket, socket);
+      },
+    );
+    this.#arrivals.set(ends, arrival);
+    socket.once("close", leave);
     const { expects = () => false } = this.#options;
     const crowdedOut = this.#queue.arrive(arrival.origin, arrival, expects(arrival.from.host));
     if (crowdedOut === undefined) return;

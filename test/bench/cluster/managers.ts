@@ -7,6 +7,7 @@ import { Supervisor } from "../../../agent/supervisor/supervisor-loop.ts";
 import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
 import { CONTROL_PORT, RAFT_PORT } from "../../../cli/local/plan.ts";
 import type { FromManager, ManagerStart } from "../../../shared/domain/manager-ipc.ts";
+import { HandedStreams } from "../../../shared/node/direct-streams/handed-streams.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { createLogger } from "../../../shared/node/logger.ts";
 import { eventually } from "../../lib/wait.ts";
@@ -67,6 +68,7 @@ export class BenchManager {
       start,
       log,
       onMessage: (message: FromManager) => this.#hear(message),
+      handed: new HandedStreams(() => {}),
     };
     this.#process = this.#supervisor.start((events) => new ManagerProcess(options, events));
   }

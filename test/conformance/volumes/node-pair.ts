@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { OrderExecutor, type Result } from "../../../agent/features/volume-moves/orders-driver.ts";
+import { openPeerStream } from "../../../agent/features/volume-moves/peer-streams-driver.ts";
 import { MARGIN_MS } from "../../../agent/features/volume-moves/rsync/clock-steps.ts";
 import type { RsyncPorts } from "../../../agent/features/volume-moves/rsync/ports.ts";
 import { Receiver } from "../../../agent/features/volume-moves/rsync/receiver-driver.ts";
@@ -18,6 +19,7 @@ import { createRoot, createSigningRequest, issueCertificate } from "../../../sha
 import { TlsIdentity } from "../../../shared/node/tls.ts";
 import type { ClusterId, NodeId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
+import { skepdStreams } from "../../lib/skepd-streams.ts";
 
 const TRANSFER = { transferId: "move-0", volume: "data" } as const;
 
@@ -34,13 +36,19 @@ export class PairNode {
   constructor(dataRoot: string, identity: TlsIdentity, manager: string) {
     this.dataRoot = dataRoot;
     mkdirSync(dataRoot);
-    this.streams = new TaskStreamClient({ identity, clock: systemClock, serve: () => {} });
+    this.streams = new TaskStreamClient({
+      identity,
+      clock: systemClock,
+      logger: silentLogger,
+      serve: () => {},
+    });
     this.#ports = {
       store: new VolumeStore(new ProcessVolumes(dataRoot, async () => false), dataRoot),
       host: { isInContainer: false, isRoot: true },
       connect: (transferId, signal) => {
         this.beforeStream();
-        return { stream: this.streams.toTransfer(manager, transferId, signal), paired: () => {} };
+        const session = { leaderAddr: manager, onConnected: () => ({ close: () => {} }) };
+        return openPeerStream({ session, streams: this.streams }, transferId, signal);
       },
       clock: { ...systemClock, now: () => Date.now() + this.#clockOffsetMs },
       logger: silentLogger,
@@ -57,8 +65,9 @@ export class PairNode {
 
   /** Takes the node's place in one stream, and says this text. */
   say(text: string): void {
-    const { stream } = this.#ports.connect(TRANSFER.transferId, new AbortController().signal);
-    stream.resume().end(text, "latin1");
+    void this.#ports
+      .connect(TRANSFER.transferId, new AbortController().signal)
+      .then(({ stream }) => stream.resume().end(text, "latin1"));
   }
 
   /** Forgets all that skepd keeps in memory. */
@@ -108,6 +117,7 @@ export class NodePair {
       control: { reachTask: async () => {} },
       rng: systemRng(),
       serveImages: () => () => {},
+      handOver: skepdStreams().handOver,
       transferEnds: () => ({ source: "source" as NodeId, target: "target" as NodeId }),
     }).register(server);
     const address = `127.0.0.1:${await server.listen("127.0.0.1:0")}`;

@@ -14,8 +14,8 @@ export interface PeerStream {
 export interface RsyncPorts {
   readonly store: VolumeStore;
   readonly host: SandboxHost;
-  /** Opens a stream to the transfer's other node. The signal breaks it. */
-  readonly connect: (transferId: string, signal: AbortSignal) => PeerStream;
+  /** Opens a stream to the transfer's other node, or rejects with BrokenStream. The signal breaks it. */
+  readonly connect: (transferId: string, signal: AbortSignal) => Promise<PeerStream>;
   readonly clock: Clock;
   readonly logger: Logger;
 }

@@ -1,5 +1,6 @@
 /** The target's side: it fills a staging area from another node, one pass for each order. */
 import type { Duplex } from "node:stream";
+import { pipeBytes } from "../../../../shared/node/direct-streams/pipe-bytes.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import { backoffMs } from "../../../../shared/util/backoff.ts";
 import type { Filled, Filler, FillJob, Progress } from "../../../volumes/filler.ts";
@@ -131,7 +132,7 @@ export class Receiver implements Filler<unknown> {
   ): Promise<Result> {
     const { connect, host, store } = this.#ports;
     const users = { keepsOwners: host.isRoot, rootUid: await store.rootUid(signal) };
-    const { stream, paired } = connect(transferId, signal);
+    const { stream, paired } = await connect(transferId, signal);
     try {
       await writeText(stream, encodeMessage({ ...asked, ...users, pass, isLast }));
       await nextEvent(stream, ["readable"]);
@@ -186,8 +187,8 @@ async function receive(
   const isHarmless = order.isLast ? undefined : isAboutLiveChange;
   const rsync = sandbox.run(staging.hostPath, "write", command, signal, isHarmless);
   rsync.socket.write(head);
-  stream.pipe(rsync.socket);
-  rsync.socket.pipe(stream, { end: false });
+  pipeBytes(stream, rsync.socket);
+  pipeBytes(rsync.socket, stream, { end: false });
   void nextEvent(stream, []).then(() => rsync.socket.end());
   // The files that have not changed count as done, so that the time left is that of the others.
   const report = (length: number): void => {

@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import type { Duplex } from "node:stream";
 import type { TransferOrder } from "../../../../shared/features/volume-moves/transfer-topic.ts";
+import { pipeBytes } from "../../../../shared/node/direct-streams/pipe-bytes.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import { backoffMs } from "../../../../shared/util/backoff.ts";
 import type { Progress } from "../../../volumes/filler.ts";
@@ -11,7 +12,7 @@ import { type Baseline, ChangeFinder, keepsChangeTimes } from "./changes.ts";
 import { ClockSteps, MARGIN_MS } from "./clock-steps.ts";
 import { listVolume, requireNoMount, requireNoTrusted } from "./listing-driver.ts";
 import { encodeMessage, parseRequest, portableOptions, type Request } from "./messages.ts";
-import type { RsyncPorts } from "./ports.ts";
+import type { PeerStream, RsyncPorts } from "./ports.ts";
 import { BrokenStream, nextEvent, RecordReader, writeText } from "./record-stream-driver.ts";
 import {
   AFTER_KILL_PAUSE_MS,
@@ -67,8 +68,10 @@ export class Sender {
     try {
       for (let failures = 0; ; ) {
         signal.throwIfAborted();
-        const { stream, paired } = connect(order.transferId, signal);
+        let peer: PeerStream | undefined;
         try {
+          peer = await connect(order.transferId, signal);
+          const { stream, paired } = peer;
           const reader = new RecordReader(stream);
           const request = parseRequest(await reader.next());
           paired();
@@ -79,7 +82,7 @@ export class Sender {
           logger.debug({ volume: order.volume, err: error.message }, "a volume's stream broke");
           await sleep(clock, backoffMs(RETRY, ++failures), signal);
         } finally {
-          stream.destroy();
+          peer?.stream.destroy();
         }
       }
     } finally {
@@ -106,8 +109,8 @@ export class Sender {
       const mode = await this.#sendPlan(request, sandbox, volume, stream, signal);
       const rsync = sandbox.run(volume.hostPath, "read", senderCommand(mode), signal);
       rsync.stdin.write(reader.rest());
-      stream.pipe(rsync.stdin);
-      rsync.stdout.pipe(stream);
+      pipeBytes(stream, rsync.stdin);
+      pipeBytes(rsync.stdout, stream);
       void nextEvent(stream, []).then(rsync.kill);
       // The target judges the pass, since its rsync hears this one's errors.
       const outcome = await rsync.ended;
