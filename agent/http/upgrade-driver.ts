@@ -4,6 +4,7 @@
  */
 import { type IncomingMessage, STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
+import { DirectStream } from "../../shared/node/direct-streams/direct-stream.ts";
 import { pipeBytes } from "../../shared/node/direct-streams/pipe-bytes.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { endToEnd } from "./forward-driver.ts";
@@ -30,11 +31,17 @@ export async function forwardUpgrade(
   });
   if (engine === undefined) return passRefusalOn(answer, socket);
   socket.write(headOf(answer));
-  join(socket, engine, rest);
+  // An engine resets the connection of a command that has left input unread. To another node, that
+  // must not look like a failure of the network.
+  join(socket, engine, rest, socket instanceof DirectStream);
 }
 
-/** Passes bytes both ways. Each side may end its half, and an error closes both. */
-export function join(client: Duplex, engine: Duplex, fromClient: Buffer): void {
+/**
+ * Passes bytes both ways. Each side may end its half, and an error closes both.
+ *
+ * @param mayReset an error of `engine` only ends its output. The caller listens for that error.
+ */
+export function join(client: Duplex, engine: Duplex, fromClient: Buffer, mayReset = false): void {
   if (fromClient.length > 0) engine.write(fromClient);
   pipeBytes(client, engine);
   pipeBytes(engine, client);
@@ -43,7 +50,7 @@ export function join(client: Duplex, engine: Duplex, fromClient: Buffer): void {
     engine.destroy();
   };
   client.once("error", drop);
-  engine.once("error", drop);
+  if (!mayReset) engine.once("error", drop);
   engine.once("close", () => {
     client.end();
     // The socket must be read, or Node would never notice that the client has closed it.

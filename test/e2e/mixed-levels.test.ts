@@ -195,9 +195,12 @@ describe.skipIf(unavailable("docker", "rsync") || releaseUnavailable("0.3.0"))(
     }, 600_000);
     afterAll(() => cluster?.stop());
 
-    test("a volume moves between the versions, and the cluster stays at level 3", async () => {
+    test("a volume and commands pass between the versions, and the cluster stays at level 3", async () => {
       await install(first(), SKEPD);
+      const exec = (from: TestNode): Promise<string> => from.dockerOk("exec", "db.1", "echo", "hi");
+      expect(await exec(second())).toBe("hi");
       await first().skepOk("volume", "move", "rows", second().name);
+      expect(await exec(first())).toBe("hi");
       const { stderr } = await first().skep("volume", "use", "rows", first().name);
       expect(stderr).toMatch(/manager-2 runs Skep 0\.3\.0 \(level 3\)/);
       expect(await level()).toBe("3");

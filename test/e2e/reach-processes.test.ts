@@ -1,9 +1,14 @@
 /** The docker CLI on any manager reaches tasks that run as processes on other nodes. */
+import { spawn } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { runCommand, TestCluster, type TestNode } from "../lib/cluster.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -85,6 +90,34 @@ describe.skipIf(unavailable("docker"))("a process task on another node", () => {
     expect(readFileSync(join(folder, "out"), "utf8")).toBe("content");
   });
 
+  /** Starts a download, lets `cut` run while it waits for its reader, and returns how it ended. */
+  async function download(args: readonly string[], cut: () => Promise<unknown>) {
+    const docker = spawn("docker", ["-H", manager.host, ...args]);
+    const [exit, stderr] = [once(docker, "close"), text(docker.stderr)];
+    await once(docker.stdout, "readable");
+    await cut();
+    docker.stdout.resume();
+    return { code: (await exit)[0], stderr: await stderr };
+  }
+
+  test("passes megabytes both ways unchanged", async () => {
+    const input = randomBytes(6 << 20).toString("hex");
+    const args = ["-H", manager.host, "exec", "-i", "web.1", "tee", "/tmp/large"];
+    expect((await runCommand("docker", args, { input })).stdout === input).toBe(true);
+  });
+
+  test("a command whose stream is cut fails, although its node still answers", LONG, async () => {
+    const restartManager = async (): Promise<void> => {
+      process.kill(manager.childPids("manager/main.js")[0], "SIGKILL");
+      await eventually("the manager is back", 60_000, async () => {
+        return (await manager.docker("top", "web.1")).code === 0;
+      });
+    };
+    const { code, stderr } = await download(["exec", "web.1", "cat", "/dev/zero"], restartManager);
+    expect(stderr).toContain("the command's input or output may be incomplete");
+    expect(code).toBe(1);
+  });
+
   test("ends at `docker kill`, and is replaced", async () => {
     const before = await manager.dockerOk("inspect", "-f", "{{.Name}}", "web.1");
     await manager.dockerOk("kill", "web.1");
@@ -92,5 +125,16 @@ describe.skipIf(unavailable("docker"))("a process task on another node", () => {
       const { code, stdout } = await manager.docker("inspect", "-f", "{{.Name}}", "web.1");
       return code === 0 && stdout.trim() !== before;
     });
+  });
+
+  test("the removal of its node makes a running `docker cp` fail", async () => {
+    const write = ["exec", "web.1", "truncate", "--size=200M", "/tmp/sparse"];
+    await eventually(
+      "the task runs",
+      20_000,
+      async () => (await manager.docker(...write)).code === 0,
+    );
+    const remove = () => manager.dockerOk("node", "rm", "--force", "worker-1");
+    expect((await download(["cp", "web.1:/tmp/sparse", "-"], remove)).code).toBe(1);
   });
 });

@@ -19,6 +19,7 @@ import { forwardUpgrade } from "../../http/upgrade-driver.ts";
 import { Upstream } from "../../http/upstream-driver.ts";
 import { loweredTarget } from "../lowering.ts";
 import { raisingOf } from "../raising.ts";
+import { requireUncutExec, watchExec } from "./cut-execs.ts";
 import { clientOf, type Exchange, engineOf, type ProxyParts } from "./exchange.ts";
 import { answerRaised } from "./raised-answers.ts";
 
@@ -46,6 +47,7 @@ export async function answerRemoteCall(parts: ProxyParts, exchange: Exchange): P
   const { incoming, response, signal } = exchange;
   const { call, taskId, upstream, target } = task;
   endWith(response, task);
+  if (call.kind === "exec") requireUncutExec(call.id);
   if (call.action !== "exec") {
     logCall(parts, incoming, task);
     const { version, path } = exchange.target;
@@ -75,6 +77,7 @@ export async function upgradeRemoteCall(
   const task = await findRemoteTask(parts, asked);
   if (task === undefined) return false;
   endWith(socket, task);
+  if (task.call.kind === "exec") watchExec(task.call.id, socket, task.socket);
   logCall(parts, asked.incoming, task);
   await forwardUpgrade(asked.incoming, socket, head, task.upstream, task.target);
   return true;
