@@ -2,14 +2,20 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { afterEach, expect, test, vi } from "vitest";
-import { ask, exchange, MANAGER, proxyForTest } from "../../agent/engine-proxy/testing/fakes.ts";
+import {
+  ask,
+  exchange,
+  MANAGER,
+  type ProxyForTest,
+  proxyForTest,
+} from "../../agent/engine-proxy/testing/fakes.ts";
 import { json } from "../../manager/api/route.ts";
 import { createRouter } from "../../manager/gateway/router.ts";
 import { gatewayForTest } from "../../manager/gateway/testing/gateway.ts";
 import { serveWrites } from "../../manager/gateway/write-channel-server.ts";
 import { CLIENT_HEADER } from "../../shared/domain/docker-api.ts";
 
-let proxy;
+let proxy: ProxyForTest;
 afterEach(() => proxy.close());
 
 /** @param handler answers `POST /skep/v1/trial` */
