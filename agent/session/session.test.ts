@@ -101,7 +101,7 @@ describe("the status reporter", () => {
 
   test("lets a result wait if it is told so, until a result comes that may not", () => {
     const reporter = new StatusReporter();
-    reporter.note(id("a"), status(1), true);
+    reporter.note(id("a"), status(1), false);
     expect(reporter.delayMs).toBeGreaterThan(0);
     reporter.note(id("b"), status(2));
     expect(reporter.delayMs).toBe(0);

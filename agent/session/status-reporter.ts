@@ -29,17 +29,17 @@ export class StatusReporter {
   #seq = 0;
   #hasResult = false;
 
-  /** @param mayWait true for a result that is no more urgent than progress */
-  note(id: TaskId, status: TaskStatus, mayWait = false): void {
+  /** @param isUrgent by default, RUNNING and all later states are */
+  note(id: TaskId, status: TaskStatus, isUrgent?: boolean): void {
     const [, replaced = status, skipped = []] = this.#waiting.get(id) ?? [];
     const earlier = ({ state }: StateTime): boolean => compareTaskStates(state, status.state) < 0;
     this.#waiting.set(id, [id, status, [...skipped, replaced].filter(earlier)]);
-    if (!mayWait && compareTaskStates(status.state, "running") >= 0) this.#hasResult = true;
+    if (isUrgent ?? compareTaskStates(status.state, "running") >= 0) this.#hasResult = true;
   }
 
   /**
    * How long the next batch should wait for more; undefined when there is none to send. The states
-   * before RUNNING only show progress, and each batch is a write on all managers.
+   * before RUNNING mostly show progress, and each batch is a write on all managers.
    */
   get delayMs(): number | undefined {
     if (this.#underWay !== undefined || this.#waiting.size === 0) return undefined;

@@ -1,7 +1,9 @@
 /** Hands the manager's assignments to the worker, and reports the tasks' statuses and health. */
 import type { skep } from "../../proto/messages.ts";
+import type { TaskStatus } from "../../shared/domain/objects.ts";
 import type { Clock, Timer } from "../../shared/util/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import type { TaskWorker } from "../task/worker-loop.ts";
 import { decodeAssignments } from "./decode-assignments.ts";
 import type { SessionStream } from "./session-stream-loop.ts";
@@ -10,7 +12,7 @@ import { encodeReport, StatusReporter } from "./status-reporter.ts";
 export interface TaskExchangeOptions {
   readonly worker: Pick<
     TaskWorker,
-    "apply" | "statuses" | "onStatus" | "onHealth" | "isAmidStarts"
+    "apply" | "statuses" | "onStatus" | "onHealth" | "isAmidStarts" | "assigned"
   >;
   readonly clock: Clock;
 }
@@ -30,11 +32,19 @@ export class TaskExchange {
     this.#currentStream = currentStream;
   }
 
+  /** Returns undefined where the state alone decides. */
+  #isUrgent(id: TaskId, { state }: TaskStatus): boolean | undefined {
+    const { worker } = this.#options;
+    // A one-off run, and an update that stops the old task first, go on only after this report.
+    if (state === "ready") return worker.assigned(id)?.task.desiredState === "ready";
+    return state === "running" ? !worker.isAmidStarts(id) : undefined;
+  }
+
   /** Reports what the worker says until the caller closes the result. */
   followWorker(): { close(): void } {
     const { worker, clock } = this.#options;
     const statuses = worker.onStatus((id, status) => {
-      this.#reporter.note(id, status, status.state === "running" && worker.isAmidStarts(id));
+      this.#reporter.note(id, status, this.#isUrgent(id, status));
       this.flushSoon();
     });
     const health = worker.onHealth(({ taskId, status, output, exitCode }) => {

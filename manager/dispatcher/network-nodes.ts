@@ -17,8 +17,8 @@ export function sameNode(a: Node, b: Node): boolean {
 }
 
 /**
- * Returns the networks whose hosts see a change of the node. A host learns only of the networks that
- * it shares with a peer, so joining a small network is no news for the whole ingress network.
+ * Returns the networks whose hosts see a change of the node. A host learns only of the networks
+ * that it shares with a peer, so joining a small network is no news for the whole ingress network.
  */
 export function changedFor(
   before: Node | undefined,
