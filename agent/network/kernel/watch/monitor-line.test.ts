@@ -3,8 +3,8 @@ import { ip, mac } from "../../../../test/lib/network-values.ts";
 import { identifier as word } from "../commands/command-text.ts";
 import {
   isOfOwnNamespace,
-  otherNamespaceOf,
   type MonitorEvent,
+  otherNamespaceOf,
   toldBy,
   touchedBy,
 } from "./monitor-line.ts";
