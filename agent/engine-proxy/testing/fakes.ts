@@ -1,5 +1,5 @@
 /** A fake engine and node for the proxy's tests. */
-import { HandedStreams } from "../../../shared/node/direct-streams/handed-streams.ts";
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer, type IncomingMessage, type RequestListener } from "node:http";
 import { connect, createServer as createSocketServer, type Server, type Socket } from "node:net";
@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import { vi } from "vitest";
+import { HandedStreams } from "../../../shared/node/direct-streams/handed-streams.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
