@@ -92,8 +92,9 @@ function fewOf(texts: readonly string[]): readonly string[] {
 }
 
 export function verdictLine({ list, summary }: ClusterStatus, style: Style): string {
-  const { cluster, problems } = list;
-  const name = `cluster ${plainLine(cluster)}`;
+  const { cluster, stacks, problems } = list;
+  const part = stacks?.length ? `${plainLine(stacks.join(", "))} of ` : "";
+  const name = `${part}cluster ${plainLine(cluster)}`;
   if (isUndecided(list)) return `? No verdict yet in ${name}, after a start or an election.`;
   const counts = SEVERITIES.map((severity) => ({
     severity,
@@ -101,6 +102,7 @@ export function verdictLine({ list, summary }: ClusterStatus, style: Style): str
   })).filter(({ count }) => count > 0);
   const [worst] = counts;
   if (worst === undefined) {
+    if (stacks?.length === 0) return `? No stack of ${name} was handed over to this login yet.`;
     return calmLine(name, list.services ?? [], summary?.nodes.some(isSilentNode) === true, style);
   }
   const parts = counts.map(({ severity, count }) =>

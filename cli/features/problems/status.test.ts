@@ -38,6 +38,13 @@ const verdict = (name, state, ready, wanted, reason = "") => {
 };
 const judged = (services, problems = []) => ({ list: { ...statusOf(problems).list, services } });
 
+test.each([
+  [["shop"], "✔ All is well in shop of cluster prod."],
+  [[], "? No stack of cluster prod was handed over to this login yet."],
+])("a team's verdict speaks only of the stacks %j", (stacks, line) => {
+  expect(statusLines({ list: { ...statusOf([]).list, stacks } }, PIPE)).toEqual([line]);
+});
+
 test("a calm cluster gets a verdict and a summary", () => {
   const node = (Availability, ManagerStatus) => ({
     Spec: { Availability },

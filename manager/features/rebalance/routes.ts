@@ -66,7 +66,8 @@ export const REBALANCE_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/skep/v1/rebalance",
-    access: "read",
+    // The moves depend on the tasks of all stacks.
+    access: "admin",
     handler: planMoves,
     plan: true,
     about: "Lists the tasks that a rebalance would move (`skep rebalance --dry-run`).",

@@ -98,7 +98,7 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "POST", path: "/skep/v1/raft/repair", answeredBy: "manager", access: "admin" },
   { method: "POST", path: "/skep/v1/raft/resume", answeredBy: "node", access: "admin" },
   { method: "GET", path: "/skep/v1/raft/status", answeredBy: "manager", access: "admin" },
-  { method: "GET", path: "/skep/v1/rebalance", answeredBy: "manager", access: "read", plan: true },
+  { method: "GET", path: "/skep/v1/rebalance", answeredBy: "manager", access: "admin", plan: true },
   { method: "GET", path: "/skep/v1/receivers", answeredBy: "manager", access: "admin" },
   { method: "POST", path: "/skep/v1/receivers", answeredBy: "manager", access: "admin" },
   { method: "DELETE", path: "/skep/v1/receivers/:id", answeredBy: "manager", access: "admin" },

@@ -120,6 +120,8 @@ export interface NextStep {
 export interface ProblemList {
   /** The cluster's name. */
   readonly cluster: string;
+  /** Set for a login that sees only these stacks. The list says nothing of the others. */
+  readonly stacks?: readonly string[];
   readonly atMs: Instant;
   /** The problems that last: the critical ones first, and among equals the most telling. */
   readonly problems: readonly Problem[];

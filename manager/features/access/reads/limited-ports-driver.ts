@@ -158,6 +158,7 @@ function limitedLogs(logs: LogReader, store: Store): LogReader {
           selector.taskIds.every((id) => tx.get("task", id as TaskId)),
       );
       if (!isOwn) throw new ClusterError("NOT_FOUND", "the service or the task is gone");
+      // Each view checks the login again.
       for await (const batch of logs.read(selector, options, signal)) yield store.view(() => batch);
     },
   };

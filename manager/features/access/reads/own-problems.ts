@@ -75,7 +75,14 @@ function problemFor(rights: Rights, problem: Problem): Problem | undefined {
 export function problemListFor(rights: Rights, list: ProblemList): ProblemList {
   if (rights.seesAll) return list;
   const { cluster, atMs, problems, settling } = list;
-  return { cluster, atMs, problems: problemsFor(rights, problems), ...(settling && { settling }) };
+  const stacks = [...rights.owners.values()];
+  return {
+    cluster,
+    stacks,
+    atMs,
+    problems: problemsFor(rights, problems),
+    ...(settling && { settling }),
+  };
 }
 
 /** A verdict keeps its state. Its reason may be a problem's title, which can name other services. */
