@@ -6,7 +6,6 @@ import type { CertificateStatus } from "../../../shared/features/sites/certifica
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
-import { ownerOfHost } from "../../store/owners.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import { renewAdvice } from "../sites/certificates/status.ts";
 import { type Finding, keyFor, nodeSubject, ownedBy, type Scene } from "./finding.ts";
@@ -33,6 +32,7 @@ const NOTHING = { kind: "certificate", evidence: {}, consequences: [], services:
 export function siteCertificateFindings(
   scene: Scene,
   statuses: ReadonlyMap<string, CertificateStatus>,
+  ownerOf: (host: string) => string | undefined = () => undefined,
 ): readonly Finding[] {
   const troubled = [...statuses].flatMap(([host, status]) => {
     const { State, Source, Secret = "", NotAfter, Problem } = status;
@@ -43,7 +43,7 @@ export function siteCertificateFindings(
     const ends = `it ${State === "expired" ? "expired" : "expires"} at ${formatMinute(endMs ?? 0)}`;
     // The next step says how to renew it.
     const isJustOld = Problem === undefined || Problem === renewAdvice(Secret);
-    return { host, status, reason: isJustOld ? ends : Problem, owner: ownerOfHost(scene.tx, host) };
+    return { host, status, reason: isJustOld ? ends : Problem, owner: ownerOf(host) };
   });
   const groups = groupBy(troubled, ({ host, status, reason, owner }) =>
     keyFor(owner, `${status.State} ${gistOf(reason.replaceAll(host, ""))}`),

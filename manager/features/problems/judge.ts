@@ -8,6 +8,7 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
+import { ownerOfHost } from "../../store/owners.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { recordsOf } from "../../volumes/records.ts";
@@ -213,7 +214,7 @@ export class Judge {
       ...edgeFindings(scene, edges, reports),
       ...floatingAddressFindings(scene),
       ...siteRuleFindings(scene),
-      ...siteCertificateFindings(scene, sites),
+      ...siteCertificateFindings(scene, sites, (host) => ownerOfHost(tx, host)),
       ...clusterCertificateFindings(scene, nodes, validityOf),
       ...disputeFindings(scene),
       ...backupFindings(
