@@ -130,7 +130,10 @@ export class DirectStream extends Duplex {
   override _writev(writes: { chunk: Buffer }[], done: (error?: Error) => void): void {
     const chunks = writes.map(({ chunk }) => chunk).filter(({ length }) => length > 0);
     const last = chunks.pop();
-    if (last === undefined) return done();
+    if (last === undefined) {
+      done();
+      return;
+    }
     const socket = this.#socket;
     socket.cork();
     socket.write(headOf(chunks.reduce((sum, { length }) => sum + length, last.length)));
