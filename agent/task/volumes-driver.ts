@@ -17,8 +17,8 @@ import {
   isSameVolume,
   MISSING,
 } from "../../shared/domain/volume-identity.ts";
-import { stackOrRunsStack } from "../../shared/features/run/label.ts";
 import { SWARM_RUNS_IT } from "../../shared/features/migration/swarm-volumes.ts";
+import { stackOrRunsStack } from "../../shared/features/run/label.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import type { TaskId } from "../../shared/util/ids.ts";

@@ -4,13 +4,13 @@ import { jsonBytes } from "../../shared/domain/json-bytes.ts";
 import { isNodeLocal } from "../../shared/domain/network/node-local.ts";
 import type { SpecRevision } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { mountsOf } from "../../shared/features/migration/kept-mounts.ts";
 import type { NetworkId, SpecRevisionId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { networksOf } from "../allocator/needs.ts";
 import type { ReadTx } from "../store/types.ts";
-import type { SourceSpec } from "./assignment-set.ts";
-import { mountsOf } from "../../shared/features/migration/kept-mounts.ts";
 import { patternOf, recordOfVolume } from "../store/volume-patterns.ts";
+import type { SourceSpec } from "./assignment-set.ts";
 
 /** What agents need to create node-local networks. */
 function nodeLocalNetworks(

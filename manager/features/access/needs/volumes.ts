@@ -4,9 +4,9 @@ import type { Mount, ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { EXTERNAL } from "../../../../shared/domain/volume-identity.ts";
 import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
 import { parseCopyName } from "../../../../shared/features/volume-copies/copy-names.ts";
-import { mayBeSame, patternOf, recordOfVolume } from "../../../store/volume-patterns.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
+import { mayBeSame, patternOf, recordOfVolume } from "../../../store/volume-patterns.ts";
 import { isNameOfStack } from "./names.ts";
 import type { Scene } from "./rules.ts";
 

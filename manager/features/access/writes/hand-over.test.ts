@@ -1,7 +1,7 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
-import { silentLogger } from "../../../../shared/util/logger.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
+import { silentLogger } from "../../../../shared/util/logger.ts";
 import { settle } from "../../../../test/lib/hand-clock.ts";
 import { SpecSource } from "../../../dispatcher/spec-source.ts";
 import { NODE_ID } from "../../../gateway/testing/gateway.ts";

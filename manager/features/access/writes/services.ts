@@ -9,8 +9,8 @@ import { asUpdateOf, imageOf, withReplicasOf } from "../../../../shared/domain/s
 import { mountsOf, withMounts } from "../../../../shared/features/migration/kept-mounts.ts";
 import { runOf, stackOrRunsStack } from "../../../../shared/features/run/label.ts";
 import { show } from "../../../../shared/util/document.ts";
-import { recordOfVolume } from "../../../store/volume-patterns.ts";
 import type { ReadTx } from "../../../store/types.ts";
+import { recordOfVolume } from "../../../store/volume-patterns.ts";
 import { asLasting, withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
 import {
   isPower,

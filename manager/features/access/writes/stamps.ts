@@ -5,8 +5,8 @@ import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { stackOrRunsStack } from "../../../../shared/features/run/label.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import { newMeta } from "../../../store/new-meta.ts";
-import { recordOfVolume } from "../../../store/volume-patterns.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
+import { recordOfVolume } from "../../../store/volume-patterns.ts";
 import { stackOf } from "../../stacks/members.ts";
 import { hasOptions, isClaimable, volumesOf } from "../needs/volumes.ts";
 

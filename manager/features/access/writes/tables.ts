@@ -2,9 +2,9 @@
 import { isMarked } from "../../../../shared/domain/volume-identity.ts";
 import type { ServiceId } from "../../../../shared/util/ids.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
-import { recordOfVolume } from "../../../store/volume-patterns.ts";
 import { KINDS } from "../../../store/schema.ts";
 import type { TableName, Tables } from "../../../store/types.ts";
+import { recordOfVolume } from "../../../store/volume-patterns.ts";
 import { deny, owns } from "../needs/lacking.ts";
 import type { Guard } from "./guard.ts";
 
