@@ -95,7 +95,7 @@ function ofSource(mount: Mount, scene: Scene): readonly Finding[] {
 }
 
 /** Clients read these in a spec and send them back. They concern only the stack's own volumes. */
-const VOLUME_LABELS = [LASTING_LABEL, FOLDER_LABEL, KEPT_LABEL];
+const VOLUME_LABELS = [LASTING_LABEL, FOLDER_LABEL, KEPT_LABEL, "skep.migrate.was-start-first"];
 
 export const MOUNT_RULES: Rules<Mount> = {
   Type: FREE,

@@ -137,8 +137,9 @@ export const SERVICE_RULES: Rules<ServiceSpec> = {
   },
 };
 
+/** Clients send back the label that `skep migrate` has given to a secret or a config. */
 const OBJECT_LABELS = new Rule<Pick<SecretSpec, "Labels">>("--label", ({ Labels }, scene) =>
-  otherLabels(Labels, scene, [STACK_LABEL]),
+  otherLabels(Labels, scene, [STACK_LABEL, "skep.migrate.source"]),
 );
 const OVERLAY_OPTIONS = ["encrypted", "com.docker.network.driver.mtu"];
 

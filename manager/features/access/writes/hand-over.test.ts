@@ -160,3 +160,16 @@ describe("a volume", () => {
     await ok(bob.create(spec));
   });
 });
+
+test("a team can change what has come from a Docker Swarm", async () => {
+  const { admin, jane } = await teamsForTest();
+  const key = (data) => ({
+    ...file("key", data),
+    Labels: { [STACK_LABEL]: "shop", "skep.migrate.source": "id" },
+  });
+  const Labels = { "skep.migrate.kept": "image", "skep.migrate.was-start-first": "true" };
+  const Mounts = [volume("shop_data", { VolumeOptions: { Labels } })];
+  await ok(admin.deploy({ Secrets: [key("1")], Services: [app("db", { Mounts })] }));
+  await ok(jane.change("secret", key("2")));
+  await ok(jane.update(app("db", { Mounts, Image: "app:2" })));
+});
