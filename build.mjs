@@ -16,7 +16,7 @@ const PROGRAMS = [
 ];
 const CODE_CACHE = "dist/code-cache.js";
 /** Few nodes use these packages. Each gets a file of its own, which is read at its first use. */
-const LIBRARIES = ["acme-client", "ioredis", "yaml"];
+const LIBRARIES = ["acme-client", "ioredis", "jose", "yaml"];
 const common = { bundle: true, platform: "node", target: "node20.11", logLevel: "warning" };
 
 /**

@@ -54,6 +54,9 @@ export function createUiToken(tx: WriteTx, id: string, spec: UiTokenSpec, now: I
   if (uiTokens.some(({ name }) => name === spec.Name)) {
     refuse("", `token ${spec.Name} already exists`, "ALREADY_EXISTS");
   }
+  if (tx.by("access", "name", spec.Name.toLowerCase()).length > 0) {
+    refuse("", `the login ${spec.Name} exists already`, "ALREADY_EXISTS");
+  }
   if (uiTokens.length >= MAX_TOKENS) {
     refuse("", `expected at most ${MAX_TOKENS} tokens: remove some`, "FAILED_PRECONDITION");
   }

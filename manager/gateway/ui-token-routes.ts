@@ -1,5 +1,5 @@
 /** The tokens that let people use the web page. */
-import type { UiToken } from "../../shared/domain/objects.ts";
+import type { Access, UiToken } from "../../shared/domain/objects.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { timestamp } from "../api/json.ts";
@@ -17,10 +17,11 @@ const CONFIRM_TIMEOUT_MS = 1_000;
  */
 const listTokens: Handler = async (request, ports) => {
   const { now, signal } = request;
-  const render = (tx: ReadTx): readonly object[] =>
-    tokensIn(tx)
-      .filter(({ expiresMs }) => expiresMs > now)
-      .map(renderToken);
+  const holds = ({ expiresMs }: Access | UiToken): boolean => expiresMs > now;
+  const render = (tx: ReadTx): readonly object[] => [
+    ...tokensIn(tx).filter(holds).map(renderToken),
+    ...pageLoginsIn(tx).filter(holds).map(renderLogin),
+  ];
   const confirmed = await read(ports, withTimeout(signal, CONFIRM_TIMEOUT_MS), render).catch(
     () => undefined,
   );
@@ -39,6 +40,21 @@ function renderToken({ id, name, role, digest, createdMs, expiresMs }: UiToken):
   };
 }
 
+/** A token with `Stacks` has a login's record, and its `ID` is the record's. */
+function renderLogin(access: Access): object {
+  const { id, meta, name, role, stacks, grants, tokenDigest, expiresMs } = access;
+  return {
+    ID: id,
+    Name: name,
+    Role: role,
+    Stacks: stacks,
+    Grants: grants,
+    Digest: tokenDigest,
+    CreatedAt: timestamp(meta.createdMs),
+    ExpiresAt: timestamp(expiresMs),
+  };
+}
+
 const createToken: Handler = async (request, ports) => {
   const asked = { kind: "ui-token", specJson: request.body, registryAuth: NO_BYTES } as const;
   const { id } = await write(ports.control.create(asked, request.signal));
@@ -48,16 +64,25 @@ const createToken: Handler = async (request, ports) => {
 const removeToken: Handler = async (request, ports) => {
   const input = idOf(request);
   const token = await read(ports, request.signal, (tx) =>
-    tokensIn(tx).find(({ id, name }) => id === input || name === input),
+    [...pageLoginsIn(tx), ...tokensIn(tx)].find(({ id, name }) => id === input || name === input),
   );
   if (token === undefined) throw new ClusterError("NOT_FOUND", `token ${input} not found`);
-  const asked = { kind: "ui-token", id: token.id, force: false } as const;
-  await write(ports.control.remove(asked, request.signal));
+  const { id } = token;
+  if ("digest" in token) {
+    await write(ports.control.remove({ kind: "ui-token", id, force: false }, request.signal));
+  } else {
+    const asked = { action: "remove-login", subject: id, argumentsJson: NO_BYTES };
+    await write(ports.control.actOnCluster(asked, request.signal));
+  }
   return empty(204);
 };
 
 function tokensIn(tx: ReadTx): readonly UiToken[] {
   return onlyCluster(tx).uiTokens ?? [];
+}
+
+function pageLoginsIn(tx: ReadTx): readonly Access[] {
+  return [...tx.all("access")].filter(({ tokenDigest }) => tokenDigest !== undefined);
 }
 
 export const UI_TOKEN_ROUTES: readonly Route[] = [

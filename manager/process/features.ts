@@ -7,6 +7,7 @@ import { NETWORK_LABELS } from "../../shared/domain/network/labels.ts";
 import type { Label } from "../../shared/domain/service-labels.ts";
 import { labelsOf, type ManagerFeature } from "../api/feature.ts";
 import { ACCESS } from "../features/access/feature.ts";
+import { LOGINS } from "../features/access/logins/feature.ts";
 import { ADDRESSES } from "../features/addresses/feature.ts";
 import { API_SOCKETS } from "../features/api-sockets/feature.ts";
 import { AUDIT } from "../features/audit/feature.ts";
@@ -51,6 +52,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   CORE,
   AUDIT,
   ACCESS,
+  LOGINS,
   ADDRESSES,
   SITES,
   CERTIFICATES,

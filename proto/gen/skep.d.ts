@@ -3780,6 +3780,10 @@ export namespace skep {
 
             auditKeepMs: number;
 
+            accessCa?: (skep.v1.AccessCa.$Properties|null);
+
+            accessPort?: (skep.v1.AccessPort.$Properties|null);
+
             static encode(message: skep.v1.Cluster.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Cluster & skep.v1.Cluster.$Shape;
@@ -3838,6 +3842,10 @@ export namespace skep {
                 floatingAddresses?: (skep.v1.FloatingAddress.$Properties[]|null);
 
                 auditKeepMs?: (number|null);
+
+                accessCa?: (skep.v1.AccessCa.$Properties|null);
+
+                accessPort?: (skep.v1.AccessPort.$Properties|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -4272,6 +4280,12 @@ export namespace skep {
 
             expiresMs: number;
 
+            keyDigest: string;
+
+            tokenDigest: string;
+
+            trust?: (skep.v1.AccessTrust.$Properties|null);
+
             static encode(message: skep.v1.Access.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Access & skep.v1.Access.$Shape;
@@ -4295,10 +4309,124 @@ export namespace skep {
 
                 expiresMs?: (number|null);
 
+                keyDigest?: (string|null);
+
+                tokenDigest?: (string|null);
+
+                trust?: (skep.v1.AccessTrust.$Properties|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.Access.$Properties;
+        }
+
+        interface IAccessTrust extends skep.v1.AccessTrust.$Properties {
+        }
+
+        class AccessTrust {
+
+            constructor(properties?: skep.v1.AccessTrust.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            issuer: string;
+
+            claims: string[];
+
+            certificateMs: number;
+
+            audience: string;
+
+            caPem: string;
+
+            static encode(message: skep.v1.AccessTrust.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AccessTrust & skep.v1.AccessTrust.$Shape;
+        }
+
+        namespace AccessTrust {
+
+            interface $Properties {
+
+                issuer?: (string|null);
+
+                claims?: (string[]|null);
+
+                certificateMs?: (number|null);
+
+                audience?: (string|null);
+
+                caPem?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.AccessTrust.$Properties;
+        }
+
+        interface IAccessCa extends skep.v1.AccessCa.$Properties {
+        }
+
+        class AccessCa {
+
+            constructor(properties?: skep.v1.AccessCa.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            certPem: string;
+
+            keyPem: string;
+
+            static encode(message: skep.v1.AccessCa.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AccessCa & skep.v1.AccessCa.$Shape;
+        }
+
+        namespace AccessCa {
+
+            interface $Properties {
+
+                certPem?: (string|null);
+
+                keyPem?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.AccessCa.$Properties;
+        }
+
+        interface IAccessPort extends skep.v1.AccessPort.$Properties {
+        }
+
+        class AccessPort {
+
+            constructor(properties?: skep.v1.AccessPort.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            port: number;
+
+            names: string[];
+
+            static encode(message: skep.v1.AccessPort.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AccessPort & skep.v1.AccessPort.$Shape;
+        }
+
+        namespace AccessPort {
+
+            interface $Properties {
+
+                port?: (number|null);
+
+                names?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.AccessPort.$Properties;
         }
 
         interface IOwnedStack extends skep.v1.OwnedStack.$Properties {
@@ -9343,16 +9471,9 @@ export namespace skep {
 
             transferId: string;
 
-            static create(properties: skep.v1.ConnectRequest.$Shape): skep.v1.ConnectRequest & skep.v1.ConnectRequest.$Shape;
-            static create(properties?: skep.v1.ConnectRequest.$Properties): skep.v1.ConnectRequest;
-
             static encode(message: skep.v1.ConnectRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ConnectRequest & skep.v1.ConnectRequest.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ConnectRequest {
@@ -9386,16 +9507,9 @@ export namespace skep {
 
             isClient: boolean;
 
-            static create(properties: skep.v1.ConnectStep.$Shape): skep.v1.ConnectStep & skep.v1.ConnectStep.$Shape;
-            static create(properties?: skep.v1.ConnectStep.$Properties): skep.v1.ConnectStep;
-
             static encode(message: skep.v1.ConnectStep.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ConnectStep & skep.v1.ConnectStep.$Shape;
-
-            static verify(message: { [k: string]: any }): (string|null);
-
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ConnectStep {

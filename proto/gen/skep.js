@@ -11390,6 +11390,10 @@ export const skep = $root.skep = (() => {
 
             Cluster.prototype.auditKeepMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
+            Cluster.prototype.accessCa = null;
+
+            Cluster.prototype.accessPort = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -11462,6 +11466,10 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.AwaitedVolume.encode(message.awaitedVolumes[i], writer.uint32(/* id 95, wireType 2 =*/762).fork(), _depth + 1).ldelim();
                 if (message.auditKeepMs != null && $Object.hasOwnProperty.call(message, "auditKeepMs") && (typeof message.auditKeepMs === "object" ? message.auditKeepMs.low || message.auditKeepMs.high : message.auditKeepMs !== 0))
                     writer.uint32(/* id 100, wireType 0 =*/800).uint64(message.auditKeepMs);
+                if (message.accessCa != null && $Object.hasOwnProperty.call(message, "accessCa"))
+                    $root.skep.v1.AccessCa.encode(message.accessCa, writer.uint32(/* id 110, wireType 2 =*/882).fork(), _depth + 1).ldelim();
+                if (message.accessPort != null && $Object.hasOwnProperty.call(message, "accessPort"))
+                    $root.skep.v1.AccessPort.encode(message.accessPort, writer.uint32(/* id 111, wireType 2 =*/890).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -11689,6 +11697,18 @@ export const skep = $root.skep = (() => {
                                 message.auditKeepMs = value;
                             else
                                 delete message.auditKeepMs;
+                            continue;
+                        }
+                    case 110: {
+                            if (wireType !== 2)
+                                break;
+                            message.accessCa = $root.skep.v1.AccessCa.decode(reader, reader.size(), $undefined, _depth + 1, message.accessCa);
+                            continue;
+                        }
+                    case 111: {
+                            if (wireType !== 2)
+                                break;
+                            message.accessPort = $root.skep.v1.AccessPort.decode(reader, reader.size(), $undefined, _depth + 1, message.accessPort);
                             continue;
                         }
                     }
@@ -12951,6 +12971,12 @@ export const skep = $root.skep = (() => {
 
             Access.prototype.expiresMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
+            Access.prototype.keyDigest = "";
+
+            Access.prototype.tokenDigest = "";
+
+            Access.prototype.trust = null;
+
             Access.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -12974,6 +13000,12 @@ export const skep = $root.skep = (() => {
                         writer.uint32(/* id 6, wireType 2 =*/50).string(message.grants[i]);
                 if (message.expiresMs != null && $Object.hasOwnProperty.call(message, "expiresMs") && (typeof message.expiresMs === "object" ? message.expiresMs.low || message.expiresMs.high : message.expiresMs !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).int64(message.expiresMs);
+                if (message.keyDigest != null && $Object.hasOwnProperty.call(message, "keyDigest") && message.keyDigest !== "")
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.keyDigest);
+                if (message.tokenDigest != null && $Object.hasOwnProperty.call(message, "tokenDigest") && message.tokenDigest !== "")
+                    writer.uint32(/* id 9, wireType 2 =*/74).string(message.tokenDigest);
+                if (message.trust != null && $Object.hasOwnProperty.call(message, "trust"))
+                    $root.skep.v1.AccessTrust.encode(message.trust, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13065,6 +13097,30 @@ export const skep = $root.skep = (() => {
                                 delete message.expiresMs;
                             continue;
                         }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.keyDigest = value;
+                            else
+                                delete message.keyDigest;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.tokenDigest = value;
+                            else
+                                delete message.tokenDigest;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.trust = $root.skep.v1.AccessTrust.decode(reader, reader.size(), $undefined, _depth + 1, message.trust);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -13083,6 +13139,332 @@ export const skep = $root.skep = (() => {
             };
 
             return Access;
+        })();
+
+        v1.AccessTrust = (function() {
+
+            const AccessTrust = function (properties) {
+                this.claims = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            AccessTrust.prototype.issuer = "";
+
+            AccessTrust.prototype.claims = $util.emptyArray;
+
+            AccessTrust.prototype.certificateMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            AccessTrust.prototype.audience = "";
+
+            AccessTrust.prototype.caPem = "";
+
+            AccessTrust.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.issuer != null && $Object.hasOwnProperty.call(message, "issuer") && message.issuer !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.issuer);
+                if (message.claims != null && message.claims.length)
+                    for (let i = 0; i < message.claims.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.claims[i]);
+                if (message.certificateMs != null && $Object.hasOwnProperty.call(message, "certificateMs") && (typeof message.certificateMs === "object" ? message.certificateMs.low || message.certificateMs.high : message.certificateMs !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.certificateMs);
+                if (message.audience != null && $Object.hasOwnProperty.call(message, "audience") && message.audience !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.audience);
+                if (message.caPem != null && $Object.hasOwnProperty.call(message, "caPem") && message.caPem !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.caPem);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            AccessTrust.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.AccessTrust();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.issuer = value;
+                            else
+                                delete message.issuer;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.claims && message.claims.length))
+                                message.claims = [];
+                            message.claims.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.certificateMs = value;
+                            else
+                                delete message.certificateMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.audience = value;
+                            else
+                                delete message.audience;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.caPem = value;
+                            else
+                                delete message.caPem;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return AccessTrust;
+        })();
+
+        v1.AccessCa = (function() {
+
+            const AccessCa = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            AccessCa.prototype.certPem = "";
+
+            AccessCa.prototype.keyPem = "";
+
+            AccessCa.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.certPem != null && $Object.hasOwnProperty.call(message, "certPem") && message.certPem !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.certPem);
+                if (message.keyPem != null && $Object.hasOwnProperty.call(message, "keyPem") && message.keyPem !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.keyPem);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            AccessCa.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.AccessCa();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.certPem = value;
+                            else
+                                delete message.certPem;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.keyPem = value;
+                            else
+                                delete message.keyPem;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return AccessCa;
+        })();
+
+        v1.AccessPort = (function() {
+
+            const AccessPort = function (properties) {
+                this.names = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            AccessPort.prototype.port = 0;
+
+            AccessPort.prototype.names = $util.emptyArray;
+
+            AccessPort.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.port != null && $Object.hasOwnProperty.call(message, "port") && message.port !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.port);
+                if (message.names != null && message.names.length)
+                    for (let i = 0; i < message.names.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.names[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            AccessPort.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.AccessPort();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.port = value;
+                            else
+                                delete message.port;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.names && message.names.length))
+                                message.names = [];
+                            message.names.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return AccessPort;
         })();
 
         v1.OwnedStack = (function() {
@@ -28042,10 +28424,6 @@ export const skep = $root.skep = (() => {
 
             ConnectRequest.prototype.transferId = "";
 
-            ConnectRequest.create = function(properties) {
-                return new ConnectRequest(properties);
-            };
-
             ConnectRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -28136,31 +28514,6 @@ export const skep = $root.skep = (() => {
                 return message;
             };
 
-            ConnectRequest.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.streamId != null && $Object.hasOwnProperty.call(message, "streamId"))
-                    if (!$util.isString(message.streamId))
-                        return "streamId: string expected";
-                if (message.images != null && $Object.hasOwnProperty.call(message, "images"))
-                    if (typeof message.images !== "boolean")
-                        return "images: boolean expected";
-                if (message.transferId != null && $Object.hasOwnProperty.call(message, "transferId"))
-                    if (!$util.isString(message.transferId))
-                        return "transferId: string expected";
-                return null;
-            };
-
-            ConnectRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ConnectRequest";
-            };
-
             return ConnectRequest;
         })();
 
@@ -28178,10 +28531,6 @@ export const skep = $root.skep = (() => {
             ConnectStep.prototype.key = "";
 
             ConnectStep.prototype.isClient = false;
-
-            ConnectStep.create = function(properties) {
-                return new ConnectStep(properties);
-            };
 
             ConnectStep.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -28271,31 +28620,6 @@ export const skep = $root.skep = (() => {
                 if (_end !== $undefined)
                     throw $Error("missing end group");
                 return message;
-            };
-
-            ConnectStep.verify = function (message, _depth) {
-                if (typeof message !== "object" || message === null)
-                    return "object expected";
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    return "max depth exceeded";
-                if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket"))
-                    if (!(message.ticket && typeof message.ticket.length === "number" || $util.isString(message.ticket)))
-                        return "ticket: buffer expected";
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
-                    if (!$util.isString(message.key))
-                        return "key: string expected";
-                if (message.isClient != null && $Object.hasOwnProperty.call(message, "isClient"))
-                    if (typeof message.isClient !== "boolean")
-                        return "isClient: boolean expected";
-                return null;
-            };
-
-            ConnectStep.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/skep.v1.ConnectStep";
             };
 
             return ConnectStep;

@@ -8,6 +8,8 @@ import type { Protocol } from "./network/values.ts";
 
 export type {
   Access,
+  AccessPort,
+  AccessTrust,
   AcmeAccount,
   AcmeFailure,
   AcmeOrder,

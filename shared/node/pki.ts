@@ -47,9 +47,9 @@ export const SINCE_EVER: Instant = 0;
 const EARLIEST_NOW: Instant = Date.UTC(2026, 0);
 export const CA_KEY_USAGE: number = KEY_USAGE.keyCertSign | KEY_USAGE.crlSign;
 
-export function createRoot(now: Instant): Promise<KeyPair> {
+export function createRoot(now: Instant, name = "swarm-ca"): Promise<KeyPair> {
   return selfSigned({
-    subject: distinguishedName({ CN: "swarm-ca" }),
+    subject: distinguishedName({ CN: name }),
     notBeforeMs: SINCE_EVER,
     notAfterMs: Math.max(now, EARLIEST_NOW) + ROOT_LIFE_MS,
     pathLength: 1,

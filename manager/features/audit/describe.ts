@@ -36,6 +36,7 @@ const SHOWN: { readonly [T in TableName]: Row<T> | null } = {
   access: ["login", ({ name }) => name],
   ownedStack: ["team's stack", itsId],
   ownedVolume: ["team's volume", itsId],
+  uploadedImage: ["image", ({ name }) => name],
   task: null,
   specRevision: null,
   stackVersion: null,
@@ -113,6 +114,9 @@ function rightsChanged(before: Access | undefined, after: Access): readonly stri
           `role=${access.role}`,
           ...access.stacks.map((stack) => `stack=${stack}`),
           ...access.grants,
+          ...(access.trust === undefined ? [] : [`issuer=${access.trust.issuer}`]),
+          ...(access.trust?.claims ?? []),
+          ...(access.keyDigest === undefined ? [] : [`key=${access.keyDigest.slice(0, 12)}`]),
           `expires=${new Date(access.expiresMs).toISOString().slice(0, "2000-01-01".length)}`,
         ];
   const [old, next] = [listOf(before), listOf(after)];

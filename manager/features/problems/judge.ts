@@ -20,6 +20,7 @@ import { historyOfStack, type StackHistory } from "../stacks/versions.ts";
 import { BACKUPS_VIEW } from "../volume-backups/listings.ts";
 import { COPIES_VIEW } from "../volume-copies/copies-loop.ts";
 import { MOVES } from "../volume-moves/moves-loop.ts";
+import { accessPortFindings } from "./access-port.ts";
 import { backupFindings } from "./backups.ts";
 import {
   clusterCertificateFindings,
@@ -227,6 +228,7 @@ export class Judge {
       ...drillFindings(scene),
       ...stalledMoveFindings(scene, views.read(MOVES)),
       ...receiverFindings(scene),
+      ...accessPortFindings(scene),
       ...versionFindings(scene, nodes),
     ];
     this.#survey = { atMs: now, findings };

@@ -61,6 +61,7 @@ const ORDER: readonly ProblemKind[] = [
   "failed-job",
   "failed-backup",
   "notifications",
+  "access-port",
   "mixed-versions",
 ];
 

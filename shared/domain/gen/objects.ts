@@ -366,6 +366,9 @@ export interface Cluster {
   readonly floatingAddresses?: readonly FloatingAddress[];
   /** absent until a command turns the audit on */
   readonly auditKeepMs?: number;
+  readonly accessCa?: AccessCa;
+  /** absent while it is off */
+  readonly accessPort?: AccessPort;
 }
 
 export function encodeCluster(value: Cluster): skep.v1.Cluster.$Properties {
@@ -396,6 +399,8 @@ export function encodeCluster(value: Cluster): skep.v1.Cluster.$Properties {
   if (value.httpTrust !== undefined) wire.httpTrust = encodeHttpTrust(value.httpTrust);
   if (value.floatingAddresses !== undefined) wire.floatingAddresses = value.floatingAddresses.map(encodeFloatingAddress);
   if (value.auditKeepMs !== undefined) wire.auditKeepMs = value.auditKeepMs;
+  if (value.accessCa !== undefined) wire.accessCa = encodeAccessCa(value.accessCa);
+  if (value.accessPort !== undefined) wire.accessPort = encodeAccessPort(value.accessPort);
   return wire;
 }
 
@@ -427,6 +432,8 @@ export function decodeCluster(wire: skep.v1.Cluster.$Properties): Cluster {
   if (wire.httpTrust) value.httpTrust = decodeHttpTrust(wire.httpTrust);
   if (wire.floatingAddresses?.length) value.floatingAddresses = decodeList(wire.floatingAddresses, decodeFloatingAddress);
   if (wire.auditKeepMs) value.auditKeepMs = wire.auditKeepMs;
+  if (wire.accessCa) value.accessCa = decodeAccessCa(wire.accessCa);
+  if (wire.accessPort) value.accessPort = decodeAccessPort(wire.accessPort);
   return value;
 }
 
@@ -1222,6 +1229,12 @@ export interface Access {
   /** see shared/features/access/grants.ts */
   readonly grants: readonly string[];
   readonly expiresMs: Instant;
+  /** sha256 of the public key in its newest certificate; hex */
+  readonly keyDigest?: string;
+  /** or else of its token for the web page */
+  readonly tokenDigest?: string;
+  /** or else the CI jobs that may use it */
+  readonly trust?: AccessTrust;
 }
 
 export function encodeAccess(value: Access): skep.v1.Access.$Properties {
@@ -1234,6 +1247,9 @@ export function encodeAccess(value: Access): skep.v1.Access.$Properties {
   };
   if (value.stacks.length > 0) wire.stacks = value.stacks.slice();
   if (value.grants.length > 0) wire.grants = value.grants.slice();
+  if (value.keyDigest !== undefined) wire.keyDigest = value.keyDigest;
+  if (value.tokenDigest !== undefined) wire.tokenDigest = value.tokenDigest;
+  if (value.trust !== undefined) wire.trust = encodeAccessTrust(value.trust);
   return wire;
 }
 
@@ -1247,6 +1263,9 @@ export function decodeAccess(wire: skep.v1.Access.$Properties): Access {
     grants: decodeList(wire.grants),
     expiresMs: wire.expiresMs ?? 0,
   };
+  if (wire.keyDigest) value.keyDigest = wire.keyDigest;
+  if (wire.tokenDigest) value.tokenDigest = wire.tokenDigest;
+  if (wire.trust) value.trust = decodeAccessTrust(wire.trust);
   return value;
 }
 
@@ -2375,6 +2394,51 @@ export function decodeFloatingAddress(wire: skep.v1.FloatingAddress.$Properties)
   return value;
 }
 
+/** Signs the certificates of logins, and those of the port that they use. Nodes never trust it. */
+export interface AccessCa {
+  readonly certPem: string;
+  readonly keyPem: string;
+}
+
+export function encodeAccessCa(value: AccessCa): skep.v1.AccessCa.$Properties {
+  const wire: skep.v1.AccessCa.$Properties = {
+    certPem: value.certPem,
+    keyPem: value.keyPem,
+  };
+  return wire;
+}
+
+export function decodeAccessCa(wire: skep.v1.AccessCa.$Properties): AccessCa {
+  const value: Draft<AccessCa> = {
+    certPem: wire.certPem ?? "",
+    keyPem: wire.keyPem ?? "",
+  };
+  return value;
+}
+
+/** The port that every manager opens for logins (`skep access listen`). */
+export interface AccessPort {
+  readonly port: number;
+  /** for the managers' certificates, beside their own names */
+  readonly names: readonly string[];
+}
+
+export function encodeAccessPort(value: AccessPort): skep.v1.AccessPort.$Properties {
+  const wire: skep.v1.AccessPort.$Properties = {
+    port: value.port,
+  };
+  if (value.names.length > 0) wire.names = value.names.slice();
+  return wire;
+}
+
+export function decodeAccessPort(wire: skep.v1.AccessPort.$Properties): AccessPort {
+  const value: Draft<AccessPort> = {
+    port: wire.port ?? 0,
+    names: decodeList(wire.names),
+  };
+  return value;
+}
+
 export interface VolumePlace {
   readonly nodeId: NodeId;
   readonly hostname: string;
@@ -3075,6 +3139,42 @@ export function decodeDrillOutcome(wire: skep.v1.DrillOutcome.$Properties): Dril
   };
   if (wire.error) value.error = wire.error;
   if (wire.report) value.report = wire.report;
+  return value;
+}
+
+/** The CI jobs that get a certificate for their OIDC token (`skep access trust`). */
+export interface AccessTrust {
+  /** its URL */
+  readonly issuer: string;
+  /** NAME=VALUE; a token needs one of the values of each name */
+  readonly claims: readonly string[];
+  /** how long a job's certificate lasts */
+  readonly certificateMs: number;
+  /** absent: the fingerprint of the AccessCa */
+  readonly audience?: string;
+  /** the issuer's private CA */
+  readonly caPem?: string;
+}
+
+export function encodeAccessTrust(value: AccessTrust): skep.v1.AccessTrust.$Properties {
+  const wire: skep.v1.AccessTrust.$Properties = {
+    issuer: value.issuer,
+    certificateMs: value.certificateMs,
+  };
+  if (value.claims.length > 0) wire.claims = value.claims.slice();
+  if (value.audience !== undefined) wire.audience = value.audience;
+  if (value.caPem !== undefined) wire.caPem = value.caPem;
+  return wire;
+}
+
+export function decodeAccessTrust(wire: skep.v1.AccessTrust.$Properties): AccessTrust {
+  const value: Draft<AccessTrust> = {
+    issuer: wire.issuer ?? "",
+    claims: decodeList(wire.claims),
+    certificateMs: wire.certificateMs ?? 0,
+  };
+  if (wire.audience) value.audience = wire.audience;
+  if (wire.caPem) value.caPem = wire.caPem;
   return value;
 }
 

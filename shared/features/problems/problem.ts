@@ -24,6 +24,7 @@ export const PROBLEM_KINDS = [
   "waiting-volume",
   "mixed-versions",
   "notifications",
+  "access-port",
 ] as const;
 export type ProblemKind = (typeof PROBLEM_KINDS)[number];
 

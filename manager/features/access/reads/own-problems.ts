@@ -33,6 +33,7 @@ const TOLD: Readonly<Record<ProblemKind, "words" | "title" | "effect">> = {
   "waiting-volume": "effect",
   "mixed-versions": "effect",
   notifications: "effect",
+  "access-port": "title",
 };
 
 export function problemsFor(rights: Rights, problems: readonly Problem[]): readonly Problem[] {

@@ -32,6 +32,8 @@ const REQUESTS = {
   "/secrets/:id": ({ stack }) => [`${stack}_key`],
   "/configs": () => [""],
   "/configs/:id": ({ stack }) => [`${stack}_conf`],
+  "/skep/v1/access/self": () => [""],
+  "/skep/v1/access/tasks/:id": ({ stack }) => [`${stack}_web.1`],
   "/skep/v1/audit": ({ stack }) => ["", `?stack=${stack}`],
   "/skep/v1/configs/:id/history": ({ stack }) => [`${stack}_conf`],
   "/skep/v1/secrets/:id/history": ({ stack }) => [`${stack}_key`],

@@ -1,0 +1,26 @@
+/** How callers get in: the logins' records, their port, and the tokens of CI jobs. */
+import type { ManagerFeature } from "../../../api/feature.ts";
+import { OIDC_ROUTE } from "../oidc/route.ts";
+import { closePort, openPort, showPort } from "../port/actions.ts";
+import { orderPorts } from "../port/port-loop.ts";
+import { PORT_ROUTES } from "../port/routes.ts";
+import { createLogin, removeLogin, updateLogin } from "./actions.ts";
+import { removeExpiredLogins } from "./expiry-loop.ts";
+import { LOGIN_ROUTES } from "./routes.ts";
+import { TASK_ROUTE } from "./task-route.ts";
+
+export const LOGINS: ManagerFeature = {
+  routes: [...LOGIN_ROUTES, TASK_ROUTE, ...PORT_ROUTES, OIDC_ROUTE],
+  clusterActions: {
+    "create-login": createLogin,
+    "update-login": updateLogin,
+    "remove-login": removeLogin,
+    "open-access-port": openPort,
+    "close-access-port": closePort,
+    "show-access-port": showPort,
+  },
+  actingDuty: (ports, signal) => {
+    orderPorts(ports, signal);
+    removeExpiredLogins(ports, signal);
+  },
+};

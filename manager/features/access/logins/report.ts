@@ -1,0 +1,59 @@
+/** Finds logins, and renders them for the API. */
+import type { Access, UiToken } from "../../../../shared/domain/objects.ts";
+import type { LoginReport, SelfReport } from "../../../../shared/features/access/api.ts";
+import { refuse, show } from "../../../../shared/util/document.ts";
+import { timestamp } from "../../../api/json.ts";
+import type { ReadTx } from "../../../store/types.ts";
+import { ALL_STACKS } from "../rights.ts";
+
+export function loginCalled(tx: ReadTx, input: string): Access | undefined {
+  return tx.get("access", input) ?? tx.by("access", "name", input.toLowerCase())[0];
+}
+
+export function refuseUnknown(input: string): never {
+  const hint = "`skep access ls` lists the names";
+  return refuse("", `no login is named ${show(input)}. ${hint}`, "NOT_FOUND");
+}
+
+export function selfOf({ name, role, stacks, grants, expiresMs }: Access): SelfReport {
+  return {
+    Name: name,
+    Role: role,
+    Stacks: stacks,
+    Grants: grants,
+    ExpiresAt: timestamp(expiresMs),
+  };
+}
+
+export function reportOf(access: Access): LoginReport {
+  const { id, meta, expiresMs, keyDigest, tokenDigest, trust } = access;
+  return {
+    ID: id,
+    ...selfOf(access),
+    Kind: trust !== undefined ? "ci" : tokenDigest !== undefined ? "page" : "certificate",
+    CreatedAt: timestamp(meta.createdMs),
+    ExpiresAt: timestamp(expiresMs),
+    KeyDigest: keyDigest,
+    Trust: trust && {
+      Issuer: trust.issuer,
+      Claims: trust.claims,
+      Audience: trust.audience,
+      CertificateSeconds: trust.certificateMs / 1000,
+      CA: trust.caPem,
+    },
+  };
+}
+
+/** A token with the page's own roles has no record, and is shown with the role that is nearest. */
+export function reportOfToken({ id, name, role, createdMs, expiresMs }: UiToken): LoginReport {
+  return {
+    ID: id,
+    Name: name,
+    Role: role === "operator" ? "admin" : "read",
+    Stacks: role === "operator" ? [] : [ALL_STACKS],
+    Grants: [],
+    Kind: "page",
+    CreatedAt: timestamp(createdMs),
+    ExpiresAt: timestamp(expiresMs),
+  };
+}

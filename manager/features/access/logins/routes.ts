@@ -1,0 +1,121 @@
+/** The routes of the logins' records. */
+import {
+  type CheckedLogin,
+  LOGINS_PATH,
+  SELF_PATH,
+  type SelfReport,
+  type WrittenLogin,
+} from "../../../../shared/features/access/api.ts";
+import { certifyLogin } from "../../../../shared/node/access-ca.ts";
+import { compareNames } from "../../../../shared/util/compare-names.ts";
+import { parseJson } from "../../../../shared/util/document.ts";
+import { asking, askLeader } from "../../../api/ask-leader.ts";
+import type { GatewayPorts } from "../../../api/ports.ts";
+import { type Handler, idOf, json, type Route, read } from "../../../api/route.ts";
+import { onlyCluster } from "../../../store/the-cluster.ts";
+import type { Written } from "./actions.ts";
+import { caOf, withCa } from "./ca.ts";
+import { confirmState } from "./confirm.ts";
+import { loginCalled, refuseUnknown, reportOf, reportOfToken, selfOf } from "./report.ts";
+import { parseCreate, parseUpdate } from "./settings.ts";
+
+const listLogins: Handler = ({ signal, now }, ports) =>
+  read(ports, signal, (tx) => {
+    const tokens = (onlyCluster(tx).uiTokens ?? []).filter(({ expiresMs }) => expiresMs > now);
+    const all = [...[...tx.all("access")].map(reportOf), ...tokens.map(reportOfToken)];
+    return json(all.sort((a, b) => compareNames(a.Name, b.Name)));
+  });
+
+const showLogin: Handler = async (request, ports) => {
+  const Confirmed = await confirmState(ports, request.signal);
+  const input = idOf(request);
+  const login = ports.store.view((tx) => loginCalled(tx, input)) ?? refuseUnknown(input);
+  return json({ ...reportOf(login), Confirmed } satisfies CheckedLogin);
+};
+
+const createLogin: Handler = async (request, ports) => {
+  const given = parseCreate(parseJson(request.body));
+  const asked = { action: "create-login", subject: given.Name ?? "" };
+  const argumentsJson = await withCa(given, request);
+  const written = await askLeader(ports, { ...asked, argumentsJson }, request.signal);
+  return json(await certified(ports, written as Written, given.CSR, request.signal), 201);
+};
+
+const updateLogin: Handler = async (request, ports) => {
+  const { CSR } = parseUpdate(parseJson(request.body));
+  const asked = { action: "update-login", subject: idOf(request), argumentsJson: request.body };
+  const written = await askLeader(ports, asked, request.signal);
+  return json(await certified(ports, written as Written, CSR, request.signal));
+};
+
+async function certified(
+  ports: GatewayPorts,
+  { id, warnings }: Written,
+  csrPem: string | undefined,
+  signal: AbortSignal,
+): Promise<WrittenLogin> {
+  const { ca, login } = await read(ports, signal, (tx) => ({
+    ca: caOf(onlyCluster(tx)),
+    login: tx.get("access", id) ?? refuseUnknown(id),
+  }));
+  return {
+    Login: reportOf(login),
+    Warnings: warnings,
+    CA: ca.certPem,
+    ...(csrPem !== undefined && { Certificate: await certifyLogin(ca, csrPem, id) }),
+  };
+}
+
+const showSelf: Handler = async ({ caller }, { store }) => {
+  const { name = "", accessId: id } = caller ?? {};
+  const admin: SelfReport = { Name: name, Role: "admin", Stacks: [], Grants: [] };
+  if (id === undefined) return json(admin);
+  return json(selfOf(store.view((tx) => tx.get("access", id)) ?? refuseUnknown(name)));
+};
+
+export const LOGIN_ROUTES: readonly Route[] = [
+  {
+    method: "GET",
+    path: LOGINS_PATH,
+    access: "admin",
+    handler: listLogins,
+    about: "Lists the logins and the web page's tokens (`skep access ls`).",
+  },
+  {
+    method: "POST",
+    path: LOGINS_PATH,
+    access: "admin",
+    handler: createLogin,
+    about:
+      "Creates a login, and signs its certificate (`skep access create`, `skep access trust`).",
+  },
+  {
+    method: "GET",
+    path: `${LOGINS_PATH}/:id`,
+    access: "admin",
+    handler: showLogin,
+    about: "Shows one login, also without a quorum (`skep access inspect`).",
+  },
+  {
+    method: "POST",
+    path: `${LOGINS_PATH}/:id/update`,
+    access: "admin",
+    handler: updateLogin,
+    about: "Changes a login's rights, expiry or certificate (`skep access update`).",
+  },
+  {
+    method: "DELETE",
+    path: `${LOGINS_PATH}/:id`,
+    access: "admin",
+    handler: asking("remove-login"),
+    about: "Removes a login, which ends its connections (`skep access rm`).",
+  },
+  {
+    method: "GET",
+    path: SELF_PATH,
+    access: "read",
+    handler: showSelf,
+    page: "read-only",
+    about: "Shows the caller's name, role, stacks, grants and expiry (`skep access whoami`).",
+  },
+];

@@ -1,0 +1,122 @@
+/** Trades the OIDC token of a CI job for a certificate. */
+import type { Access, AccessTrust } from "../../../../shared/domain/objects.ts";
+import { type JobLogin, OIDC_PATH } from "../../../../shared/features/access/api.ts";
+import { certifyLogin, fingerprintOfCa } from "../../../../shared/node/access-ca.ts";
+import { requestedKey } from "../../../../shared/node/pki.ts";
+import type { Instant } from "../../../../shared/util/clock.ts";
+import {
+  conform,
+  object,
+  parseJson,
+  refuse,
+  show,
+  string,
+} from "../../../../shared/util/document.ts";
+import { ClusterError } from "../../../../shared/util/errors.ts";
+import { groupBy } from "../../../../shared/util/group-by.ts";
+import { plainLine } from "../../../../shared/util/plain-text.ts";
+import { timestamp } from "../../../api/json.ts";
+import { type Handler, json, type Route, read } from "../../../api/route.ts";
+import { onlyCluster } from "../../../store/the-cluster.ts";
+import { caOf } from "../logins/ca.ts";
+import { selfOf } from "../logins/report.ts";
+import { type Claims, mismatchOf } from "./trust.ts";
+import { claimedIssuer, verifyToken } from "./verify-driver.ts";
+
+type Trusting = Access & { readonly trust: AccessTrust };
+
+interface Verified {
+  readonly claims: Claims;
+  /** The logins whose way to the issuer has led to the token's key. */
+  readonly logins: readonly Trusting[];
+}
+
+const REQUEST = object({ Token: string, CSR: string, Name: string });
+const MAX_SUBJECT = 300;
+
+const logIn: Handler = async ({ body, caller, signal, now }, ports) => {
+  const { Token = "", CSR = "", Name } = conform(parseJson(body), REQUEST, "");
+  requestedKey(CSR);
+  const from = caller?.from ?? "";
+  // Anybody can write any subject into a token, so the audit gets only a verified one.
+  let subject = "an unverified token";
+  try {
+    const issuer = await claimedIssuer(Token);
+    const { cluster, all } = await read(ports, signal, (tx) => ({
+      cluster: onlyCluster(tx),
+      all: [...tx.all("access")].filter((one): one is Trusting => one.trust?.issuer === issuer),
+    }));
+    const verified = await verifyFor(all, Token, issuer, now);
+    subject = plainLine(String(verified.claims["sub"]), MAX_SUBJECT);
+    const ca = caOf(cluster);
+    const login = chooseLogin(verified, fingerprintOfCa(ca.certPem), Name, now);
+    const endMs = Math.min(ports.now() + login.trust.certificateMs, login.expiresMs);
+    const Certificate = await certifyLogin(ca, CSR, login.id, endMs);
+    const named = { name: login.name, from, accessId: login.id };
+    ports.audit?.({ action: "login", subject, caller: named });
+    const answer = { Login: selfOf(login), Certificate, CertificateExpiresAt: timestamp(endMs) };
+    return json(answer satisfies JobLogin);
+  } catch (error) {
+    if (!(error instanceof ClusterError) || error.code !== "UNAUTHENTICATED") throw error;
+    const { message, httpStatus } = error;
+    ports.audit?.({
+      action: "login",
+      subject,
+      refusal: message,
+      caller: { name: "a CI job", from },
+    });
+    // The audit would record a thrown refusal again, without the job's subject.
+    return json({ message }, httpStatus);
+  }
+};
+
+/** Trusts of one issuer may name different CAs, and each relies only on its own. */
+async function verifyFor(
+  all: readonly Trusting[],
+  token: string,
+  issuer: string,
+  now: Instant,
+): Promise<Verified> {
+  const groups = [...groupBy(all, ({ trust }) => trust.caPem ?? "")];
+  const results = await Promise.allSettled(
+    groups.map(async ([caPem, logins]) => ({
+      claims: await verifyToken(token, { issuer, ...(caPem !== "" && { caPem }) }, now),
+      logins,
+    })),
+  );
+  const good = results.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
+  if (good[0] !== undefined) return { ...good[0], logins: good.flatMap(({ logins }) => logins) };
+  if (results[0]?.status === "rejected") throw results[0].reason;
+  return refuse("", `the cluster does not trust the issuer ${show(issuer)}`, "UNAUTHENTICATED");
+}
+
+function chooseLogin(
+  { claims, logins }: Verified,
+  audience: string,
+  wanted: string | undefined,
+  now: Instant,
+): Trusting {
+  const deny = (why: string): never => refuse("", why, "UNAUTHENTICATED");
+  const mismatches = logins.map(({ trust }) => mismatchOf(trust, claims, audience));
+  const met = logins.filter((_login, at) => mismatches[at] === undefined);
+  if (met.length === 0) {
+    const nearest = mismatches.find((one) => one?.isNear) ?? mismatches[0];
+    deny(`the cluster does not trust this job: its ${nearest?.text}`);
+  }
+  const names = met.map(({ name }) => name).join(", ");
+  const named = met.filter(({ name }) => name === (wanted ?? name));
+  if (named.length === 0) deny(`this job may log in as ${names}, not as ${show(wanted)}`);
+  const [login, second] = named.filter(({ expiresMs }) => expiresMs > now);
+  if (second !== undefined) deny(`this job may log in as ${names}: choose one with --as NAME`);
+  const renew = `skep access update ${named[0]?.name} --expires 365d`;
+  return login ?? deny(`the login ${named[0]?.name} has expired. An admin renews it: ${renew}`);
+}
+
+export const OIDC_ROUTE: Route = {
+  method: "POST",
+  path: OIDC_PATH,
+  access: "admin",
+  handler: logIn,
+  about:
+    "Trades a CI job's `Token` for a certificate (`skep login`). On the port for logins, it is the only route for a client without a certificate.",
+};

@@ -1,0 +1,123 @@
+/** The routes of `skep access` and `skep login`, and their documents. */
+import { ACCESS_ROLES, type AccessRole } from "../../domain/objects.ts";
+
+export const LOGINS_PATH = "/skep/v1/access/logins";
+export const SELF_PATH = "/skep/v1/access/self";
+export const PORT_PATH = "/skep/v1/access/port";
+export const OIDC_PATH = "/skep/v1/access/oidc";
+export const TASKS_PATH = "/skep/v1/access/tasks";
+
+export const DEFAULT_ACCESS_PORT = 2378;
+
+export interface LoginRights {
+  readonly Role: AccessRole;
+  readonly Stacks: readonly string[];
+  readonly Grants: readonly string[];
+}
+
+/** A caller without a login is an admin, and does not expire. */
+export interface SelfReport extends LoginRights {
+  readonly Name: string;
+  readonly ExpiresAt?: string;
+}
+
+export interface TrustSettings {
+  readonly Issuer: string;
+  /** `NAME=VALUE`. A token needs one of the values of each name. A final `*` matches any rest. */
+  readonly Claims: readonly string[];
+  readonly Audience?: string | undefined;
+  readonly CertificateSeconds?: number | undefined;
+  /** The issuer's private CA, in PEM. */
+  readonly CA?: string | undefined;
+}
+
+export interface LoginReport extends SelfReport {
+  readonly ID: string;
+  readonly Kind: "certificate" | "page" | "ci";
+  readonly CreatedAt: string;
+  readonly ExpiresAt: string;
+  /** SHA-256 of the public key in its newest certificate. */
+  readonly KeyDigest?: string | undefined;
+  readonly Trust?: TrustSettings | undefined;
+}
+
+export interface CheckedLogin extends LoginReport {
+  /** False if no quorum could say whether another manager has changed the login. */
+  readonly Confirmed: boolean;
+}
+
+/** The answer to a create or an update. */
+export interface WrittenLogin {
+  readonly Login: LoginReport;
+  readonly Warnings: readonly string[];
+  /** For the request's `CSR`. */
+  readonly Certificate?: string;
+  readonly CA: string;
+}
+
+/** The answer to a CI job's token. */
+export interface JobLogin {
+  readonly Login: SelfReport;
+  readonly Certificate: string;
+  readonly CertificateExpiresAt: string;
+}
+
+export interface PortStatus {
+  /** Absent while the port is off. */
+  readonly Port?: number | undefined;
+  readonly Names: readonly string[];
+  /** Of the logins' CA. */
+  readonly Fingerprint?: string | undefined;
+  readonly Managers: readonly ManagerPort[];
+}
+
+export interface ManagerPort {
+  readonly Node: string;
+  /** Without a port. */
+  readonly Address: string;
+  readonly State: "listening" | "failed" | "down" | "unknown";
+  readonly Error?: string | undefined;
+  /** The names and addresses in its certificate. */
+  readonly Names: readonly string[];
+}
+
+/** What a manager tells its skepd about the port. */
+export interface PortOrder {
+  /** False if no quorum could say whether the settings are the newest. */
+  readonly Confirmed: boolean;
+  /** Absent while the port is off. */
+  readonly Open?: {
+    readonly Port: number;
+    readonly CA: string;
+    readonly Certificate: string;
+    readonly Names: readonly string[];
+    /** Names the settings. */
+    readonly Version: string;
+  };
+}
+
+/**
+ * What a limited caller asks of a task: to `read` its output and figures, to `watch` it run, or to
+ * enter it. `continue` is any further call of an exec, an attach or a copy, which the audit has.
+ */
+export const TASK_USES = [
+  "read",
+  "watch",
+  "continue",
+  "exec",
+  "attach",
+  "cp",
+  "forward",
+  "kill",
+] as const;
+export type TaskUse = (typeof TASK_USES)[number];
+
+/** True if `after` lacks something that `before` allows. */
+export function isReduced(before: LoginRights, after: LoginRights): boolean {
+  if (after.Role === "admin") return false;
+  return (
+    ACCESS_ROLES.indexOf(after.Role) < ACCESS_ROLES.indexOf(before.Role) ||
+    before.Stacks.some((stack) => !after.Stacks.includes(stack)) ||
+    before.Grants.some((grant) => !after.Grants.includes(grant))
+  );
+}
