@@ -1,8 +1,9 @@
 /** Lists the node's capabilities. They start in this order, and stop in reverse. */
 
-import type { Server } from "node:http";
 import { containerAttachments } from "../attachments/capability.ts";
 import type { Capability } from "../capability/capability.ts";
+import type { EngineProxy } from "../engine-proxy/engine-proxy-server.ts";
+import { accessPort } from "../features/access/capability.ts";
 import { taskSockets } from "../features/api-sockets/capability.ts";
 import { loadSignals } from "../features/autoscale/capability.ts";
 import { clusterBackups } from "../features/cluster-backups/capability.ts";
@@ -27,7 +28,7 @@ import { taskNeeds } from "../task-needs/capability.ts";
 
 /** The arguments are parts of skepd that also exist while the node is in no cluster. */
 export function listCapabilities(
-  createApi: () => Server,
+  proxy: () => EngineProxy,
   images: Images,
   migration: MigrationCalls,
   searches: SearchCalls,
@@ -35,7 +36,7 @@ export function listCapabilities(
 ): readonly Capability[] {
   return [
     nameServer,
-    taskSockets(createApi),
+    taskSockets(() => proxy().createServer()),
     imageExchange(images),
     taskNeeds,
     usage,
@@ -52,5 +53,6 @@ export function listCapabilities(
     edge,
     floatingAddresses,
     takenOverPorts(migration),
+    accessPort(proxy),
   ];
 }

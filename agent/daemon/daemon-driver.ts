@@ -19,6 +19,7 @@ import type { NetworkAccess } from "../engine-proxy/adapters/exchange.ts";
 import { createEngineProxy, type EngineProxy } from "../engine-proxy/engine-proxy-server.ts";
 import { warnOfOpenAddresses } from "../engine-proxy/open-addresses.ts";
 import type { HostInfo } from "../engine-proxy/swarm-info.ts";
+import { choosePageApi } from "../features/access/login-driver.ts";
 import { recoveryCalls } from "../features/cluster-backups/recover/recovery-driver.ts";
 import { SearchCalls } from "../features/logs/search-server.ts";
 import { MigrationCalls } from "../features/migration/calls-server.ts";
@@ -160,7 +161,7 @@ class Daemon {
       runtime,
       networkSupport: this.#networkSupport,
       capabilities: listCapabilities(
-        () => this.#proxy.createServer(),
+        () => this.#proxy,
         images,
         migration,
         searches,
@@ -234,7 +235,7 @@ class Daemon {
       hostname: host.hostname,
       addresses: () => interfaceAddresses().map(({ address }) => address),
       life: this.#life,
-      api: this.#proxy.createPageApi(),
+      api: this.#proxy.createServer(choosePageApi),
       logger: logger.child({ part: "page" }),
     };
     this.#page = await serveNodePage(options, this.#end.signal);

@@ -38,8 +38,10 @@ import { answerAttachedCall } from "./adapters/attached-calls.ts";
 import { auditCall } from "./adapters/audit-notes.ts";
 import { answerListening, forwardToContainer } from "./adapters/container-port.ts";
 import {
+  type Api,
   announce,
   attachmentsSettled,
+  type ChooseApi,
   type EngineProxyOptions,
   type Exchange,
   engineOf,
@@ -47,6 +49,7 @@ import {
   NO_ENGINE,
   type ProxyParts,
   toManager,
+  type Upgrade,
 } from "./adapters/exchange.ts";
 import { writeService } from "./adapters/image-calls.ts";
 import { forwardContainerCreate, mergeEvents, mergeNetworks } from "./adapters/joint-calls.ts";
@@ -60,7 +63,7 @@ import { createPageGuard } from "./adapters/page-guard.ts";
 import { answerRaised } from "./adapters/raised-answers.ts";
 import { answerRemoteCall, upgradeRemoteCall } from "./adapters/remote-tasks.ts";
 import { writeStack } from "./adapters/stack-calls.ts";
-import { type Narrow, narrowTo } from "./adapters/task-container.ts";
+import { narrowTo } from "./adapters/task-container.ts";
 import { pruneVolumes } from "./adapters/volume-prune.ts";
 import {
   destinationOf,
@@ -76,9 +79,9 @@ import { raisingOf } from "./raising.ts";
 const DISCONNECTED = new ClusterError("CANCELLED", "the client disconnected");
 
 export interface EngineProxy {
-  createServer(): Server;
-  /** For the calls of this node's web page. */
-  createPageApi(): Server;
+  readonly parts: ProxyParts;
+  /** @param choose by default, every client gets the whole API */
+  createServer(choose?: ChooseApi): Server;
   /** Serves a manager's calls on one container of this node's engine. */
   serveContainer(connection: Duplex, containerId: string): void;
   close(): void;
@@ -110,24 +113,22 @@ export function createEngineProxy(options: EngineProxyOptions): EngineProxy {
     closed: closing.signal,
     refusePages: createPageGuard({ ...options, readOnly: false }),
     reachesTasks: true,
-    namesClients: false,
     manager: onManager((path) => path, "the swarm's manager", { keepsIdle: true }),
     writes: new ManagerWrites(writeSocketOf(options.life.apiSocket), closing.signal),
     live: onManager(liveSocketOf, "the manager's live state"),
   };
   const servers = new Set<Server>();
-  const start = (started: ProxyParts): Server => {
-    const server = createProxyServer(started);
-    servers.add(server);
-    server.once("close", () => servers.delete(server));
-    return server;
-  };
   return {
-    createServer: () => start(parts),
-    createPageApi: () => start({ ...parts, namesClients: true }),
+    parts,
+    createServer: (choose = (_incoming, whole) => whole) => {
+      const server = createProxyServer(parts, choose);
+      servers.add(server);
+      server.once("close", () => servers.delete(server));
+      return server;
+    },
     serveContainer: (connection, containerId) => {
-      const narrow = narrowTo(parts, containerId);
-      createProxyServer({ ...parts, reachesTasks: false }, narrow).emit("connection", connection);
+      const choose = narrowTo(containerId);
+      createProxyServer({ ...parts, reachesTasks: false }, choose).emit("connection", connection);
     },
     close: () => {
       closing.abort(new ClusterError("UNAVAILABLE", "skepd is stopping"));
@@ -139,9 +140,10 @@ export function createEngineProxy(options: EngineProxyOptions): EngineProxy {
   };
 }
 
-function createProxyServer(parts: ProxyParts, narrow: Narrow = async () => {}): Server {
+function createProxyServer(parts: ProxyParts, choose: ChooseApi): Server {
+  const whole: Api = { parts, answer, upgrade };
   const server = createServer(HTTP_LIMITS, (incoming, response) => {
-    handle(parts, incoming, response, narrow).catch((error: unknown) => {
+    handle(whole, incoming, response, choose).catch((error: unknown) => {
       parts.logger.warn({ error: describeFailure(error).message }, "a response was interrupted");
       response.destroy();
     });
@@ -149,7 +151,7 @@ function createProxyServer(parts: ProxyParts, narrow: Narrow = async () => {}): 
   server.on("upgrade", (incoming: IncomingMessage, socket: Duplex, head: Buffer) => {
     // Node stops handling errors of an upgraded socket.
     socket.on("error", () => socket.destroy());
-    handleUpgrade(parts, incoming, socket, head, narrow).catch((error: unknown) => {
+    handleUpgrade(whole, incoming, socket, head, choose).catch((error: unknown) => {
       const { status, message } = describeFailure(error);
       refuseUpgrade(socket, status, message);
     });
@@ -166,17 +168,18 @@ function admit(parts: ProxyParts, incoming: IncomingMessage): VersionedPath {
 }
 
 async function handle(
-  parts: ProxyParts,
+  whole: Api,
   incoming: IncomingMessage,
   response: ServerResponse,
-  narrow: Narrow,
+  choose: ChooseApi,
 ): Promise<void> {
+  const { parts } = whole;
   let signal: AbortSignal | undefined;
   try {
-    await narrow(incoming);
+    const api = await choose(incoming, whole);
     const target = admit(parts, incoming);
     const query = new URLSearchParams(target.query);
-    await answer(parts, {
+    await api.answer(api.parts, {
       incoming,
       response,
       target,
@@ -346,29 +349,35 @@ async function engineElseManager(parts: ProxyParts, exchange: Exchange): Promise
 }
 
 async function handleUpgrade(
-  parts: ProxyParts,
+  whole: Api,
   incoming: IncomingMessage,
   socket: Duplex,
   head: Buffer,
-  narrow: Narrow,
+  choose: ChooseApi,
 ): Promise<void> {
-  await narrow(incoming);
-  const target = admit(parts, incoming);
+  const api = await choose(incoming, whole);
+  const target = admit(api.parts, incoming);
+  if (await api.upgrade(api.parts, { incoming, target, socket, head })) return;
+  await withoutUpgrade(api, incoming, socket, head);
+}
+
+async function upgrade(parts: ProxyParts, asked: Upgrade): Promise<boolean> {
+  const { incoming, target, socket, head } = asked;
   const query = new URLSearchParams(target.query);
   const destination = destinationOf(incoming.method ?? "GET", target.path, query);
-  if (destination !== "engine" || !isUpgradable(target.path)) {
-    return withoutUpgrade(parts, incoming, socket, head);
-  }
+  if (destination !== "engine" || !isUpgradable(target.path)) return false;
   const { closed: signal } = parts;
   await auditCall(parts, incoming, target.path);
-  if (await upgradeRemoteCall(parts, { incoming, target, signal }, socket, head)) return;
+  if (await upgradeRemoteCall(parts, { incoming, target, signal }, socket, head)) return true;
   const call = containerCallOf(target.path);
   if (call?.kind === "container" && call.action === "forward") {
-    return forwardToContainer(parts, call.name, incoming, socket, head);
+    await forwardToContainer(parts, call.name, incoming, socket, head);
+    return true;
   }
   const { engine, ping } = await engineOf(parts);
   const to = engineTarget({ incoming, target, query }, ping);
   await forwardUpgrade(incoming, socket, head, engine, to);
+  return true;
 }
 
 function isUpgradable(path: string): boolean {
@@ -379,7 +388,7 @@ function isUpgradable(path: string): boolean {
 
 /** Answers with HTTP/1.1 when a client offers HTTP/2. */
 async function withoutUpgrade(
-  parts: ProxyParts,
+  api: Api,
   incoming: IncomingMessage,
   socket: Duplex,
   head: Buffer,
@@ -389,5 +398,5 @@ async function withoutUpgrade(
   response.shouldKeepAlive = false;
   response.assignSocket(socket as Parameters<ServerResponse["assignSocket"]>[0]);
   response.once("finish", () => socket.end());
-  await handle(parts, incoming, response, async () => {});
+  await handle(api, incoming, response, () => api);
 }

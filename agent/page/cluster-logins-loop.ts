@@ -6,7 +6,8 @@
  * after a restart.
  */
 
-import { UI_ROLES, type UiRole } from "../../shared/domain/objects.ts";
+import { ACCESS_ROLES, type UiRole } from "../../shared/domain/objects.ts";
+import { isReduced, type LoginRights } from "../../shared/features/access/api.ts";
 import type { Login, Logins } from "../../shared/node/page-server/logins.ts";
 import { digestOf } from "../../shared/node/page-server/one-time-logins.ts";
 import { sleep } from "../../shared/node/sleep.ts";
@@ -26,6 +27,9 @@ interface UiToken {
   readonly ID: string;
   readonly Name: string;
   readonly Role: string;
+  /** Only a token with a login's record has these two. */
+  readonly Stacks?: readonly string[];
+  readonly Grants?: readonly string[];
   readonly Digest: string;
   readonly ExpiresAt: string;
 }
@@ -42,22 +46,48 @@ const SHARED_MS = 250;
 /** Longer than an election. */
 const UNCONFIRMED_MS = 10_000;
 
+/** These roles get the page's buttons. The cluster limits `deploy` to its stacks. */
+const OPERATORS: readonly string[] = ["operator", "deploy", "admin"];
+
+function rightsOf({ Role, Stacks = [], Grants = [] }: UiToken): LoginRights {
+  return { Role: ACCESS_ROLES.find((role) => role === Role) ?? "read", Stacks, Grants };
+}
+
 class ClusterLogin implements Login {
   readonly id: string;
   readonly digest: string;
   readonly name: string;
-  readonly role: UiRole;
-  readonly expiresMs: Instant;
-  readonly #over = new AbortController();
+  readonly accessId: string | undefined;
+  #token: UiToken;
+  #over = new AbortController();
   #unconfirmed = new AbortController();
 
-  constructor({ ID, Digest, Name, Role, ExpiresAt }: UiToken) {
-    this.id = ID;
-    this.digest = Digest;
-    this.name = Name;
-    // A newer manager may know further roles.
-    this.role = UI_ROLES.find((role) => role === Role) ?? "read-only";
-    this.expiresMs = Date.parse(ExpiresAt);
+  constructor(token: UiToken) {
+    this.id = token.ID;
+    this.digest = token.Digest;
+    this.name = token.Name;
+    this.accessId = token.Stacks && token.ID;
+    this.#token = token;
+  }
+
+  /** A newer manager may know further roles. */
+  get role(): UiRole {
+    return OPERATORS.includes(this.#token.Role) ? "operator" : "read-only";
+  }
+
+  get expiresMs(): Instant {
+    return Date.parse(this.#token.ExpiresAt);
+  }
+
+  /** Ends what the login has opened, if it has lost a right. The page then connects again. */
+  update(token: UiToken): this {
+    const [before, after] = [rightsOf(this.#token), rightsOf(token)];
+    this.#token = token;
+    if (!isReduced(before, after)) return this;
+    const over = this.#over;
+    this.#over = new AbortController();
+    over.abort(new ClusterError("UNAVAILABLE", "the rights of this login have changed"));
+    return this;
   }
 
   get over(): AbortSignal {
@@ -130,7 +160,9 @@ export class ClusterLogins implements Logins {
       const { Confirmed, Tokens } = await list();
       if (Confirmed) this.#confirmedMs = clock.now();
       const known = new Map([...this.#logins.values()].map((login) => [login.id, login]));
-      this.#keep(Tokens.map((token) => known.get(token.ID) ?? new ClusterLogin(token)));
+      this.#keep(
+        Tokens.map((token) => known.get(token.ID)?.update(token) ?? new ClusterLogin(token)),
+      );
     } finally {
       const now = clock.now();
       this.#keep([...this.#logins.values()].filter(({ expiresMs }) => expiresMs > now));

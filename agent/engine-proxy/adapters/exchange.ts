@@ -1,5 +1,6 @@
 /** Types and helpers that all answers of the proxy share. */
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import {
   type ApiCaller,
@@ -102,22 +103,40 @@ export interface ProxyParts extends EngineProxyOptions {
   readonly live: () => Upstream;
   readonly closed: AbortSignal;
   readonly refusePages: PageGuard;
-  /** True for calls of this node's web page, which says who uses it. */
-  readonly namesClients: boolean;
+  /** Who makes this request, if a login or this node's web page says so. */
+  readonly caller?: ApiCaller | undefined;
+  /** True if the caller has a login with the role admin. */
+  readonly isAdmin?: boolean;
   /** False for calls that came from a manager: their container is on this node. */
   readonly reachesTasks: boolean;
 }
+
+/** A request for an upgrade, with its connection. */
+export interface Upgrade {
+  readonly incoming: IncomingMessage;
+  readonly target: VersionedPath;
+  readonly socket: Duplex;
+  readonly head: Buffer;
+}
+
+/** Answers the requests that the proxy has admitted. */
+export interface Api {
+  readonly parts: ProxyParts;
+  readonly answer: (parts: ProxyParts, exchange: Exchange) => Promise<void>;
+  /** Resolves with false for a call that takes no upgrade, and `answer` then gets it. */
+  readonly upgrade: (parts: ProxyParts, upgrade: Upgrade) => Promise<boolean>;
+}
+
+/** Chooses what answers one request, or rejects to refuse it. */
+export type ChooseApi = (incoming: IncomingMessage, whole: Api) => Api | Promise<Api>;
 
 export const NO_ENGINE: string =
   "no container engine on this node: its tasks run as processes of the host " +
   "(start skepd with --engine unix:///var/run/docker.sock to use one)";
 
 /** The name in its certificate, or its address; undefined for a unix socket. */
-export function clientOf(
-  { namesClients }: ProxyParts,
-  { socket, headers }: IncomingMessage,
-): string | undefined {
-  if (namesClients) return [headers[CLIENT_HEADER]].flat()[0];
+export function clientOf({ caller }: ProxyParts, { socket }: IncomingMessage): string | undefined {
+  if (caller !== undefined) return caller.name;
   const name = (socket as Partial<TLSSocket>).getPeerCertificate?.()?.subject?.CN;
   return [name].flat()[0] ?? socket.remoteAddress;
 }
@@ -155,6 +174,7 @@ export function askManager(
 }
 
 export function callerOf(parts: ProxyParts, incoming: IncomingMessage): ApiCaller {
+  if (parts.caller !== undefined) return parts.caller;
   const from = incoming.socket.remoteAddress ?? parts.host.hostname;
   return { name: clientOf(parts, incoming) ?? "the unix socket", from };
 }

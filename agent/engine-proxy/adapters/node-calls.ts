@@ -105,7 +105,7 @@ export async function version(parts: ProxyParts, exchange: Exchange): Promise<vo
   });
 }
 
-function goArchitecture(machine: string): string {
+export function goArchitecture(machine: string): string {
   const known: Readonly<Record<string, string>> = { x86_64: "amd64", aarch64: "arm64" };
   return known[machine] ?? machine;
 }

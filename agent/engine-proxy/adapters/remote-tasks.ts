@@ -67,7 +67,18 @@ export async function answerRemoteCall(parts: ProxyParts, exchange: Exchange): P
   return true;
 }
 
-/** The same for `attach` and `exec`, whose connections become byte streams. */
+/** Resolves with the node's answer to an inspect, or with undefined if no task is meant. */
+export async function inspectRemoteTask(
+  parts: ProxyParts,
+  exchange: Exchange,
+): Promise<Awaited<ReturnType<Upstream["json"]>> | undefined> {
+  const task = await findRemoteTask(parts, exchange);
+  if (task === undefined) return undefined;
+  endWith(exchange.response, task);
+  return task.upstream.json({ method: "GET", target: task.target, signal: exchange.signal });
+}
+
+/** Like `answerRemoteCall`, for the calls whose connections become byte streams. */
 export async function upgradeRemoteCall(
   parts: ProxyParts,
   asked: Asked,

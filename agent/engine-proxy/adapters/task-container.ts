@@ -1,23 +1,21 @@
 /** Limits a manager's connection to one container, whatever its requests name. */
-import type { IncomingMessage } from "node:http";
 import { splitTarget } from "../../../shared/domain/docker-api.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { containerCallOf, pathAtEngine } from "../../engine/container-calls.ts";
-import { engineOf, type ProxyParts } from "./exchange.ts";
+import { type ChooseApi, engineOf, type ProxyParts } from "./exchange.ts";
 
-export type Narrow = (incoming: IncomingMessage) => Promise<void>;
-
-export function narrowTo(parts: ProxyParts, containerId: string): Narrow {
-  return async (incoming) => {
+export function narrowTo(containerId: string): ChooseApi {
+  return async (incoming, whole) => {
     const url = incoming.url ?? "/";
     const { path, query } = splitTarget(url);
     const call = containerCallOf(path);
     if (call === undefined) {
       throw new ClusterError("PERMISSION_DENIED", `${path}: expected a call on a task's container`);
     }
-    if (call.kind === "exec") await requireOwnExec(parts, call.id, containerId);
+    if (call.kind === "exec") await requireOwnExec(whole.parts, call.id, containerId);
     const version = url.slice(0, url.length - path.length - query.length);
     incoming.url = `${version}${pathAtEngine(path, call, containerId)}${query}`;
+    return whole;
   };
 }
 

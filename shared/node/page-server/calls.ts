@@ -58,7 +58,7 @@ async function callAs(
   const { method = "", url = "", headers, socket } = incoming;
   const path = url.slice("/api".length);
   requireAllowed(method, path, login.role);
-  const upstream = parts.upstream.as(login.name);
+  const upstream = parts.upstream.as(login, socket);
   const signal = goneSignal(response, login.over);
   const changes = method !== "GET";
   const body = changes ? await readBody(incoming, MAX_BODY_BYTES) : Buffer.alloc(0);

@@ -7,6 +7,8 @@ export interface Login {
   /** For the log and for services' histories. */
   readonly name: string;
   readonly role: UiRole;
+  /** The record with its rights in the cluster. Without one, only `role` limits it. */
+  readonly accessId?: string | undefined;
   readonly expiresMs: Instant;
   /** Aborts when the login has expired or was revoked. Everything that it opened ends. */
   readonly over: AbortSignal;

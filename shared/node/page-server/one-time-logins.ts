@@ -1,5 +1,6 @@
 /** The logins of `skep ui`: each address that it prints lets one browser in. */
 import { createHash, randomBytes } from "node:crypto";
+import type { UiRole } from "../../domain/objects.ts";
 import type { Clock } from "../../util/clock.ts";
 import { ClusterError } from "../../util/errors.ts";
 import type { Login, Logins } from "./logins.ts";
@@ -10,6 +11,8 @@ const NEVER = new AbortController().signal;
 
 export interface OneTimeLoginsOptions {
   readonly clock: Clock;
+  /** The default is operator. */
+  readonly role?: UiRole | undefined;
   /** Called when the token was used and replaced. */
   readonly renewed: () => void;
 }
@@ -59,7 +62,7 @@ export class OneTimeLogins implements Logins {
     if (this.#sessions.size >= MAX_SESSIONS) oldest?.end();
     const login: Login = {
       name: "skep ui",
-      role: "operator",
+      role: this.#options.role ?? "operator",
       expiresMs: clock.now() + SESSION_MS,
       over: over.signal,
       unconfirmed: NEVER,

@@ -72,7 +72,7 @@ export class PageSockets {
     page: WebSocket,
     login: Login,
   ): { readonly work: Work; readonly ends: readonly AbortSignal[] } {
-    const upstream = this.#parts.upstream.as(login.name);
+    const upstream = this.#parts.upstream.as(login, socket);
     if (url.startsWith("/stream/")) {
       const path = url.slice("/stream".length);
       requireAllowed("GET", path, login.role);

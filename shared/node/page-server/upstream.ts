@@ -1,12 +1,15 @@
 /** Calls the Docker API for the page. */
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
+import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { CLIENT_HEADER } from "../../domain/docker-api.ts";
+import { CALLER_HEADER, formatApiCaller } from "../../domain/api-caller.ts";
 import { ClusterError, messageOf } from "../../util/errors.ts";
 import { isRefusal, readRefusal, readText, type SizeLimit } from "../docker-client/answers.ts";
 import type { ApiAddress } from "../docker-client/connections.ts";
 import { type ApiRequest, DockerClient } from "../docker-client/docker-client.ts";
+import { peerAddress } from "../listener/peer-address.ts";
 import { withTimeout } from "../with-timeout.ts";
+import type { Login } from "./logins.ts";
 
 /** Every call of the page ends with its visitor. */
 type ApiCall = ApiRequest & { readonly signal: AbortSignal };
@@ -39,9 +42,11 @@ export class PageUpstream {
     this.#headers = headers;
   }
 
-  /** Tells skepd who asks, for its log and for services' histories. */
-  as(login: string): PageUpstream {
-    return new PageUpstream(this.#address, { [CLIENT_HEADER]: login });
+  /** Tells skepd who asks. Only the socket of a node's own page believes that. */
+  as({ name, accessId }: Login, { remoteAddress = "" }: Socket): PageUpstream {
+    const { host: from } = peerAddress(remoteAddress, 0);
+    const caller = formatApiCaller({ name, from, ...(accessId !== undefined && { accessId }) });
+    return new PageUpstream(this.#address, { [CALLER_HEADER]: caller });
   }
 
   /** Resolves with any answer, also a refusal. */

@@ -1,0 +1,41 @@
+/** Asks this node's manager, and passes its refusals on with their status. */
+import type { OutgoingHttpHeaders } from "node:http";
+import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { ClusterError, type ErrorCode } from "../../../shared/util/errors.ts";
+import type { ProxyParts } from "../../engine-proxy/adapters/exchange.ts";
+import { textOf } from "../../engine-proxy/adapters/joint-calls.ts";
+
+interface Question {
+  readonly path: string;
+  readonly headers?: OutgoingHttpHeaders;
+  /** Makes it a POST. */
+  readonly document?: object;
+  readonly signal: AbortSignal;
+  readonly timeoutMs?: number;
+}
+
+const TIMEOUT_MS = 30_000;
+const CODES: ReadonlyMap<number, ErrorCode> = new Map([
+  [400, "INVALID_ARGUMENT"],
+  [401, "UNAUTHENTICATED"],
+  [403, "PERMISSION_DENIED"],
+  [404, "NOT_FOUND"],
+]);
+
+export async function askAboutAccess<Answer>(
+  { manager }: ProxyParts,
+  { path, headers, document, signal, timeoutMs = TIMEOUT_MS }: Question,
+): Promise<Answer> {
+  const body = document && jsonBytes(document);
+  const ofBody = body && { "content-type": "application/json", "content-length": body.length };
+  const { status, value } = await manager().json({
+    method: body === undefined ? "GET" : "POST",
+    target: path,
+    headers: { ...headers, ...ofBody },
+    ...(body && { body }),
+    signal: withTimeout(signal, timeoutMs),
+  });
+  if (status !== 200) throw new ClusterError(CODES.get(status) ?? "UNAVAILABLE", textOf(value));
+  return value as Answer;
+}

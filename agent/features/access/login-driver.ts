@@ -1,0 +1,51 @@
+/** Looks a login up in this node's manager, for each request, and gives it the API of its role. */
+import {
+  type ApiCaller,
+  CALLER_HEADER,
+  parseApiCaller,
+} from "../../../shared/domain/api-caller.ts";
+import { type CheckedLogin, LOGINS_PATH } from "../../../shared/features/access/api.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { Api, ChooseApi, ProxyParts } from "../../engine-proxy/adapters/exchange.ts";
+import { askAboutAccess } from "./ask-driver.ts";
+import { limitedApi } from "./limited-api-server.ts";
+
+/** The manager answers within a second, also without a quorum. */
+const LOOKUP_TIMEOUT_MS = 5_000;
+
+/** Resolves with undefined if the login was removed. */
+export async function lookUpLogin(
+  parts: ProxyParts,
+  accessId: string,
+): Promise<CheckedLogin | undefined> {
+  try {
+    const login = await askAboutAccess<CheckedLogin>(parts, {
+      path: `${LOGINS_PATH}/${encodeURIComponent(accessId)}`,
+      signal: parts.closed,
+      timeoutMs: LOOKUP_TIMEOUT_MS,
+    });
+    // The route also takes names.
+    return login.ID === accessId ? login : undefined;
+  } catch (error) {
+    if (error instanceof ClusterError && error.code === "NOT_FOUND") return undefined;
+    throw error;
+  }
+}
+
+/** Every request to the manager then names the login, whatever headers the client has sent. */
+export function apiOf(whole: Api, login: CheckedLogin, from: string): Api {
+  const caller: ApiCaller = { name: login.Name, from, accessId: login.ID };
+  const parts = { ...whole.parts, caller, isAdmin: login.Role === "admin" };
+  return parts.isAdmin ? { ...whole, parts } : limitedApi(parts, login);
+}
+
+/** For the socket of this node's web page, whose thread says who uses it. */
+export const choosePageApi: ChooseApi = async ({ headers }, whole) => {
+  const caller = parseApiCaller([headers[CALLER_HEADER]].flat()[0] ?? "");
+  if (caller?.accessId === undefined) return { ...whole, parts: { ...whole.parts, caller } };
+  const login = await lookUpLogin(whole.parts, caller.accessId);
+  if (login === undefined || Date.parse(login.ExpiresAt) <= whole.parts.now()) {
+    throw new ClusterError("UNAUTHENTICATED", "this login has expired or was removed");
+  }
+  return apiOf(whole, login, caller.from);
+};
