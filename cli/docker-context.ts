@@ -17,6 +17,9 @@ export interface DockerEndpoint {
   readonly tlskey?: string;
 }
 
+/** The texts of a context's files for TLS, by their names. */
+export type TlsFiles = Readonly<Record<"ca.pem" | "cert.pem" | "key.pem", string>>;
+
 interface ContextMeta {
   readonly Name?: string;
   readonly Endpoints?: {
@@ -77,20 +80,30 @@ export function hasContext(name: string, env: NodeJS.ProcessEnv): boolean {
   return name === DOCKERS_DEFAULT || existsSync(join(folderOf("meta", name, env), "meta.json"));
 }
 
+/** Returns the text of a context's meta.json. */
+export function contextMeta(name: string, host: string): string {
+  return JSON.stringify({
+    Name: name,
+    Metadata: { Description: "Skep cluster" },
+    Endpoints: { docker: { Host: host, SkipTLSVerify: false } },
+  });
+}
+
 /** Writes what `docker context create` would, or replaces the context. It needs no docker CLI. */
 export async function writeContext(
   name: string,
   host: string,
   env: NodeJS.ProcessEnv,
+  tls?: TlsFiles,
 ): Promise<void> {
+  const files = join(folderOf("tls", name, env), "docker");
+  for (const [file, text] of Object.entries(tls ?? {})) {
+    await mkdir(files, { recursive: true, mode: 0o700 });
+    await writeFileAtomic(join(files, file), text, 0o600);
+  }
   const folder = folderOf("meta", name, env);
-  const meta = {
-    Name: name,
-    Metadata: { Description: "Skep cluster" },
-    Endpoints: { docker: { Host: host, SkipTLSVerify: false } },
-  };
   await mkdir(folder, { recursive: true });
-  await writeFileAtomic(join(folder, "meta.json"), JSON.stringify(meta), 0o644);
+  await writeFileAtomic(join(folder, "meta.json"), contextMeta(name, host), 0o644);
 }
 
 function folderOf(part: "meta" | "tls", name: string, env: NodeJS.ProcessEnv): string {

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { join } from "node:path";
+import type { UiRole } from "../shared/domain/objects.ts";
 import { systemClock } from "../shared/node/clock.ts";
 import { OneTimeLogins } from "../shared/node/page-server/one-time-logins.ts";
 import { PageFiles } from "../shared/node/page-server/page-files.ts";
@@ -28,6 +29,8 @@ export interface LocalPageOptions {
   /** 0: any free one. */
   readonly port: number;
   readonly folder?: string | undefined;
+  /** The default is operator. */
+  readonly role?: UiRole;
   /** The address was used, and there is a new one. */
   readonly renewed: (address: string) => void;
 }
@@ -49,7 +52,7 @@ function refuseOtherUsers(socket: Socket): void {
 export async function openPage(options: LocalPageOptions): Promise<LocalPage> {
   const { target, port, folder } = options;
   const renewed = (): void => options.renewed(address());
-  const logins = new OneTimeLogins({ clock: systemClock, renewed });
+  const logins = new OneTimeLogins({ clock: systemClock, renewed, role: options.role });
   const server = createServer(PAGE_LIMITS);
   servePage(server, {
     upstream: new PageUpstream(target.address),

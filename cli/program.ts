@@ -23,6 +23,7 @@ import { registerUi } from "./commands/ui.ts";
 import { registerUpdate } from "./commands/update.ts";
 import { registerCompletion } from "./completion/command.ts";
 import type { CliContext } from "./context.ts";
+import { registerAccess } from "./features/access/command.ts";
 import { registerAudit } from "./features/audit/command.ts";
 import { registerScale } from "./features/autoscale/command.ts";
 import { registerBackup } from "./features/cluster-backups/backup.ts";
@@ -71,6 +72,7 @@ const COMMANDS: Commands = {
   "Cluster:": [
     registerSetup,
     registerContext,
+    registerAccess,
     registerCluster,
     registerClusterName,
     registerLogLimit,

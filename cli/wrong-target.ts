@@ -6,7 +6,7 @@ import { CliError, EXIT } from "./exit.ts";
 const OF_THIS_MACHINE = ["init", "join", "leave", "reconnect", "raft resume"];
 /** These act over ssh or on this computer, so a plan's socket can't contain them. */
 const BEYOND_A_PLAN = [
-  ...["setup", "upgrade", "node add", "node retire", "context use", "context clear"],
+  ...["setup", "upgrade", "node add", "node retire", "context use", "context clear", "login"],
 ];
 
 /** @param command like "node retire" */
@@ -16,7 +16,7 @@ export function refuseWrongTarget(
   choose: () => Choice,
 ): void {
   if (env["SKEP_PLAN"] !== undefined && BEYOND_A_PLAN.includes(command)) {
-    const instead = command.startsWith("context") ? "" : ". Use its --dry-run instead";
+    const instead = /^(?:context|login)/.test(command) ? "" : ". Use its --dry-run instead";
     throw new CliError(EXIT.usage, `a plan can't try \`skep ${command}\`${instead}`);
   }
   if (!OF_THIS_MACHINE.includes(command)) return;

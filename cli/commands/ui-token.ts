@@ -2,9 +2,11 @@
 
 import { createHash, randomBytes } from "node:crypto";
 import type { Command } from "commander";
-import { MAX_UI_TOKEN_MS, UI_ROLES } from "../../shared/domain/objects.ts";
-import { formatAge, parseDuration } from "../../shared/util/duration.ts";
-import { type CliContext, withOutput } from "../context.ts";
+import { ACCESS_ROLES, MAX_UI_TOKEN_MS, UI_ROLES } from "../../shared/domain/objects.ts";
+import { LOGINS_PATH, type WrittenLogin } from "../../shared/features/access/api.ts";
+import { formatAge, parseDurationWithDays } from "../../shared/util/duration.ts";
+import { type CliContext, gather, warn, withOutput } from "../context.ts";
+import { stacksIn } from "../features/access/rights.ts";
 import { factLines, type OutputOptions, type OutputRow, renderRows } from "../output.ts";
 import { formatAgo, usageError } from "../units.ts";
 
@@ -24,12 +26,14 @@ interface Page {
 
 interface CreateOptions {
   readonly role: string;
+  readonly stack?: readonly string[];
   readonly expires: string;
   readonly name?: string;
   readonly json?: boolean;
 }
 
 const TOKENS = "/skep/v1/ui/tokens";
+const ROLES: readonly string[] = [...UI_ROLES, ...ACCESS_ROLES];
 const COLUMNS = { Name: "NAME", Role: "ROLE", Created: "CREATED", Expires: "EXPIRES" };
 
 export function registerUiToken(ui: Command, context: CliContext): void {
@@ -37,7 +41,8 @@ export function registerUiToken(ui: Command, context: CliContext): void {
   token
     .command("create")
     .description("Create a token for one person, and show it once")
-    .option("--role <role>", `What its owner may do: ${UI_ROLES.join(" or ")}`, "read-only")
+    .option("--role <role>", `What its owner may do: ${ROLES.join(", ")}`, "read-only")
+    .option("--stack <name>", "With read or deploy: a stack that it gets; can be repeated", gather)
     .option("--expires <duration>", "Lifetime, like 30m, 8h or 720h", "8h")
     .option("--name <name>", "Owner's name, for the log (default: generated)")
     .option("--json", "Print it as JSON")
@@ -63,7 +68,7 @@ export function registerUiToken(ui: Command, context: CliContext): void {
 }
 
 async function create(context: CliContext, options: CreateOptions): Promise<void> {
-  const lifeMs = parseDuration(options.expires);
+  const lifeMs = parseDurationWithDays(options.expires);
   if (lifeMs === undefined || lifeMs < 1000 || lifeMs > MAX_UI_TOKEN_MS) {
     const expected = "a duration of 1s to 8784h (366 days), like 30m, 8h or 720h";
     throw usageError("--expires", options.expires, expected);
@@ -74,15 +79,9 @@ async function create(context: CliContext, options: CreateOptions): Promise<void
   const api = context.api();
   // This comes first, because a failure after the token's creation would lose the token.
   const page = await api.find<Page>("/skep/v1/ui");
-  const { ID } = await api.call<{ readonly ID: string }>(TOKENS, {
-    method: "POST",
-    body: {
-      Name,
-      Role: options.role,
-      LifetimeSeconds: Math.round(lifeMs / 1000),
-      Digest: createHash("sha256").update(secret).digest("hex"),
-    },
-  });
+  const settings = { Name, Role: options.role, LifetimeSeconds: Math.round(lifeMs / 1000) };
+  const digest = createHash("sha256").update(secret).digest("hex");
+  const ID = await store(context, settings, stacksIn(options.stack), digest);
   if (options.json === true) {
     context.raw(`${JSON.stringify({ ID, Name, Role: options.role, Token: secret, ...page })}\n`);
     return;
@@ -91,6 +90,7 @@ async function create(context: CliContext, options: CreateOptions): Promise<void
     ["Token", secret],
     ["Name", Name],
     ["Role", options.role],
+    ["Stacks", options.stack?.join(", ")],
     ["Expires in", formatAge(lifeMs)],
     ["Log in", page && `${page.Address}#login=${secret}`],
     ["Certificate", page && `SHA-256 ${page.Fingerprint}`],
@@ -99,6 +99,25 @@ async function create(context: CliContext, options: CreateOptions): Promise<void
   if (page === undefined) {
     context.note("This node has no page: start the managers' skepd with --ui-addr\n");
   }
+}
+
+/** Returns the token's id. The page's own roles need no login, and so work with older managers. */
+async function store(
+  context: CliContext,
+  settings: { readonly Role: string },
+  Stacks: readonly string[],
+  digest: string,
+): Promise<string> {
+  const api = context.api();
+  if (ACCESS_ROLES.some((role) => role === settings.Role.toLowerCase())) {
+    const body = { ...settings, Stacks, TokenDigest: digest };
+    const { Login, Warnings } = await api.call<WrittenLogin>(LOGINS_PATH, { method: "POST", body });
+    for (const warning of Warnings) warn(context, warning);
+    return Login.ID;
+  }
+  if (Stacks.length > 0) throw usageError("--role", settings.Role, "read or deploy with --stack");
+  const body = { ...settings, Digest: digest };
+  return (await api.call<{ readonly ID: string }>(TOKENS, { method: "POST", body })).ID;
 }
 
 function tokenRow({ ID, Name, Role, CreatedAt, ExpiresAt }: Token, now: number): OutputRow {

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
+import { SELF_PATH, type SelfReport } from "../../shared/features/access/api.ts";
 import type { CliContext } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
 import { openPage } from "../page.ts";
@@ -37,11 +38,14 @@ async function ui(context: CliContext, options: UiOptions): Promise<void> {
   if (options.folder !== undefined && !existsSync(join(options.folder, "index.html"))) {
     throw usageError("--folder", options.folder, "a folder with a built page, like dist/web");
   }
+  // Managers of an earlier release have no such route, and no logins.
+  const self = await api.find<SelfReport>(SELF_PATH);
   context.nameCluster?.();
   const page = await openPage({
     target: api.target,
     port: parseCount(options.port, "--port"),
     folder: options.folder,
+    role: self?.Role === "read" ? "read-only" : "operator",
     renewed: (address) => context.write(`For another browser: ${address}\n`),
   });
   context.write(`${page.address()}\nThis address works once. Ctrl-C ends the page.\n`);

@@ -1,0 +1,77 @@
+/** `skep access` manages who may use the cluster, and for what. */
+import type { Command } from "commander";
+import {
+  LOGINS_PATH,
+  type LoginReport,
+  SELF_PATH,
+  type SelfReport,
+} from "../../../shared/features/access/api.ts";
+import { type CliContext, withOutput } from "../../context.ts";
+import { type OutputOptions, type OutputRow, renderObjects, renderRows } from "../../output.ts";
+import { registerCreate, registerUpdate } from "./create.ts";
+import { registerHandOver } from "./hand-over.ts";
+import { registerListen } from "./listen.ts";
+import { registerLogin } from "./login.ts";
+import { expiryText, loginPath, rightsLines, stacksText } from "./rights.ts";
+import { registerTrust } from "./trust.ts";
+
+const COLUMNS = {
+  Name: "NAME",
+  Kind: "KIND",
+  Role: "ROLE",
+  Stacks: "STACKS",
+  Grants: "GRANTS",
+  Expires: "EXPIRES",
+};
+
+export function registerAccess(program: Command, context: CliContext): void {
+  const access = program
+    .command("access")
+    .description("Give people and CI systems a login for some stacks, or for the whole cluster");
+  registerListen(access, context);
+  registerCreate(access, context);
+  registerTrust(access, context);
+  registerUpdate(access, context);
+  registerHandOver(access, context);
+  withOutput(access.command("ls").alias("list"))
+    .description("List logins, CI systems and the web page's tokens")
+    .action(async (options: OutputOptions) => {
+      const logins = await context.api().call<readonly LoginReport[]>(LOGINS_PATH);
+      const rows = logins.map((login) => rowOf(login, context.now()));
+      context.write(renderRows(rows, COLUMNS, logins, options));
+    });
+  access
+    .command("inspect")
+    .description("Show logins as JSON, with the claims that a CI job needs")
+    .argument("<name...>")
+    .action(async (names: readonly string[]) => {
+      const logins = await Promise.all(names.map((name) => context.api().call(loginPath(name))));
+      context.write(renderObjects(logins, {}));
+    });
+  access
+    .command("rm")
+    .alias("remove")
+    .description("Remove logins, and end their connections on all managers")
+    .argument("<name...>")
+    .action(async (names: readonly string[]) => {
+      for (const name of names) {
+        await context.api().call(loginPath(name), { method: "DELETE" });
+        context.write(`${name}\n`);
+      }
+    });
+  access
+    .command("whoami")
+    .description("Show your own role, stacks and grants")
+    .option("--json", "Print them as JSON")
+    .action(async ({ json }: OutputOptions) => {
+      const self = await context.api().call<SelfReport>(SELF_PATH);
+      context.write(json ? `${JSON.stringify(self)}\n` : rightsLines(self, context.now()));
+    });
+  registerLogin(program, context);
+}
+
+function rowOf(login: LoginReport, now: number): OutputRow {
+  const { ID, Name, Kind, Role, Grants, ExpiresAt } = login;
+  const Expires = expiryText(ExpiresAt, now);
+  return { ID, Name, Kind, Role, Stacks: stacksText(login), Grants: Grants.join(", "), Expires };
+}

@@ -1,0 +1,87 @@
+/** `skep access listen` turns the port for logins on or off, and says which managers have it. */
+import { type Command, Option } from "commander";
+import {
+  DEFAULT_ACCESS_PORT,
+  type ManagerPort,
+  PORT_PATH,
+  type PortStatus,
+} from "../../../shared/features/access/api.ts";
+import { systemClock } from "../../../shared/node/clock.ts";
+import { formatPeer } from "../../../shared/node/listener/peer-address.ts";
+import { sleep } from "../../../shared/node/sleep.ts";
+import { type CliContext, gather, parsed } from "../../context.ts";
+import { CliError, EXIT } from "../../exit.ts";
+import { factLines, renderRows } from "../../output.ts";
+
+interface ListenOptions {
+  readonly port?: number;
+  readonly name?: readonly string[];
+  readonly nameRm?: readonly string[];
+  readonly newCa?: boolean;
+  readonly off?: boolean;
+  readonly show?: boolean;
+  readonly json?: boolean;
+}
+
+const WAIT_MS = 20_000;
+const LOOK_MS = 200;
+const COLUMNS = { Node: "MANAGER", Address: "ADDRESS", State: "STATE" };
+const CHANGES = ["port", "name", "nameRm", "newCa"];
+
+export function registerListen(access: Command, context: CliContext): void {
+  access
+    .command("listen")
+    .description("Open the port for logins on all managers, also on those that come later")
+    .addOption(
+      parsed("--port <port>", `TCP port (default: the present one, or ${DEFAULT_ACCESS_PORT})`),
+    )
+    .option("--name <host>", "Add a name or address at which clients reach managers", gather)
+    .option("--name-rm <host>", "Remove such a name", gather)
+    .option("--new-ca", "Replace the logins' CA: all certificates and the fingerprint stop working")
+    .addOption(new Option("--off", "Close the port, and end its connections").conflicts(CHANGES))
+    .addOption(new Option("--show", "Only show the port").conflicts([...CHANGES, "off"]))
+    .option("--json", "Print its state as JSON")
+    .action((options: ListenOptions) => listen(context, options));
+}
+
+async function listen(context: CliContext, options: ListenOptions): Promise<void> {
+  const api = context.api();
+  const { port: Port, name: Names, nameRm: RemoveNames, newCa: NewCA } = options;
+  if (options.off === true) await api.call(PORT_PATH, { method: "DELETE" });
+  else if (options.show !== true) {
+    await api.call(PORT_PATH, { method: "POST", body: { Port, Names, RemoveNames, NewCA } });
+  }
+  const status = await reportedStatus(context);
+  context.write(options.json === true ? `${JSON.stringify(status)}\n` : statusText(status));
+  const closed = status.Managers.filter(({ State }) => State !== "listening");
+  if (status.Port === undefined || closed.length === 0) return;
+  const names = closed.map(({ Node }) => Node).join(", ");
+  const next = "Each manager keeps trying. `skep access listen --show` says how far they are";
+  throw new CliError(EXIT.notConverged, `the port is not open on ${names}. ${next}`);
+}
+
+/** Waits until each manager that is up has tried to open the port. */
+async function reportedStatus({ api, now, signal }: CliContext): Promise<PortStatus> {
+  const endMs = now() + WAIT_MS;
+  for (;;) {
+    const status = await api().call<PortStatus>(PORT_PATH, { signal });
+    const isKnown = status.Managers.every(({ State }) => State !== "unknown");
+    if (status.Port === undefined || isKnown || now() >= endMs) return status;
+    await sleep(systemClock, LOOK_MS, signal);
+  }
+}
+
+function statusText({ Port: port, Names, Fingerprint, Managers }: PortStatus): string {
+  if (port === undefined) return "The port for logins is off.\n";
+  const rowOf = ({ Node, Address: host, State, Error: error }: ManagerPort) => ({
+    Node,
+    Address: formatPeer({ host, port }),
+    State: error === undefined ? State : `${State}: ${error}`,
+  });
+  const facts = factLines(13, [
+    ["Port", `${port}/tcp`],
+    ["Names", Names.join(", ") || undefined],
+    ["Fingerprint", Fingerprint],
+  ]);
+  return `${facts}\n${renderRows(Managers.map(rowOf), COLUMNS, Managers, {})}`;
+}

@@ -1,0 +1,76 @@
+/** `skep login` makes a docker context from an admin's file, or from a CI job's token. */
+import { existsSync, readFileSync } from "node:fs";
+import type { Command } from "commander";
+import { warnIfOverridden } from "../../commands/context.ts";
+import type { CliContext } from "../../context.ts";
+import { DOCKERS_DEFAULT, hasContext, readContext, writeContext } from "../../docker-context.ts";
+import { reasonOf } from "../../errors/system-errors.ts";
+import { CliError, EXIT } from "../../exit.ts";
+import { updateKnownClusters } from "../../known-clusters.ts";
+import { usageError } from "../../units.ts";
+import { type JobOptions, logInJob } from "./job-driver.ts";
+import { type LoginContext, unpackLogin } from "./login-file.ts";
+
+interface LoginOptions extends Partial<JobOptions> {
+  readonly name?: string;
+}
+
+/** As in docker. */
+const CONTEXT_NAME = /^[a-zA-Z0-9][\w.+-]+$/;
+
+export function registerLogin(program: Command, context: CliContext): void {
+  program
+    .command("login")
+    .description("Log in to a cluster with the file from its admin, or as a CI job")
+    .argument("<file|host>", "The file of `skep access create`; in CI, a manager's HOST[:PORT]")
+    .option("--name <name>", "The docker context to write (default: skep-LOGIN; in CI, skep)")
+    .option("--fingerprint <sha256>", "CI: the cluster's, as `skep access trust` prints it")
+    .option("--token-file <file>", "CI: the job's token (default: SKEP_ID_TOKEN, else GitHub's)")
+    .option("--audience <text>", "CI: what to ask GitHub for (default: the fingerprint)")
+    .option("--as <login>", "CI: the login to use, if several trust this job")
+    .action((source: string, options: LoginOptions) => logIn(context, source, options));
+}
+
+async function logIn(context: CliContext, source: string, options: LoginOptions): Promise<void> {
+  const { env } = process;
+  const { fingerprint } = options;
+  const login =
+    fingerprint === undefined
+      ? await unpackLogin(readLogin(source), source)
+      : await logInJob(context, source, { ...options, fingerprint });
+  const name = options.name ?? login.name;
+  if (!CONTEXT_NAME.test(name) || name === DOCKERS_DEFAULT) {
+    throw usageError("--name", name, "two or more letters, digits or _.+-, other than default");
+  }
+  if (hasContext(name, env) && !isSameCluster(name, login)) {
+    const message = `docker has a context "${name}" that leads elsewhere`;
+    throw new CliError(
+      EXIT.usage,
+      `${message}. Choose another with --name, or remove that context`,
+    );
+  }
+  await writeContext(name, login.host, env, login.tls);
+  await updateKnownClusters(env, (known) => ({ ...known, default: name }));
+  context.write(`${name}\n`);
+  context.note(
+    `This context is now skep's default. For docker: docker --context ${name} stack ls\n`,
+  );
+  warnIfOverridden(context, name);
+}
+
+function readLogin(file: string): Uint8Array {
+  try {
+    return readFileSync(file === "-" ? 0 : file);
+  } catch (error) {
+    const next = "To log in to a host with a CI job's token, add --fingerprint";
+    throw new CliError(EXIT.usage, `cannot read ${file}: ${reasonOf(error)}. ${next}`);
+  }
+}
+
+/** A new login replaces an earlier one at the same address, or from the same CA. */
+function isSameCluster(name: string, { host, tls }: LoginContext): boolean {
+  const { host: known, tlscacert = "" } = readContext(name, process.env);
+  return (
+    known === host || (existsSync(tlscacert) && readFileSync(tlscacert, "utf8") === tls["ca.pem"])
+  );
+}

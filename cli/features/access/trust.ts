@@ -1,0 +1,92 @@
+/** `skep access trust` creates a login for the CI jobs of one repository. */
+import { readFile } from "node:fs/promises";
+import { Argument, type Command } from "commander";
+import {
+  LOGINS_PATH,
+  PORT_PATH,
+  type PortStatus,
+  type TrustSettings,
+  type WrittenLogin,
+} from "../../../shared/features/access/api.ts";
+import { fingerprintOfCa } from "../../../shared/node/access-ca.ts";
+import { formatPeer } from "../../../shared/node/listener/peer-address.ts";
+import { shellWord } from "../../../shared/util/plain-text.ts";
+import { type CliContext, gather, warn } from "../../context.ts";
+import { reasonOf } from "../../errors/system-errors.ts";
+import { CliError, EXIT } from "../../exit.ts";
+import { addressWarnings, usualAddress } from "./address.ts";
+import { PROVIDERS, type Provider, type ProviderOptions, trustedBy } from "./providers.ts";
+import { parseSeconds, type RightsOptions, rightsIn, rightsLines, withRights } from "./rights.ts";
+
+interface TrustOptions extends RightsOptions, ProviderOptions {
+  readonly name?: string;
+  readonly audience?: string;
+  readonly ca?: string;
+  readonly certificateLife: string;
+  readonly json?: boolean;
+}
+
+export function registerTrust(access: Command, context: CliContext): void {
+  const command = access
+    .command("trust")
+    .description("Let the CI jobs of one repository log in with their OIDC token")
+    .addArgument(
+      new Argument("[provider]", "Who issues the tokens").choices(PROVIDERS).default("oidc"),
+    )
+    .option("--repository-id <id>", "GitHub: the repository's number")
+    .option("--project-id <id>", "GitLab: the project's number")
+    .option("--ref <ref>", "A branch or tag; it may end in *; can be repeated", gather)
+    .option("--environment <name>", "Only the jobs of this environment")
+    .option("--issuer <url>", "The issuer, such as your own GitLab's URL")
+    .option("--claim <name=value>", "A claim that the token must have; can be repeated", gather)
+    .option("--audience <text>", "The token's audience (default: the cluster's fingerprint)")
+    .option("--ca <file>", "The root certificate of an issuer with a private CA")
+    .option("--certificate-life <duration>", "How long a job stays logged in", "15m")
+    .option("--name <name>", "The login's name (default: after the repository and the branch)");
+  withRights(command, "365d")
+    .option("--json", "Print the login as JSON")
+    .action((provider: Provider, options: TrustOptions) => trust(context, provider, options));
+}
+
+async function trust(
+  context: CliContext,
+  provider: Provider,
+  options: TrustOptions,
+): Promise<void> {
+  const api = context.api();
+  const { name, ...trusted } = trustedBy(provider, options);
+  const Trust: TrustSettings = {
+    ...trusted,
+    Audience: options.audience,
+    CertificateSeconds: parseSeconds(options.certificateLife, "--certificate-life"),
+    CA: options.ca === undefined ? undefined : await readRoots(options.ca),
+  };
+  const body = { Name: options.name ?? name, ...rightsIn(options), Trust };
+  const status = await api.call<PortStatus>(PORT_PATH);
+  const { Login, Warnings, CA } = await api.call<WrittenLogin>(LOGINS_PATH, {
+    method: "POST",
+    body,
+  });
+  const address = usualAddress(status, api.target.name);
+  for (const warning of [...Warnings, ...addressWarnings(status, address)]) warn(context, warning);
+  const [Host, Fingerprint] = [formatPeer(address), fingerprintOfCa(CA)];
+  const Audience = Trust.Audience ?? Fingerprint;
+  if (options.json === true) {
+    return context.write(`${JSON.stringify({ ...Login, Host, Fingerprint, Audience })}\n`);
+  }
+  const audience = Trust.Audience === undefined ? "" : ` --audience ${shellWord(Audience)}`;
+  context.write(
+    rightsLines(Login, context.now(), [
+      ["Issuer", Trust.Issuer],
+      ["Claims", Trust.Claims.join(", ")],
+      ["Audience", Audience],
+      ["In the job", `skep login ${shellWord(Host)} --fingerprint ${Fingerprint}${audience}`],
+    ]),
+  );
+}
+
+function readRoots(file: string): Promise<string> {
+  return readFile(file, "utf8").catch((error: unknown) => {
+    throw new CliError(EXIT.usage, `--ca: cannot read ${file}: ${reasonOf(error)}`);
+  });
+}
