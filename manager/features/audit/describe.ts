@@ -36,7 +36,7 @@ const SHOWN: { readonly [T in TableName]: Row<T> | null } = {
   access: ["login", ({ name }) => name],
   ownedStack: ["team's stack", itsId],
   ownedVolume: ["team's volume", itsId],
-  uploadedImage: ["image", ({ name }) => name],
+  uploadedImage: ["image", ({ name, digest }) => `${name}@${digest}`],
   task: null,
   specRevision: null,
   stackVersion: null,
