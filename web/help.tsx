@@ -4,6 +4,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { logout, session } from "./api-client.ts";
 import { helpOpen, VIEW_KEYS } from "./keyboard-client.ts";
 import { Icon } from "./parts/icon.tsx";
+import { seesPart, visitor } from "./visitor-client.ts";
 
 export function Help(): JSX.Element {
   const dialog = useRef<HTMLDialogElement>(null);
@@ -43,6 +44,7 @@ export function Help(): JSX.Element {
           {session.value?.role === "operator"
             ? "This login may change services."
             : "This login is read-only."}
+          {seesPart.value && ` It sees only these stacks: ${visitor.value?.Stacks.join(", ")}.`}
         </p>
         <div class="row">
           <button type="button" onClick={show(false)}>

@@ -55,7 +55,10 @@ export function followCluster(): void {
     if (session.value === undefined) return;
     const until = new AbortController();
     followStream(until.signal);
-    return () => until.abort();
+    return () => {
+      until.abort();
+      forget();
+    };
   });
   effect(() => {
     if (session.value === undefined) return;
@@ -63,6 +66,12 @@ export function followCluster(): void {
     return showPast(moment.value);
   });
   setInterval(tick, 1000);
+}
+
+/** The next login may see other stacks, so it neither resumes this stream nor gets its events. */
+function forget(): void {
+  index = undefined;
+  recentEvents.value = [];
 }
 
 function tick(): void {

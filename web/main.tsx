@@ -7,12 +7,14 @@ import { followKeys } from "./keyboard-client.ts";
 import { followCluster } from "./live-client.ts";
 import { loginProblem } from "./login.tsx";
 import { followTimeline } from "./views/timeline/timeline-client.ts";
+import { followVisitor } from "./visitor-client.ts";
 
 const root = document.getElementById("page");
 const token = takeToken();
 if (token !== undefined) await login(token).catch(loginProblem);
 followAddress();
 followKeys();
+followVisitor();
 followCluster();
 followTimeline();
 if (root !== null) render(<App />, root);

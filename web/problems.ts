@@ -8,6 +8,7 @@ import { rowOf } from "./standings.ts";
 import { type ClusterVerdict, clusterVerdict, lastedAt } from "./verdict.ts";
 import { fetchedFromMs, timeline, timelineProblems } from "./views/timeline/timeline-client.ts";
 import { isRecorded } from "./views/timeline/window.ts";
+import { seesPart } from "./visitor-client.ts";
 
 const known: ReadonlySignal<readonly Problem[] | undefined> = computed(() => {
   const at = moment.value;
@@ -38,8 +39,12 @@ export const serviceRows: ReadonlySignal<readonly ServiceRow[]> = computed(() =>
 });
 
 function verdictWith(hasLeader: boolean): ClusterVerdict {
-  const services = serviceRows.value.map(({ verdict }) => verdict);
-  return clusterVerdict({ problems: known.value, hasLeader, services, nodes: nodes.all.value });
+  const verdicts = serviceRows.value.map(({ verdict }) => verdict);
+  const stacks = seesPart.value
+    ? [...new Set(services.peekAll().flatMap(({ stack }) => stack ?? []))]
+    : undefined;
+  const facts = { problems: known.value, hasLeader, nodes: nodes.all.value, stacks };
+  return clusterVerdict({ ...facts, services: verdicts });
 }
 
 export const verdict: ReadonlySignal<ClusterVerdict> = computed(() => {

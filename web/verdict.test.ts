@@ -28,6 +28,16 @@ test.each([
   expect(clusterVerdict(facts)).toEqual({ kind, text });
 });
 
+test.each([
+  ["ok", "All is well in shop", ["shop"]],
+  ["ok", "All is well in 2 stacks", ["shop", "blog"]],
+  ["unknown", "No services to show", []],
+])("a team's verdict is %s: %s", (kind, text, stacks) => {
+  const services = stacks.map((name) => ({ name, state: "well", isOk: true }));
+  const facts = { problems: [], hasLeader: true, services, nodes: [], stacks };
+  expect(clusterVerdict(facts)).toEqual({ kind, text });
+});
+
 test("a problem lasts from its start until just before its end", () => {
   const problem = liveProblem({ startedMs: 10, endedMs: 20 });
   expect([9, 10, 19, 20].map((at) => lastedAt(problem, at))).toEqual([false, true, true, false]);

@@ -39,10 +39,12 @@ export interface ClusterFacts {
   readonly hasLeader: boolean;
   readonly services: readonly Verdict[];
   readonly nodes: readonly LiveNode[];
+  /** The stacks of the shown services, if the visitor sees no others. */
+  readonly stacks?: readonly string[] | undefined;
 }
 
 export function clusterVerdict(facts: ClusterFacts): ClusterVerdict {
-  const { problems, hasLeader, services, nodes } = facts;
+  const { problems, hasLeader, services, nodes, stacks } = facts;
   const severity = severityOf(problems ?? []);
   // The manager reports a missing leader before it calls that a problem.
   if (!hasLeader && severity !== "critical") return { kind: "critical", text: "No leader" };
@@ -50,8 +52,14 @@ export function clusterVerdict(facts: ClusterFacts): ClusterVerdict {
   if (severity !== undefined)
     return { kind: severity, text: formatCount(problems.length, "problem") };
   const headline = headlineOf(services);
-  if (headline.kind !== "ok" || !nodes.some(isSilent)) return headline;
-  return { kind: "unsure", text: "A node is not answering" };
+  if (headline.kind !== "ok") return headline;
+  if (nodes.some(isSilent)) return { kind: "unsure", text: "A node is not answering" };
+  if (stacks === undefined) return headline;
+  // Its stack may run, and not be handed over yet.
+  if (services.length === 0) return { kind: "unknown", text: "No services to show" };
+  const where =
+    stacks.length > 1 ? formatCount(stacks.length, "stack") : (stacks[0] ?? "your stack");
+  return { kind: "ok", text: `${headline.text} in ${where}` };
 }
 
 export function lastedAt({ startedMs, endedMs }: Problem, at: Instant): boolean {

@@ -28,6 +28,8 @@ export interface FakePageOptions {
   /** Tasks a second. */
   readonly changes?: number;
   readonly role?: "operator" | "read-only";
+  /** The only stacks of the visitor, who is an admin without them. The cluster stays whole. */
+  readonly stacks?: readonly string[];
   /** Leaves out the few failed tasks and nodes that a fake cluster begins with. */
   readonly healthy?: boolean;
   readonly port?: number;
@@ -228,6 +230,11 @@ export class FakePage {
     if (pathname === "/login") return this.#logIn(incoming, response);
     if (pathname.startsWith("/api/") && incoming.headers.authorization !== `Bearer ${TOKEN}`)
       return sendJson(response, 401, { message: "the login has expired" });
+    if (pathname === "/api/skep/v1/access/self") {
+      const { stacks } = this.#options;
+      const rights = { Role: stacks ? "deploy" : "admin", Stacks: stacks ?? [], Grants: [] };
+      return sendJson(response, 200, { Name: "jane", ...rights });
+    }
     if (pathname === "/api/skep/v1/live/at") {
       const time = Number(searchParams.get("time"));
       const found = this.#past.findLast(({ atMs }) => atMs <= time) ?? this.#past[0];

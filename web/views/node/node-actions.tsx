@@ -5,6 +5,7 @@ import { api } from "../../api-client.ts";
 import { nodes, tasks } from "../../cluster.ts";
 import { formatCount } from "../../format.ts";
 import { canAct } from "../../live-client.ts";
+import { isLimited } from "../../visitor-client.ts";
 import { ActionButton } from "../service/action-button.tsx";
 import { ActionForm } from "../service/action-form.tsx";
 
@@ -14,7 +15,7 @@ interface ApiNode {
 }
 
 export function NodeActions({ node }: { readonly node: LiveNode }): JSX.Element | null {
-  if (!canAct.value) return null;
+  if (!canAct.value || isLimited.value) return null;
   const action = (label: string, availability: LiveNode["availability"], explain: () => string) =>
     node.availability !== availability && (
       <ActionButton key={label} label={label}>

@@ -5,6 +5,7 @@ import { link } from "../../address-client.ts";
 import { services, taskName } from "../../cluster.ts";
 import { Empty } from "../../parts/empty.tsx";
 import { Table } from "../../parts/table.tsx";
+import { seesPart } from "../../visitor-client.ts";
 import { inOrder, markOnMap, tasksOn, wordOnMap } from "../map/map-signals.ts";
 import { shortImage } from "../service/change-words.ts";
 import { isOutdated } from "../service/slots.ts";
@@ -13,7 +14,9 @@ import { failureText } from "../service/task-words.ts";
 export function NodeTasks({ node }: { readonly node: LiveNode }): JSX.Element {
   const isWell = (task: LiveTask): number => Number(markOnMap(task) === "running");
   const rows = inOrder(tasksOn(node.id)).toSorted((a, b) => isWell(a) - isWell(b));
-  if (rows.length === 0) return <Empty icon="service" title="No task runs on this node" />;
+  const whose = seesPart.value ? " of your stacks" : "";
+  if (rows.length === 0)
+    return <Empty icon="service" title={`No task${whose} runs on this node`} />;
   return (
     <Table
       caption={`Tasks on ${node.name}`}
