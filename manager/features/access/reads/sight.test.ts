@@ -50,7 +50,7 @@ describe("a manager that is behind", () => {
   ])("%s", async (_name, before, missed, status) => {
     const { store, consensus, ask } = await teamsForTest();
     if (before) await store.update(before);
-    let caughtUp;
+    let caughtUp: Promise<void> | undefined;
     consensus.readBarrier = () => (caughtUp ??= store.update(missed));
     expect((await ask("new", "GET", "/services")).status).toBe(status);
   });
@@ -139,7 +139,9 @@ describe("the live state", () => {
     const last = lines.findLast(({ kind }) => kind === "state");
     expect(namesIn(last)).toEqual(["boss_db", "boss_job", "boss_web"]);
     expect(last.state.tasks).toHaveLength(2);
-    expect(namesIn(await ok("shop", "GET", `/skep/v1/live/at?time=${START_MS + 2_000}`))).toEqual([]);
+    expect(namesIn(await ok("shop", "GET", `/skep/v1/live/at?time=${START_MS + 2_000}`))).toEqual(
+      [],
+    );
     const timeline = `/skep/v1/live/timeline?from=${START_MS}&to=${START_MS + 60_000}`;
     expect((await ok("shop", "GET", timeline)).events).toEqual([]);
   });

@@ -1,7 +1,7 @@
 /** Walks every route that a limited caller can read, and looks for a trace of another stack. */
 import { expect, test } from "vitest";
-import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { routesOf } from "../../../gateway/router.ts";
+import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { FEATURES } from "../../../process/features.ts";
 import { LIVE_ROUTES } from "../../live/live-server.ts";
 import { START_MS, teamsForTest } from "./testing.ts";
