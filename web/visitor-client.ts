@@ -1,18 +1,13 @@
 /** Asks who the visitor is, because a limited login sees only its stacks. */
 import { computed, effect, type ReadonlySignal, signal } from "@preact/signals";
-import type { AccessRole } from "../shared/domain/objects.ts";
+import { SELF_PATH, type SelfReport } from "../shared/features/access/api.ts";
 import { ApiError, api, session } from "./api-client.ts";
-
-interface Visitor {
-  readonly Role: AccessRole;
-  readonly Stacks: readonly string[];
-}
 
 const RETRY_MS = 5_000;
 
-const self = signal<Visitor | undefined>(undefined);
+const self = signal<SelfReport | undefined>(undefined);
 /** Undefined until a manager has answered. */
-export const visitor: ReadonlySignal<Visitor | undefined> = self;
+export const visitor: ReadonlySignal<SelfReport | undefined> = self;
 
 /** True if the visitor is known to lack the role admin. */
 export const isLimited: ReadonlySignal<boolean> = computed(
@@ -36,7 +31,7 @@ export function followVisitor(): void {
 
 async function ask(signal: AbortSignal): Promise<void> {
   try {
-    self.value = await api<Visitor>("GET", "/skep/v1/access/self", { signal });
+    self.value = await api<SelfReport>("GET", SELF_PATH, { signal });
   } catch (error) {
     // A manager of 0.3.0 has no such route, and no limited logins either.
     const isFinal = signal.aborted || (error instanceof ApiError && error.status < 500);
