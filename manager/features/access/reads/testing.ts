@@ -95,7 +95,11 @@ function addWhatNodesMake(tx, stack) {
   for (const name of ["web", "db"]) {
     const [{ id, spec, specVersion }] = tx.by("service", "name", `${stack}_${name}`);
     const running = task(`task${id}`, id, { nodeId: NODE_ID, state: "running", specVersion });
-    tx.create("task", { ...running, serviceName: spec.Name, milestonesMs: [0, 0] });
+    const status = {
+      ...running.status,
+      container: { containerId: `of${id}`, pid: 1, exitCode: 0 },
+    };
+    tx.create("task", { ...running, status, serviceName: spec.Name, milestonesMs: [0, 0] });
   }
   const volume = `${stack}_data`;
   const place = { meta: META, nodeId: NODE_ID, hostname: "m1", engine: "", identity: "" };
