@@ -19,7 +19,7 @@ import { toLiveState } from "../../engine-proxy/adapters/live-state.ts";
 import { answerNodeRoute } from "../../engine-proxy/adapters/node-routes.ts";
 import { writeStack } from "../../engine-proxy/adapters/stack-calls.ts";
 import { destinationOf, soughtOf } from "../../engine-proxy/destination.ts";
-import { readDocument } from "../../http/messages-driver.ts";
+import { hasBody, readDocument } from "../../http/messages-driver.ts";
 import { DAEMON_ANSWERS } from "./daemon-calls-server.ts";
 import { deny } from "./deny-driver.ts";
 import { answerTaskCall, upgradeTaskCall } from "./task-calls-server.ts";
@@ -64,6 +64,10 @@ async function answer(parts: ProxyParts, exchange: Exchange, login: SelfReport):
   const { method = "" } = incoming;
   const { path } = target;
   if (!isPlainPath(path)) refuse("", "page not found", "NOT_FOUND");
+  // Node would pass such a body on without its framing, where it would be a request of its own.
+  if (hasBody(incoming) && method !== "POST" && method !== "PUT") {
+    refuse("body", `expected none for ${method}`);
+  }
   const call = taskCallOf(method, path);
   if (call !== undefined) return answerTaskCall(parts, exchange, call);
   // `docker inspect` tries one kind after another.

@@ -25,6 +25,7 @@ interface Holder {
 }
 
 const CHECK_MS = 2_000;
+const KEEP_ALIVE_MS = 60_000;
 /** `skep forward` opens one for each client's connection. */
 const MAX_CONNECTIONS_PER_LOGIN = 256;
 
@@ -56,6 +57,8 @@ export class LoginsServer {
     });
     if (this.#count(accessId, 1) > MAX_CONNECTIONS_PER_LOGIN) return void socket.destroy();
     this.#holders.set(socket, holder);
+    // A client whose machine is gone must give its place back.
+    socket.setKeepAlive(true, KEEP_ALIVE_MS);
     this.#http.emit("connection", socket);
     void this.#follow(holder, closed.signal).finally(() => socket.destroy());
   }

@@ -23,6 +23,7 @@ interface ListenOptions {
   readonly json?: boolean;
 }
 
+const OFF = "The port for logins is off.\n";
 const WAIT_MS = 20_000;
 const LOOK_MS = 200;
 const COLUMNS = { Node: "MANAGER", Address: "ADDRESS", State: "STATE" };
@@ -47,8 +48,12 @@ export function registerListen(access: Command, context: CliContext): void {
 async function listen(context: CliContext, options: ListenOptions): Promise<void> {
   const api = context.api();
   const { port: Port, name: Names, nameRm: RemoveNames, newCa: NewCA } = options;
-  if (options.off === true) await api.call(PORT_PATH, { method: "DELETE" });
-  else if (options.show !== true) {
+  if (options.off === true) {
+    await api.call(PORT_PATH, { method: "DELETE" });
+    // This command's own connection may have used the port.
+    return context.write(options.json === true ? "{}\n" : OFF);
+  }
+  if (options.show !== true) {
     await api.call(PORT_PATH, { method: "POST", body: { Port, Names, RemoveNames, NewCA } });
   }
   const status = await reportedStatus(context);
@@ -72,7 +77,7 @@ async function reportedStatus({ api, now, signal }: CliContext): Promise<PortSta
 }
 
 function statusText({ Port: port, Names, Fingerprint, Managers }: PortStatus): string {
-  if (port === undefined) return "The port for logins is off.\n";
+  if (port === undefined) return OFF;
   const rowOf = ({ Node, Address: host, State, Error: error }: ManagerPort) => ({
     Node,
     Address: formatPeer({ host, port }),
