@@ -12,7 +12,7 @@ import type { NodeId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
 import type { InitRequest, LocalNodeStatus, NodeLife } from "../../membership/lifecycle.ts";
-import type { ContainerAttachments, NetworkAccess } from "../adapters/exchange.ts";
+import type { ChooseApi, ContainerAttachments, NetworkAccess } from "../adapters/exchange.ts";
 import { createEngineProxy, type EngineProxy } from "../engine-proxy-server.ts";
 
 export interface ProxyForTest {
@@ -32,6 +32,7 @@ export interface ProxyForTestOptions {
   readonly engine?: RequestListener;
   readonly onUpgrade?: (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
   readonly manager?: RequestListener;
+  readonly choose?: ChooseApi;
   /** Takes the manager's upgrades. */
   readonly onTaskStream?: (request: IncomingMessage, socket: Duplex) => void;
   readonly attach?: ContainerAttachments["attach"];
@@ -132,7 +133,7 @@ export async function proxyForTest(options: ProxyForTestOptions): Promise<ProxyF
     now: () => 0,
     logger: silentLogger,
   });
-  const socket = await listen("skepd", proxy.createServer());
+  const socket = await listen("skepd", proxy.createServer(options.choose));
   return {
     socket,
     inits,

@@ -118,10 +118,13 @@ describe("the API", () => {
     expect(call).toMatchObject({
       line: "POST /services/web/update?version=7",
       body: '{"Name":"web"}',
-      headers: { "skep-client": "a operator", "content-type": "application/json" },
+      headers: {
+        "skep-caller": '{"name":"a operator","from":"127.0.0.1"}',
+        "content-type": "application/json",
+      },
     });
     const names = Object.keys(call?.headers ?? {}).sort();
-    expect(names).toEqual(["connection", "content-length", "content-type", "host", "skep-client"]);
+    expect(names).toEqual(["connection", "content-length", "content-type", "host", "skep-caller"]);
   });
 
   test("gets nothing that the login may not do", async () => {
