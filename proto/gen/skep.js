@@ -15429,7 +15429,7 @@ export const skep = $root.skep = (() => {
                 if (message.auditRecord != null && $Object.hasOwnProperty.call(message, "auditRecord"))
                     $root.skep.v1.AuditRecord.encode(message.auditRecord, writer.uint32(/* id 24, wireType 2 =*/194).fork(), _depth + 1).ldelim();
                 if (message.uploadedImage != null && $Object.hasOwnProperty.call(message, "uploadedImage"))
-                    $root.skep.v1.UploadedImage.encode(message.uploadedImage, writer.uint32(/* id 30, wireType 2 =*/242).fork(), _depth + 1).ldelim();
+                    $root.skep.v1.UploadedImage.encode(message.uploadedImage, writer.uint32(/* id 25, wireType 2 =*/202).fork(), _depth + 1).ldelim();
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
                     writer.uint32(/* id 40, wireType 0 =*/320).uint32(message.level);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -15633,7 +15633,7 @@ export const skep = $root.skep = (() => {
                             message.object = "auditRecord";
                             continue;
                         }
-                    case 30: {
+                    case 25: {
                             if (wireType !== 2)
                                 break;
                             message.uploadedImage = $root.skep.v1.UploadedImage.decode(reader, reader.size(), $undefined, _depth + 1, message.uploadedImage);
