@@ -38,6 +38,9 @@ function plannedWriteOf(method: string, path: string): Answerer | undefined {
 /** The body of this route is a backup. */
 const RESTORE = "/skep/v1/restore";
 
+/** The body of this route is a layer of an image. */
+const LAYER = /^\/skep\/v1\/uploads\/[^/]+\/layers\/[^/]+$/;
+
 /** A path of the engine's own API follows. */
 const ENGINE_OF_NODE = new RegExp(`^${NODES_PATH}/[^/]+${NODE_CALLS.engine}(?=/)`);
 
@@ -49,7 +52,7 @@ const ENGINE_TAKES_JSON =
 export function takesJson(path: string): boolean {
   const clean = withoutTrailingSlashes(path).replace(ENGINE_OF_NODE, "");
   const isSwarms = SWARM_ROOTS.includes(clean.split("/")[1] ?? "");
-  return isSwarms ? clean !== RESTORE : ENGINE_TAKES_JSON.test(clean);
+  return isSwarms ? clean !== RESTORE && !LAYER.test(clean) : ENGINE_TAKES_JSON.test(clean);
 }
 
 /** True for calls on networks and volumes whose body skepd reads, even if they are the engine's. */

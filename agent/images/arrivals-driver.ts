@@ -51,7 +51,7 @@ export class Arrivals {
     return [...this.#underway].reduce((sum, one) => sum + (one.name === name ? one.bytes : 0), 0);
   }
 
-  #add(name: string, digest: Digest | undefined, open: () => Promise<Parts>): Promise<void> {
+  async #add(name: string, digest: Digest | undefined, open: () => Promise<Parts>): Promise<void> {
     const arrival: Arrival = { name, digest, bytes: 0, ended: Promise.resolve() };
     const counted = async function* (): AsyncIterable<Uint8Array> {
       for await (const part of await open()) {
@@ -63,6 +63,6 @@ export class Arrivals {
     const added = this.#store.add(digest, counted()).finally(() => this.#underway.delete(arrival));
     // The caller gets the failure. Those who wait look into the store.
     arrival.ended = Promise.allSettled([added]);
-    return added;
+    await added;
   }
 }

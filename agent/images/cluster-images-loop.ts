@@ -17,6 +17,8 @@ import { Resolver } from "./resolve-driver.ts";
 import { ServiceImages } from "./service-images-driver.ts";
 import { ServiceVolumes } from "./service-volumes-driver.ts";
 import { sweepNodes } from "./sweep-loop.ts";
+import { TeamImages } from "./teams/team-images-driver.ts";
+import { Uploads } from "./teams/uploads-driver.ts";
 
 export interface ClusterImagesOptions {
   readonly images: Images;
@@ -52,7 +54,8 @@ const UNUSED_LIFE_MS = 7 * 24 * 3_600_000;
 
 export class ClusterImages {
   /** Says which image a name means, to every client. */
-  readonly names: Pick<ServiceImages, "answer" | "settle" | "credentialsFor">;
+  readonly names: Pick<TeamImages, "answer" | "settle" | "credentialsFor">;
+  readonly uploads: Uploads;
   readonly volumes: ServiceVolumes;
   readonly #options: ClusterImagesOptions;
   readonly #nodes: Nodes;
@@ -66,7 +69,9 @@ export class ClusterImages {
     this.#nodes = nodes;
     const resolver = new Resolver({ ...options, nodes });
     this.#resolver = resolver;
-    this.names = new ServiceImages({ ...options, nodes, resolver });
+    const others = new ServiceImages({ ...options, nodes, resolver });
+    this.names = new TeamImages({ ...options, nodes, others });
+    this.uploads = new Uploads({ ...options, nodes });
     this.volumes = new ServiceVolumes({ ...options, declared: options.images.declared, nodes });
   }
 
@@ -101,8 +106,10 @@ export class ClusterImages {
     }
   }
 
-  async progress(): Promise<readonly ImageProgress[]> {
-    return [...(await this.#resolver.progress()), ...this.volumes.progress];
+  /** @param accessId of a limited caller, which sees only the pulls for its own deploys */
+  async progress(accessId?: string): Promise<readonly ImageProgress[]> {
+    const shared = accessId === undefined ? await this.#resolver.progress() : [];
+    return [...shared, ...this.volumes.progress(accessId)];
   }
 
   async list(): Promise<readonly ListedImage[]> {

@@ -73,7 +73,7 @@ interface Copy {
 }
 
 /** Content without a kept image may belong to an image that is just arriving. */
-const ARRIVAL_MS = 60 * 60_000;
+export const ARRIVAL_MS: number = 60 * 60_000;
 
 export class Images implements ClusterImageSource {
   readonly declared: DeclaredVolumes = new DeclaredVolumes(this);
@@ -185,6 +185,11 @@ export class Images implements ClusterImageSource {
 
   get credentials(): string {
     return this.#registry.credentials;
+  }
+
+  /** 0 on a node without an engine. */
+  get registryPort(): number {
+    return this.#port;
   }
 
   nameOf(image: string): string | undefined {

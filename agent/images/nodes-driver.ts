@@ -1,9 +1,10 @@
 /** A manager's calls to its own API, and to the `node-images-server.ts` of other nodes. */
 import type { Readable } from "node:stream";
+import { type ApiCaller, CALLER_HEADER, formatApiCaller } from "../../shared/domain/api-caller.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import type { Content } from "../../shared/node/images/content-store.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import { ClusterError } from "../../shared/util/errors.ts";
+import { ClusterError, type ErrorCode } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { openNodeStream } from "../http/node-stream-driver.ts";
 import { Upstream } from "../http/upstream-driver.ts";
@@ -24,6 +25,11 @@ export interface ApiNode {
 }
 
 const API_TIMEOUT_MS = 20_000;
+const CODES: Readonly<Record<number, ErrorCode>> = {
+  401: "UNAUTHENTICATED",
+  403: "PERMISSION_DENIED",
+  404: "NOT_FOUND",
+};
 
 export function hostOf({ ID, Description }: ApiNode): string {
   return Description.Hostname ?? ID;
@@ -31,6 +37,11 @@ export function hostOf({ ID, Description }: ApiNode): string {
 
 export function isReady({ Status }: ApiNode): boolean {
   return Status.State === "ready";
+}
+
+/** With this header, the manager shows only what the caller may see. */
+export function callerHeader(caller: ApiCaller | undefined): Readonly<Record<string, string>> {
+  return caller === undefined ? {} : { [CALLER_HEADER]: formatApiCaller(caller) };
 }
 
 export class Nodes {
@@ -47,12 +58,24 @@ export class Nodes {
     return (await this.api<readonly ApiNode[]>(`/nodes?${query}`)).filter(({ ID }) => ID !== own);
   }
 
-  /** @throws NOT_FOUND or UNAVAILABLE */
-  async api<T>(target: string, headers: Readonly<Record<string, string>> = {}): Promise<T> {
+  /**
+   * @param document makes the call a POST
+   * @throws NOT_FOUND, UNAVAILABLE, or the manager's refusal of a caller
+   */
+  async api<T>(
+    target: string,
+    headers: Readonly<Record<string, string>> = {},
+    document?: object,
+  ): Promise<T> {
     const { life } = this.#options;
     const manager = new Upstream({ kind: "unix", path: life.apiSocket }, "the swarm's manager");
     const signal = withTimeout(this.#options.signal, API_TIMEOUT_MS);
-    return valueIn(await manager.json({ method: "GET", target, headers, signal })) as T;
+    const post = document && {
+      method: "POST",
+      headers: { ...headers, "content-type": "application/json" },
+      body: Buffer.from(JSON.stringify(document)),
+    };
+    return valueIn(await manager.json({ method: "GET", target, headers, signal, ...post })) as T;
   }
 
   /** @throws NOT_FOUND if the node's version does not have the call */
@@ -112,5 +135,5 @@ export class Nodes {
 function valueIn({ status, value }: { readonly status: number; readonly value: unknown }): unknown {
   if (status === 200) return value;
   const { message = JSON.stringify(value) } = Object(value) as { readonly message?: string };
-  throw new ClusterError(status === 404 ? "NOT_FOUND" : "UNAVAILABLE", message);
+  throw new ClusterError(CODES[status] ?? "UNAVAILABLE", message);
 }

@@ -1,5 +1,6 @@
 /** The one place where a service gets its image, whichever client writes it. */
 
+import type { ApiCaller } from "../../shared/domain/api-caller.ts";
 import { AGENT_HEADER } from "../../shared/domain/docker-api.ts";
 import { taggedImage } from "../../shared/domain/image-name.ts";
 import type { ServiceVersion } from "../../shared/domain/service-report.ts";
@@ -8,7 +9,7 @@ import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { encodeAuth } from "../engine/client-driver.ts";
 import { isImageId, parseImageReference } from "../engine/image-reference.ts";
 import type { Images } from "./images-driver.ts";
-import type { Nodes } from "./nodes-driver.ts";
+import { callerHeader, type Nodes } from "./nodes-driver.ts";
 import { type DistributionAnswer, type Resolution, wordOf } from "./resolution.ts";
 import type { AskRegistry, Resolver } from "./resolve-driver.ts";
 import {
@@ -47,6 +48,8 @@ export interface ServiceWrite {
   /** The path of the service that is updated, which may be in a plan. */
   readonly servicePath: string | undefined;
   readonly registry: RegistryAccess;
+  /** Undefined for an admin. */
+  readonly caller?: ApiCaller | undefined;
   /** True if a later service of the same request has this image: its client has asked only once. */
   readonly sharesAnswer?: boolean;
 }
@@ -55,9 +58,11 @@ export interface SettledWrite {
   /** Replaces the client's. */
   readonly document?: object;
   readonly warnings: readonly string[];
+  /** For a limited caller: the service's image, if the caller may run it. */
+  readonly allowed?: string;
 }
 
-interface StoredService extends ServiceImage {
+export interface StoredService extends ServiceImage {
   readonly id: string;
 }
 
@@ -72,8 +77,8 @@ interface ImageChange {
 }
 
 /** The docker CLI writes the service right after its question. */
-const ANSWER_LIFE_MS = 60_000;
-const MOST_ANSWERS = 1_000;
+export const ANSWER_LIFE_MS = 60_000;
+export const MOST_ANSWERS = 1_000;
 
 export class ServiceImages {
   readonly #options: ServiceImagesOptions;
@@ -111,7 +116,7 @@ export class ServiceImages {
     const isDelegated = delegation !== "what it has asked for" && isResolvable(image);
     const answered = isDelegated ? undefined : this.#takeAnswer(image, write);
     if (!isDelegated && answered === undefined) return { warnings: [] };
-    const service = await this.#serviceOf(write);
+    const service = await this.serviceOf(write);
     const isSame = service !== undefined && taggedImage(service.image) === taggedImage(image);
     if (isSame && delegation !== "all images") return { warnings: answered?.warnings ?? [] };
     const pinsRegistry = delegation !== "cluster's images";
@@ -158,15 +163,19 @@ export class ServiceImages {
     return taken?.resolution;
   }
 
-  async #serviceOf({ servicePath }: ServiceWrite): Promise<StoredService | undefined> {
+  /** @throws NOT_FOUND, also for a service of a stack that the caller does not have */
+  async serviceOf({ servicePath, caller }: ServiceWrite): Promise<StoredService | undefined> {
     if (servicePath === undefined) return undefined;
-    const { ID, Spec } = await this.#options.nodes.api<{ ID: string; Spec: unknown }>(servicePath);
+    const { ID, Spec } = await this.#options.nodes.api<{ ID: string; Spec: unknown }>(
+      servicePath,
+      callerHeader(caller),
+    );
     return { id: ID, image: "", platforms: [], ...imageOfSpec(Spec) };
   }
 
   /** Returns the login with which the nodes will pull the write's image; empty without one. */
   async credentialsFor(write: ServiceWrite, image: string): Promise<string> {
-    return this.#credentials(write, nameOf(image), await this.#serviceOf(write));
+    return this.#credentials(write, nameOf(image), await this.serviceOf(write));
   }
 
   /** Asks as the nodes will pull. */

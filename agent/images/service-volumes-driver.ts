@@ -1,5 +1,6 @@
 /** Finds out where a service's image has a `VOLUME`, and which volumes its container has there. */
 
+import type { ApiCaller } from "../../shared/domain/api-caller.ts";
 import { type DescribedNode, nodeFrom } from "../../shared/domain/api-node.ts";
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import { isHostImage } from "../../shared/domain/host-image.ts";
@@ -13,7 +14,7 @@ import type { Clock, Instant } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { type DeclaredVolumes, type Pull, volumesIn } from "./declared-volumes-driver.ts";
-import { type ApiNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
+import { type ApiNode, callerHeader, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
 import { nameOf } from "./service-image.ts";
 
 export interface ServiceVolumesOptions {
@@ -31,6 +32,8 @@ export interface Survey {
   /** The path of the plan that the deploy goes to, or else empty. A plan pulls no image. */
   readonly root: string;
   readonly credentials: () => Promise<string>;
+  /** Undefined for an admin. */
+  readonly caller?: ApiCaller | undefined;
 }
 
 interface ApiTask {
@@ -57,7 +60,8 @@ const SILENCE_MEMORY_MS = 60_000;
 
 export class ServiceVolumes {
   readonly #options: ServiceVolumesOptions;
-  readonly #pulls = new Set<ImageProgress>();
+  /** Each with the login of the limited caller that waits for it. */
+  readonly #pulls = new Map<ImageProgress, string | undefined>();
   /** When each node last let a look time out. A node that hangs must not delay every write. */
   readonly #silentMs = new Map<string, Instant>();
 
@@ -65,8 +69,10 @@ export class ServiceVolumes {
     this.#options = options;
   }
 
-  get progress(): readonly ImageProgress[] {
-    return [...this.#pulls];
+  progress(accessId?: string): readonly ImageProgress[] {
+    return [...this.#pulls].flatMap(([row, id]) =>
+      accessId === undefined || id === accessId ? row : [],
+    );
   }
 
   /** Pulls nothing. Returns undefined if neither this node nor one for the service has the image. */
@@ -95,10 +101,13 @@ export class ServiceVolumes {
   }
 
   /** Returns the task that runs in the lowest slot, or else the last one that has run. */
-  async #taskOf({ serviceId, root }: Survey): Promise<ApiTask | undefined> {
+  async #taskOf({ serviceId, root, caller }: Survey): Promise<ApiTask | undefined> {
     if (serviceId === undefined) return undefined;
     const query = new URLSearchParams({ filters: JSON.stringify({ service: [serviceId] }) });
-    const all = await this.#options.nodes.api<readonly ApiTask[]>(`${root}/tasks?${query}`);
+    const all = await this.#options.nodes.api<readonly ApiTask[]>(
+      `${root}/tasks?${query}`,
+      callerHeader(caller),
+    );
     const tasks = all
       .filter(({ Status }) => Status.ContainerStatus?.ContainerID && Status.State !== "ready")
       .sort((a, b) => Date.parse(a.CreatedAt) - Date.parse(b.CreatedAt));
@@ -142,7 +151,7 @@ export class ServiceVolumes {
     for (const puller of new Set([node, undefined])) {
       const Node = puller === undefined ? "this manager" : hostOf(puller);
       const row = { Name: nameOf(image), Step: "pulling", Node, Bytes: 0, Size: 0 } as const;
-      this.#pulls.add(row);
+      this.#pulls.set(row, survey.caller?.accessId);
       const paths = await this.#read(puller, image, withTimeout(signal, PULL_TIMEOUT_MS), pull);
       this.#pulls.delete(row);
       if (paths !== undefined) return paths;

@@ -84,7 +84,9 @@ async function serveHttp(
 ): Promise<void> {
   await rm(apiSocket, { force: true });
   // skepd reuses its connections, and can't repeat a write that meets a closing one.
-  const server = createServer({ keepAliveTimeout: 0 }, createGateway(ports, router));
+  // The header that names a caller lists the images of a whole stack.
+  const limits = { keepAliveTimeout: 0, maxHeaderSize: 1024 * 1024 };
+  const server = createServer(limits, createGateway(ports, router));
   server.on("upgrade", createStreamGateway({ ...common, taskStreams }));
   await listenOnSocket(server, apiSocket);
   onStop(() => {

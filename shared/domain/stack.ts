@@ -33,6 +33,8 @@ export interface StackDeploy {
    * anonymous volumes start empty.
    */
   readonly AnonymousVolumes?: "keep" | "renew";
+  /** In a plan: the images that a deploy would build first. skepd does not refuse their names. */
+  readonly Unbuilt?: readonly string[];
   /** skepd adds this for `AnonymousVolumes`, by the service's name. */
   readonly SeenVolumes?: Readonly<Record<string, SeenVolumes>>;
 }

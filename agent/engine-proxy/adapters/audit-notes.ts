@@ -2,7 +2,7 @@
 import type { IncomingMessage } from "node:http";
 import { AGENT_HEADER } from "../../../shared/domain/docker-api.ts";
 import { type AgentNote, AUDIT_NOTE_PATH } from "../../../shared/features/audit/api.ts";
-import { messageOf } from "../../../shared/util/errors.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import { containerCallOf } from "../../engine/container-calls.ts";
 import { readDocument } from "../../http/messages-driver.ts";
 import { clientHeader, type ProxyParts } from "./exchange.ts";
@@ -38,6 +38,19 @@ async function noteOfCall(incoming: IncomingMessage, path: string): Promise<Agen
   const { Cmd: command } = Object(document) as { readonly Cmd?: unknown };
   // The arguments may hold a password.
   return Array.isArray(command) ? { ...note, Subject: String(command[0]) } : note;
+}
+
+/** Returns a handler for a failure that notes a refusal of the caller, and throws on. */
+export function notingRefusal(
+  parts: ProxyParts,
+  incoming: IncomingMessage,
+  Action: string,
+): (error: unknown) => never {
+  return (error) => {
+    const isRefusal = error instanceof ClusterError && error.code === "PERMISSION_DENIED";
+    if (isRefusal) auditNote(parts, incoming, { Action, Refusal: error.message });
+    throw error;
+  };
 }
 
 /** Nobody waits for the note, and the log has it if the manager does not. */

@@ -158,16 +158,23 @@ export async function toManager(
   });
 }
 
-/** Passes the request on with another body, and returns the answer for the caller to add to. */
+/**
+ * Passes the request on with another body, and returns the answer for the caller to add to.
+ * @param images those of the request that a limited caller may run
+ */
 export function askManager(
   parts: ProxyParts,
   manager: Upstream,
   { incoming, signal }: Exchange,
   body: Uint8Array,
+  images: readonly string[] = [],
 ): ReturnType<Upstream["json"]> {
   const headers = {
     ...endToEnd(incoming),
     ...clientHeader(parts, incoming),
+    ...(images.length > 0 && {
+      [CALLER_HEADER]: formatApiCaller({ ...callerOf(parts, incoming), images }),
+    }),
     "content-length": body.length,
   };
   return manager.json({ method: "POST", target: incoming.url ?? "/", headers, body, signal });

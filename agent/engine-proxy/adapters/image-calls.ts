@@ -1,24 +1,28 @@
 /** Answers calls about images, and gives each service that is written its image. */
 
+import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
 import { IMAGE_PROGRESS_PATH } from "../../../shared/domain/image-progress.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { refuse } from "../../../shared/util/document.ts";
-import { messageOf } from "../../../shared/util/errors.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { encodeImageName } from "../../engine/image-reference.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import type { DistributionAnswer } from "../../images/resolution.ts";
 import type { RegistryAccess } from "../../images/service-images-driver.ts";
 import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
+import { notingRefusal } from "./audit-notes.ts";
 import {
   announce,
   askManager,
+  callerOf,
   type Exchange,
   engineOf,
   type NodeRoute,
   type ProxyParts,
   toManager,
 } from "./exchange.ts";
+import { UPLOAD_ROUTES } from "./upload-calls.ts";
 import { specIn, volumeWarnings } from "./volume-warnings.ts";
 
 /** The engine has no limit for a registry that accepts connections and is silent. */
@@ -67,7 +71,14 @@ export const IMAGE_ROUTES: readonly NodeRoute[] = [
     waitsForManager: true,
     about: "Prunes the images of all nodes (`skep image prune`). Only a manager's skepd answers.",
   },
+  ...UPLOAD_ROUTES,
 ];
+
+/** Returns undefined for an admin. */
+export function limitedCallerOf(parts: ProxyParts, { incoming }: Exchange): ApiCaller | undefined {
+  const caller = callerOf(parts, incoming);
+  return caller.accessId === undefined || parts.isAdmin ? undefined : caller;
+}
 
 function requireManager({ life }: ProxyParts): void {
   const refusal = refusalOfSwarmRoute(life.status());
@@ -85,8 +96,9 @@ async function listMissing(parts: ProxyParts, exchange: Exchange): Promise<void>
   sendJson(exchange.response, (await parts.images?.()?.keptOnlyBy(node, exchange.signal)) ?? []);
 }
 
-async function listProgress(parts: ProxyParts, { response }: Exchange): Promise<void> {
-  sendJson(response, (await parts.images?.()?.progress()) ?? []);
+async function listProgress(parts: ProxyParts, exchange: Exchange): Promise<void> {
+  const accessId = limitedCallerOf(parts, exchange)?.accessId;
+  sendJson(exchange.response, (await parts.images?.()?.progress(accessId)) ?? []);
 }
 
 async function pruneImages(parts: ProxyParts, { response, signal }: Exchange): Promise<void> {
@@ -106,7 +118,11 @@ async function resolve(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const name = decodeURIComponent(path.slice("/distribution/".length, path.lastIndexOf("/json")));
   const images = parts.life.status().controlAvailable ? parts.images?.() : undefined;
   const registry = registryOf(parts, exchange);
-  const { status, value } = await (images?.names.answer(name, registry) ??
+  const caller = limitedCallerOf(parts, exchange);
+  if (caller !== undefined && images === undefined) {
+    throw new ClusterError("UNAVAILABLE", "this node's manager does not run");
+  }
+  const { status, value } = await (images?.names.answer(name, registry, caller) ??
     registry.ask(name, registry.credentials));
   announce(exchange.response, parts, undefined);
   sendJson(exchange.response, value, status);
@@ -143,17 +159,24 @@ export async function writeService(parts: ProxyParts, exchange: Exchange): Promi
   const servicePath = /^(.*\/services\/[^/]+)\/update\/*$/.exec(target.path)?.[1];
   const userAgent = incoming.headers["user-agent"] ?? "";
   const registry = registryOf(parts, exchange);
-  const settled = await images.names.settle({ document, query, userAgent, servicePath, registry });
+  const caller = limitedCallerOf(parts, exchange);
+  const write = { document, query, userAgent, servicePath, registry, caller };
+  const settled = await images.names
+    .settle(write)
+    .catch(notingRefusal(parts, incoming, `POST ${target.path}`));
+  const allowed = settled.allowed === undefined ? [] : [settled.allowed];
   const body = settled.document ? Buffer.from(JSON.stringify(settled.document)) : bytes;
   // A rollback ignores the spec that its request has.
   const spec = (query.get("rollback") !== "previous" && specIn(settled.document ?? document)) || {};
-  const paths = (await images.volumes.look(spec, signal)) ?? [];
-  if (settled.warnings.length === 0 && paths.length === 0) return toManager(parts, exchange, body);
-  const { status, value } = await askManager(parts, manager, exchange, body);
+  const mayLook = caller === undefined || allowed.length > 0;
+  const paths = (mayLook && (await images.volumes.look(spec, signal))) || [];
+  if ([...settled.warnings, ...paths, ...allowed].length === 0)
+    return toManager(parts, exchange, body);
+  const { status, value } = await askManager(parts, manager, exchange, body, allowed);
   announce(response, parts, undefined);
   if (status >= 300) return sendJson(response, value, status);
   const answer = Object(value) as { readonly Warnings?: readonly string[] | null };
-  const unkept = await volumeWarnings(parts, servicePath, spec, paths, signal);
+  const unkept = await volumeWarnings(parts, servicePath, spec, paths, { signal, caller });
   const own = [
     ...settled.warnings,
     ...unkept.map((text) => `${spec.Name ?? "the service"}: ${text}`),

@@ -1,5 +1,6 @@
 /** Does for each object of a stack's deploy what skepd does on that object's own route. */
 
+import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
 import { discardsImageVolumes, isSingleReplica } from "../../../shared/domain/image-volumes.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { imageOf } from "../../../shared/domain/spec-parts.ts";
@@ -11,6 +12,7 @@ import {
 } from "../../../shared/domain/stack.ts";
 import { Slots } from "../../../shared/node/slots.ts";
 import {
+  anything,
   boolean,
   conform,
   list,
@@ -20,18 +22,21 @@ import {
   string,
   type TypeOf,
 } from "../../../shared/util/document.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
+import { ClusterError, type ErrorCode } from "../../../shared/util/errors.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
+import { callerHeader } from "../../images/nodes-driver.ts";
 import { imageOfSpec } from "../../images/service-image.ts";
 import type { ServiceWrite } from "../../images/service-images-driver.ts";
 import { decodedName } from "../network-name.ts";
+import { notingRefusal } from "./audit-notes.ts";
 import { announce, askManager, type Exchange, type ProxyParts } from "./exchange.ts";
-import { registryOf } from "./image-calls.ts";
+import { limitedCallerOf, registryOf } from "./image-calls.ts";
 import { refuseTakenName } from "./network-owner.ts";
 import { specIn, volumeWarnings } from "./volume-warnings.ts";
 
 const IMAGES_AT_ONCE = 8;
+const IMAGE_REFUSALS: readonly ErrorCode[] = ["PERMISSION_DENIED", "FAILED_PRECONDITION"];
 
 /** This is as much of a deploy as skepd reads. `conform` keeps the other fields. */
 const OBJECTS = list(object({ Name: string }));
@@ -40,6 +45,8 @@ const DEPLOY = object({
   RegistryAuth: map(string),
   Check: boolean,
   AnonymousVolumes: string,
+  SeenVolumes: anything,
+  Unbuilt: list(string),
 });
 type Deploy = TypeOf<typeof DEPLOY>;
 
@@ -47,6 +54,8 @@ interface Call extends Exchange {
   readonly parts: ProxyParts;
   /** The path of the plan that the deploy goes to, or else empty. */
   readonly root: string;
+  /** Undefined for an admin. */
+  readonly caller: ApiCaller | undefined;
 }
 
 /** A service with the image that it gets. */
@@ -56,6 +65,7 @@ interface Settled {
   readonly spec: ServiceSpec;
   readonly seen: SeenVolumes;
   readonly warnings: readonly string[];
+  readonly allowed?: string | undefined;
 }
 
 /** Deploys a stack, in the cluster or in a plan. */
@@ -63,15 +73,30 @@ export async function writeStack(parts: ProxyParts, exchange: Exchange): Promise
   const { incoming, response, target } = exchange;
   const manager = parts.manager();
   const [, root = "", stack = ""] = /^(.*)\/skep\/v1\/stacks\/([^/]+)\//.exec(target.path) ?? [];
-  const call = { ...exchange, parts, root };
-  const given = conform((await readDocument(incoming)).document, DEPLOY, "");
-  const refusals = await takenNames(call, given);
+  const caller = limitedCallerOf(parts, exchange);
+  const call = { ...exchange, parts, root, caller };
+  const {
+    SeenVolumes,
+    Unbuilt = [],
+    ...rest
+  } = conform((await readDocument(incoming)).document, DEPLOY, "");
+  // A limited caller could name the volumes of another stack's container here.
+  const given = {
+    ...rest,
+    ...(caller === undefined && SeenVolumes !== undefined && { SeenVolumes }),
+  };
+  const refusals = await takenNames(call, given, decodedName(stack));
   // A check comes before the build, when the images may not exist yet.
   const isCheck = given.Check === true || refusals.length > 0;
-  const settled = isCheck ? [] : await settleServices(call, given);
+  const settled = isCheck
+    ? []
+    : await settleServices(call, given, root === "" ? [] : Unbuilt).catch(
+        notingRefusal(parts, incoming, `POST ${target.path}`),
+      );
   const deploy = isCheck ? { ...given, Check: true } : withSettled(given, settled);
   const body = Buffer.from(JSON.stringify(deploy));
-  const { status, value } = await askManager(parts, manager, exchange, body);
+  const allowed = [...new Set(settled.flatMap((one) => one.allowed ?? []))];
+  const { status, value } = await askManager(parts, manager, exchange, body, allowed);
   announce(response, parts, undefined);
   if (status !== 200) return sendJson(response, value, status);
   const result = value as StackResult;
@@ -84,7 +109,7 @@ export async function writeStack(parts: ProxyParts, exchange: Exchange): Promise
     const path = `${root}/services/${encodeURIComponent(Name)}`;
     // Nobody expects a one-off run to keep the data in its image's `VOLUME`.
     const paths = "Run" in given ? [] : (seen.Paths ?? []);
-    const unkept = await volumeWarnings(parts, path, spec, paths, exchange.signal);
+    const unkept = await volumeWarnings(parts, path, spec, paths, call);
     for (const Message of [...warnings, ...unkept])
       Warnings.push({ Kind: "service", Name, Message });
   }
@@ -100,12 +125,12 @@ function withSettled(deploy: Deploy, settled: readonly Settled[]): object {
 
 /** Maps the names of the swarm's services or networks to their ids. */
 async function idsByName(
-  { parts, root, signal }: Call,
+  { parts, root, signal, caller }: Call,
   path: "/services" | "/networks",
   named: readonly { readonly Name?: string }[],
 ): Promise<ReadonlyMap<string, string>> {
   if (named.length === 0) return new Map();
-  const asked = { method: "GET", target: `${root}${path}`, signal };
+  const asked = { method: "GET", target: `${root}${path}`, headers: callerHeader(caller), signal };
   const { status, value } = await parts.manager().json(asked);
   if (status !== 200) throw new ClusterError("UNAVAILABLE", String(Object(value).message));
   const found = (value as readonly object[]).map(Object);
@@ -113,8 +138,15 @@ async function idsByName(
 }
 
 /** Refuses the new networks whose names this node's engine uses, as after `docker compose up`. */
-async function takenNames(call: Call, { Spec }: Deploy): Promise<readonly StackRemark[]> {
-  const networks = Spec?.Networks ?? [];
+async function takenNames(
+  call: Call,
+  { Spec }: Deploy,
+  stack: string,
+): Promise<readonly StackRemark[]> {
+  // The leader refuses a limited caller any other name, and the engine's networks are not for its eyes.
+  const networks = (Spec?.Networks ?? []).filter(
+    ({ Name = "" }) => call.caller === undefined || Name.startsWith(`${stack}_`),
+  );
   const existing = await idsByName(call, "/networks", networks);
   const refusals: StackRemark[] = [];
   for (const { Name = "" } of networks) {
@@ -132,8 +164,13 @@ async function takenNames(call: Call, { Spec }: Deploy): Promise<readonly StackR
   return refusals;
 }
 
-async function settleServices(call: Call, deploy: Deploy): Promise<readonly Settled[]> {
-  const { parts, incoming, query, root, signal } = call;
+/** @param unbuilt the images that a deploy would have uploaded, and a plan has not */
+async function settleServices(
+  call: Call,
+  deploy: Deploy,
+  unbuilt: readonly string[],
+): Promise<readonly Settled[]> {
+  const { parts, incoming, query, root, signal, caller } = call;
   const images = parts.images?.();
   const services = deploy.Spec?.Services;
   if (images === undefined || services === undefined) return [];
@@ -151,29 +188,41 @@ async function settleServices(call: Call, deploy: Deploy): Promise<readonly Sett
         userAgent: incoming.headers["user-agent"] ?? "",
         servicePath: serviceId && `${root}/services/${serviceId}`,
         registry: { ...registryOf(parts, call), credentials: logins.get(name) ?? "" },
+        caller,
         sharesAnswer: names.lastIndexOf(names[at]) > at,
       };
       const keeps = Boolean(deploy.AnonymousVolumes);
-      return slots.run(signal, () => settle(call, images, write, { name, serviceId, keeps }));
+      const settled = slots.run(signal, () =>
+        settle(call, images, write, { name, serviceId, keeps }),
+      );
+      const image = names[at];
+      return settled.catch((error: unknown): Settled => {
+        if (!(error instanceof ClusterError) || !IMAGE_REFUSALS.includes(error.code)) throw error;
+        if (image === undefined || !unbuilt.includes(image)) {
+          refuse(`service ${name}`, error.message, error.code);
+        }
+        return { name, document, spec: {}, seen: {}, warnings: [], allowed: image };
+      });
     }),
   );
 }
 
 async function settle(
-  { root, signal }: Call,
+  { root, signal, caller }: Call,
   { names, volumes }: ClusterImages,
   write: ServiceWrite & { readonly document: object },
   { name, serviceId, keeps }: { name: string; serviceId: string | undefined; keeps: boolean },
 ): Promise<Settled> {
-  const { document = write.document, warnings } = await names.settle(write);
+  const { document = write.document, warnings, allowed } = await names.settle(write);
   const spec = specIn(document) ?? {};
-  const settled = { name, document, spec, warnings };
+  const settled = { name, document, spec, warnings, allowed };
+  if (caller !== undefined && allowed === undefined) return { ...settled, seen: {} };
   if (!keeps || !isSingleReplica(spec) || discardsImageVolumes(spec)) {
     const Paths = await volumes.look(spec, signal);
     return { ...settled, seen: { ...(Paths && { Paths }) } };
   }
   const credentials = (): Promise<string> => names.credentialsFor(write, imageOf(spec));
-  const seen = await volumes.survey({ spec, serviceId, root, credentials }, signal);
+  const seen = await volumes.survey({ spec, serviceId, root, credentials, caller }, signal);
   if (seen.Paths !== undefined) return { ...settled, seen };
   const unread =
     root === ""

@@ -1,5 +1,7 @@
 /** Logins with roles: who may see and change which stacks. */
 import type { ManagerFeature } from "../../api/feature.ts";
+import { UPLOAD_ACTIONS } from "./images/actions.ts";
+import { UPLOAD_ROUTES } from "./images/routes.ts";
 import { admitRequest } from "./reads/admit-request.ts";
 import { answerReading, isReading } from "./reads/reading-actions.ts";
 import { rememberRemoved } from "./reads/removed-services.ts";
@@ -14,6 +16,6 @@ export const ACCESS: ManagerFeature = {
   beforeRemove: rememberRemoved,
   check: checkFirst,
   duty: releaseAbandonedStacks,
-  routes: [HAND_OVER_ROUTE],
-  clusterActions: { [HAND_OVER_ACTION]: handOver },
+  routes: [HAND_OVER_ROUTE, ...UPLOAD_ROUTES],
+  clusterActions: { [HAND_OVER_ACTION]: handOver, ...UPLOAD_ACTIONS },
 };

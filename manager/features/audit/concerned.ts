@@ -68,6 +68,7 @@ function placesOf(tx: ReadTx, change: Change): readonly Place[] {
       return (change.after ?? change.before).volumes.map(({ name }) => ofVolume(name));
     case "ownedStack":
     case "ownedVolume":
+    case "uploadedImage":
       return [{ owner: (change.after ?? change.before).owner }];
     case "access":
       return [{}, ...(change.after ?? change.before).stacks.map((stack) => ({ stack }))];

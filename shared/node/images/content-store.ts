@@ -140,11 +140,11 @@ export class ContentStore {
    * @param digest undefined: whichever the bytes have
    * @throws DATA_LOSS when the bytes do not have this digest
    */
-  async add(digest: Digest | undefined, bytes: Parts): Promise<void> {
+  async add(digest: Digest | undefined, bytes: Parts): Promise<Digest> {
     const upload = await this.begin();
     try {
       await upload.append(bytes);
-      await upload.commit(digest);
+      return await upload.commit(digest);
     } catch (error) {
       await upload.discard();
       throw error;
@@ -223,7 +223,7 @@ export class Upload {
   }
 
   /** Then the content is on disk, also after a power failure. */
-  async commit(expected: Digest | undefined): Promise<void> {
+  async commit(expected: Digest | undefined): Promise<Digest> {
     const digest = `sha256:${this.#hash.digest("hex")}` as Digest;
     if (expected !== undefined && digest !== expected) {
       throw new ClusterError("DATA_LOSS", `images: received ${digest}: expected ${expected}`);
@@ -233,6 +233,7 @@ export class Upload {
     await this.#file.close();
     this.#end = { keptAt: await this.#keep(digest) };
     this.#changes.emit("change");
+    return digest;
   }
 
   /** Reads the content from its start while it arrives. Ends with the commit, and fails without. */

@@ -64,6 +64,7 @@ const REQUESTS = {
   "/skep/v1/stacks/:id/rollback": ({ stack }) => [stack],
   "/skep/v1/top": () => ["", "?by=task", "?by=node"],
   "/skep/v1/trace/:id": ({ stack }) => [`${stack}_web`],
+  "/skep/v1/uploads": ({ stack }) => ["", `?stack=${stack}`],
   "/skep/v1/usage": ({ web }) => [`?task=task${web}`],
   "/skep/v1/volume-copies": ({ stack }) => ["?refresh=1", `?volume=${stack}_data`],
   "/skep/v1/volume-copies/:id/deletion": ({ stack }) => [`copy-${stack}`],
