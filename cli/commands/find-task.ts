@@ -2,6 +2,7 @@
 import { stoppedText } from "../../shared/features/stop/stopped.ts";
 import { type CliContext, filtersQuery } from "../context.ts";
 import { CliError, EXIT, RefusalError } from "../exit.ts";
+import { isKnownLimited } from "../features/access/is-limited.ts";
 import { taskCalled } from "../features/stacks/names/project-names.ts";
 import { folderProject, mayHaveProject } from "../features/stacks/names/read-project-driver.ts";
 import type { ApiNode, ApiService, ApiTask } from "./api-types.ts";
@@ -56,11 +57,14 @@ async function findService(
   name: string,
   takesContainers: boolean,
 ): Promise<ApiService | string> {
-  const found = await context.api().find<ApiService>(`/services/${encodeURIComponent(name)}`);
+  const [found, hasEngine] = await Promise.all([
+    context.api().find<ApiService>(`/services/${encodeURIComponent(name)}`),
+    takesContainers && isKnownLimited(context).then((isLimited) => !isLimited),
+  ]);
   const asTyped = found ?? name;
   if (found?.Spec.Name === name || !mayHaveProject()) return asTyped;
   if (await isFullTaskName(context, name)) return asTyped;
-  if (takesContainers && (await isContainerName(context, name))) return asTyped;
+  if (hasEngine && (await isContainerName(context, name))) return asTyped;
   const project = await folderProject(context);
   const own = project && taskCalled(project, name);
   if (own === undefined) return asTyped;

@@ -5,6 +5,7 @@ import { escapedLine } from "../../shared/util/plain-text.ts";
 import { formatBytes } from "../../shared/util/size.ts";
 import { type CliContext, withOutput } from "../context.ts";
 import { CliError, EXIT } from "../exit.ts";
+import { registerUploads } from "../features/access/images/command.ts";
 import { type OutputOptions, renderRows } from "../output.ts";
 import { formatAgo } from "../units.ts";
 
@@ -56,6 +57,7 @@ export function registerImages(program: Command, context: CliContext): void {
     .description("Remove from all nodes the shared images that no service uses")
     .option("--json", "Print one JSON object per node")
     .action((options: { readonly json?: boolean }) => prune(context, options.json === true));
+  registerUploads(image, context);
 }
 
 async function prune(context: CliContext, asJson: boolean): Promise<void> {

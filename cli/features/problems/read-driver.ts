@@ -6,6 +6,7 @@ import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
 import type { RaftStatus } from "../../commands/raft-status.ts";
 import type { CliContext } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
+import { isKnownLimited } from "../access/is-limited.ts";
 
 export interface ClusterStatus {
   readonly list: ProblemList;
@@ -30,16 +31,16 @@ export function isUndecided({ problems, settling }: ProblemList): boolean {
 
 /** The list comes first, because only this route answers without a quorum. */
 export async function readStatus(context: CliContext): Promise<ClusterStatus> {
-  const list = await readProblems(context);
-  if (!isClear(list)) return { list, ...(await readLeader(context)) };
+  const [list, limited] = await Promise.all([readProblems(context), isKnownLimited(context)]);
+  if (!isClear(list)) return { list, ...(await readLeader(context, limited)) };
   try {
-    return { ...(await readConfirmed(context)), ...(await readLeader(context)) };
+    return { ...(await readConfirmed(context)), ...(await readLeader(context, limited)) };
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode !== EXIT.unavailable) throw error;
     // The list names a lost quorum only once an election would have been over.
     const later = await readProblems(context);
     if (isClear(later)) throw error;
-    return { list: later, ...(await readLeader(context)) };
+    return { list: later, ...(await readLeader(context, limited)) };
   }
 }
 
@@ -79,7 +80,11 @@ async function readProblems(context: CliContext): Promise<ProblemList> {
   }
 }
 
-async function readLeader(context: CliContext): Promise<Pick<ClusterStatus, "leader">> {
+async function readLeader(
+  context: CliContext,
+  isLimited: boolean,
+): Promise<Pick<ClusterStatus, "leader">> {
+  if (isLimited) return {};
   const { Members } = await ask<RaftStatus>(context, "/skep/v1/raft/status");
   const leader = Members.find(({ Role }) => Role === "leader");
   return leader === undefined ? {} : { leader: leader.Hostname || leader.NodeID };

@@ -22,6 +22,7 @@ import { type CliContext, warn } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
 import { usageError } from "../../units.ts";
 import { managersHave } from "../stacks/compose/paths/cluster-facts.ts";
+import { isKnownLimited } from "../access/is-limited.ts";
 import { fullVolumeName } from "../stacks/names/volume-names.ts";
 import { followMove } from "../volume-moves/follow-move.ts";
 
@@ -70,7 +71,14 @@ async function importFolder(
   if (folder === "/" || !(await stat(folder)).isDirectory()) {
     throw usageError("folder", given, "a folder other than /");
   }
-  await refuseKnown(context, volume);
+  const [limited] = await Promise.all([isKnownLimited(context), refuseKnown(context, volume)]);
+  if (limited) {
+    const way = "Ask one, or start the service and copy the files with docker cp";
+    throw new CliError(
+      EXIT.failed,
+      `an import works in a node's engine, so it needs an admin. ${way}`,
+    );
+  }
   const node = await getNode(context, nodeName ?? (await selfId(context)));
   const host = node.Description?.Hostname ?? node.ID;
   const engine = `${NODES_PATH}/${node.ID}${NODE_CALLS.engine}`;

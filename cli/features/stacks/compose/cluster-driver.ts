@@ -11,10 +11,11 @@ import { GPU } from "../../../../shared/features/devices/node-devices.ts";
 import type { ApiNode, ApiService } from "../../../commands/api-types.ts";
 import { type CliContext, filtersQuery } from "../../../context.ts";
 import { CliError } from "../../../exit.ts";
+import { isLimited } from "../../access/is-limited.ts";
 import { importHelper } from "../../volumes/import-driver.ts";
 import { networkKeysOf, PREDEFINED } from "./convert/networks.ts";
 import { type ClusterFacts, fullName } from "./convert/scope.ts";
-import { existingVolumes, volumeNamesOf } from "./existing-volumes.ts";
+import { existingVolumes, unlocatedVolumes, volumeNamesOf } from "./existing-volumes.ts";
 import type { Project } from "./project/model.ts";
 import type { Remark } from "./remark.ts";
 
@@ -38,7 +39,10 @@ async function runningSpecs(context: CliContext, stack: string): Promise<readonl
 }
 
 export async function clusterFacts(context: CliContext, stack: string): Promise<ClusterFacts> {
-  const nodes = await context.api().call<readonly ApiNode[]>("/nodes", { signal: context.signal });
+  const [nodes, limited] = await Promise.all([
+    context.api().call<readonly ApiNode[]>("/nodes", { signal: context.signal }),
+    isLimited(context),
+  ]);
   const managers = nodes.filter(({ ManagerStatus }) => ManagerStatus !== undefined);
   return {
     level: Math.min(...managers.map(({ FeatureLevel = BASE_LEVEL }) => FeatureLevel)),
@@ -57,6 +61,7 @@ export async function clusterFacts(context: CliContext, stack: string): Promise<
       ),
     })),
     running: await runningSpecs(context, stack),
+    isLimited: limited,
   };
 }
 
@@ -88,6 +93,7 @@ export async function findVolumes(
   context: CliContext,
   project: Project,
   services: readonly ServiceSpec[],
+  cluster: Pick<ClusterFacts, "isLimited"> = {},
 ): Promise<{ readonly found?: FoundVolumes; readonly remarks: readonly Remark[] }> {
   const mounted = new Set(services.flatMap(volumeNamesOf));
   if (project.volumes === undefined && mounted.size === 0) return { remarks: [] };
@@ -98,11 +104,12 @@ export async function findVolumes(
     api.call<readonly ApiService[]>("/services", { signal }),
     api.find<readonly VolumeReport[]>("/skep/v1/volumes"),
   ]);
-  const node = nodeFrom(await api.call<DescribedNode>(`/nodes/${info.Swarm.NodeID}`, { signal }));
   const known = new Set([
     ...homes.map(({ Name }) => Name),
     ...all.flatMap(({ Spec }) => volumeNamesOf(Spec)),
   ]);
+  if (cluster.isLimited) return { remarks: unlocatedVolumes({ project, services, known }) };
+  const node = nodeFrom(await api.call<DescribedNode>(`/nodes/${info.Swarm.NodeID}`, { signal }));
   const onNode = await engineVolumes(context);
   const { names, remarks } = existingVolumes({ project, services, node, onNode, known });
   const torn: Remark[] = [];

@@ -18,6 +18,7 @@ import { type Conversion, convert, orphanRemarks } from "./convert/convert.ts";
 import { NOT_REPORTED } from "./convert/devices.ts";
 import type { ClusterFacts } from "./convert/scope.ts";
 import {
+  buildableImages,
   buildImages,
   builtServices,
   type ImageOptions,
@@ -59,7 +60,7 @@ export async function deployProject(
   const { name: stack } = project;
   const { prune: Prune = false, strict = false, isPlan } = options;
   const { cluster, ...converted } = await convertForCluster(context, resolved, options);
-  const { running } = cluster;
+  const { running, isLimited = false } = cluster;
   const AnonymousVolumes = anonymousVolumesOf(cluster, options);
   const paths = await placePaths(context, {
     stack,
@@ -67,8 +68,9 @@ export async function deployProject(
     spec: converted.spec,
     running,
     sources,
+    isLimited,
   });
-  const volumes = await findVolumes(context, project, paths.spec.Services);
+  const volumes = await findVolumes(context, project, paths.spec.Services, cluster);
   const remarks = [
     ...[converted, paths, volumes].flatMap((step) => step.remarks),
     ...(await externalNetworkRemarks(context, project)),
@@ -79,9 +81,10 @@ export async function deployProject(
   const checked = isRefused ? undefined : await check(context, project, paths.spec, Prune);
   report(context, resolved, [...remarks, ...(checked?.remarks ?? [])], strict);
 
-  const built = isPlan
-    ? builtServices(resolved, options)
+  const builds = isPlan
+    ? { built: builtServices(resolved, options) }
     : await buildImages(context, resolved, cluster, options);
+  const { built } = builds;
   if (isPlan && built.length > 0) context.note(unbuiltNote(built));
   const { spec } = checked ?? paths;
   const { services, logins } = await nameImages(
@@ -90,7 +93,7 @@ export async function deployProject(
     spec.Services,
     cluster,
     options,
-    built,
+    builds,
   );
   const deploy = {
     Spec: { ...spec, Services: withImagesOfOwners(project, services) },
@@ -98,6 +101,7 @@ export async function deployProject(
     RegistryAuth: logins,
     RerunJobs: options.rerunsJobs === true,
     ...(AnonymousVolumes && { AnonymousVolumes }),
+    ...(isPlan && isLimited && { Unbuilt: buildableImages(project) }),
     ...(volumes.found && { FoundVolumes: volumes.found }),
   };
   const resolves = options.resolveImage === "never" ? "never" : "always";

@@ -16,6 +16,8 @@ export interface Run {
   readonly shown?: boolean;
   /** The command talks to skepd. Others must work while the cluster can't be reached. */
   readonly usesEngine?: boolean;
+  /** Instead of those that lead docker to skepd. */
+  readonly flags?: readonly string[];
   /** Instead of what docker says. */
   readonly failure?: string;
   /** Follows what docker says of a failure. */
@@ -26,12 +28,13 @@ export interface Run {
 export async function runDocker(
   context: CliContext,
   args: readonly string[],
-  { input = "", env, shown = false, usesEngine = false, failure, nextStep = "" }: Run = {},
+  { input = "", env, shown = false, usesEngine = false, failure, nextStep = "", ...run }: Run = {},
 ): Promise<string> {
   const { signal } = context;
   const output = shown ? "inherit" : "pipe";
   // Without a host, docker would use its current context, which may be broken or another cluster.
-  const flags = usesEngine ? await context.dockerFlags() : [`--host=unix://${SKEPD_SOCKET}`];
+  const flags =
+    run.flags ?? (usesEngine ? await context.dockerFlags() : [`--host=unix://${SKEPD_SOCKET}`]);
   if (usesEngine) context.nameCluster?.();
   const child = spawn("docker", [...flags, ...args], {
     // A command whose standard output carries data writes all else as notes.

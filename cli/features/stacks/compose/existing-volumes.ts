@@ -63,3 +63,21 @@ export function existingVolumes(facts: VolumeFacts): ExistingVolumes {
   }
   return { names, remarks };
 }
+
+/** For a limited login, which can't look for a volume in an engine. */
+export function unlocatedVolumes({
+  project,
+  services,
+  known,
+}: Pick<VolumeFacts, "project" | "services" | "known">): readonly Remark[] {
+  return Object.entries(project.volumes ?? {}).flatMap(([key, volume]): readonly Remark[] => {
+    const name = fullName(project, key, volume);
+    const users = services.filter((spec) => volumeNamesOf(spec).includes(name));
+    const isPlaced = users.some((spec) => spec.TaskTemplate?.Placement?.Constraints?.length);
+    if (volume.external !== true || users.length === 0 || known.has(name) || isPlaced) return [];
+    const message =
+      `only an admin can look for the volume ${name}, and a node without it would make an empty one. ` +
+      "Give its services a constraint for the node that has it";
+    return [{ verdict: "lost", path: ["volumes", key], message }];
+  });
+}

@@ -31,6 +31,8 @@ export interface ClusterFacts {
   readonly nodes: readonly NodeFact[] | undefined;
   /** The specs that the stack's services have. */
   readonly running: readonly ServiceSpec[];
+  /** True under a login below admin, which sees nothing of the nodes' engines and disks. */
+  readonly isLimited?: boolean;
 }
 
 export interface Input {

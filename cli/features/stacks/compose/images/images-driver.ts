@@ -3,8 +3,15 @@
 import { BASE_LEVEL } from "../../../../../shared/domain/feature-level.ts";
 import { taggedImage } from "../../../../../shared/domain/image-name.ts";
 import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
+import { pinOfUpload, type Upload } from "../../../../../shared/features/access/uploads.ts";
 import type { CliContext } from "../../../../context.ts";
 import { CliError, EXIT } from "../../../../exit.ts";
+import {
+  buildAndUpload,
+  replaceUploads,
+  type ServiceUploads,
+  uploadedNames,
+} from "../../../access/images/project-images.ts";
 import { NEW_IMAGE_TIMEOUT_MS } from "../../stack-api.ts";
 import { IMAGE_LABEL } from "../convert/convert.ts";
 import type { ClusterFacts } from "../convert/scope.ts";
@@ -29,6 +36,13 @@ export interface NamedImages {
   readonly logins: Readonly<Record<string, string>>;
 }
 
+export interface Builds {
+  /** The services that were built. */
+  readonly built: readonly string[];
+  /** Only a team's stack has any. */
+  readonly uploads?: ServiceUploads;
+}
+
 interface Pin {
   readonly image: string;
   readonly platforms: readonly Platform[];
@@ -47,6 +61,12 @@ interface Distribution {
 /** A container label, so that a new image of the same name replaces the tasks. */
 const IMAGE_ID_LABEL = "skep.image-id";
 
+/**
+ * With the containerd image store, attestations give each build another id, and every deploy would
+ * replace the tasks.
+ */
+const BUILD_VARIABLES = { BUILDX_NO_DEFAULT_ATTESTATIONS: "1" };
+
 /** Returns the services that a deploy builds, whichever images there are. */
 export function builtServices(
   { project }: ResolvedProject,
@@ -57,14 +77,31 @@ export function builtServices(
   );
 }
 
-/** Pulls and builds as `pull_policy` and the flags say. Returns the services that it has built. */
+export function buildableImages(project: ResolvedProject["project"]): readonly string[] {
+  return Object.entries(project.services ?? {}).flatMap(([name, service]) =>
+    service.build === undefined ? [] : taggedImage(imageOf(project, name, service)),
+  );
+}
+
+/** Pulls and builds as `pull_policy` and the flags say. */
 export async function buildImages(
   context: CliContext,
   resolved: ResolvedProject,
   cluster: ClusterFacts,
   options: ImageOptions,
-): Promise<readonly string[]> {
+): Promise<Builds> {
   const { project } = resolved;
+  if (cluster.isLimited) {
+    const isFound = async (image: string): Promise<boolean> => {
+      const login = options.withRegistryAuth
+        ? await loginFor(image, process.env, context.signal)
+        : undefined;
+      return (await askForPin(context, image, login)) !== undefined;
+    };
+    const build = { resolved, cluster, flag: options.build, variables: BUILD_VARIABLES, isFound };
+    const uploads = await buildAndUpload(context, build);
+    return { built: [...uploads.keys()], uploads };
+  }
   const names = [...builtServices(resolved, options)];
   for (const [name, service] of Object.entries(project.services ?? {})) {
     const source = sourceOf(service, options.build);
@@ -91,12 +128,14 @@ export async function buildImages(
     }
     names.push(name);
   }
-  if (names.length === 0) return names;
-  // With the containerd image store, attestations give each build another id, and every deploy
-  // would replace the tasks.
-  const env = { BUILDX_NO_DEFAULT_ATTESTATIONS: "1", ...process.env };
-  await resolved.compose(["build", ...names], { shown: true, usesEngine: true, env });
-  return names;
+  if (names.length === 0) return { built: names };
+  const env = { ...BUILD_VARIABLES, ...process.env };
+  const [uploaded] = await Promise.all([
+    uploadedNames(context, project.name),
+    resolved.compose(["build", ...names], { shown: true, usesEngine: true, env }),
+  ]);
+  const uploads = await replaceUploads(context, resolved, cluster, { built: names, uploaded });
+  return { built: names, uploads };
 }
 
 export async function nameImages(
@@ -105,7 +144,7 @@ export async function nameImages(
   wanted: readonly ServiceSpec[],
   cluster: ClusterFacts,
   options: ImageOptions,
-  built: readonly string[],
+  { built, uploads }: Builds,
 ): Promise<NamedImages> {
   const services: ServiceSpec[] = [];
   const logins: Record<string, string> = {};
@@ -120,7 +159,13 @@ export async function nameImages(
       ? await loginFor(image, process.env, context.signal)
       : undefined;
     if (login !== undefined) logins[name] = login;
-    const keeps = follows === "name" && !(await wasRebuilt(context, image, stored));
+    const upload = uploads?.get(key);
+    if (upload !== undefined) {
+      services.push(withImage(spec, pinFor(upload), idOf(stored)));
+      continue;
+    }
+    const seesEngine = cluster.isLimited !== true;
+    const keeps = follows === "name" && !(seesEngine && (await wasRebuilt(context, image, stored)));
     const when = options.resolveImage ?? (keeps ? "changed" : "always");
     const isSame = stored?.Labels?.[IMAGE_LABEL] === image;
     const kept = when !== "always" && stored && isSame ? pinOf(stored) : undefined;
@@ -129,10 +174,20 @@ export async function nameImages(
     // An image that this deploy has not built keeps its id, because a lost label replaces the tasks.
     const keptId = service.build && isSame ? idOf(stored) : undefined;
     const takesId = follows === "build" || (service.build !== undefined && !isSame);
-    const id = takesId ? await builtId(context, image, isSame ? stored : undefined) : keptId;
+    const id =
+      takesId && seesEngine ? await builtId(context, image, isSame ? stored : undefined) : keptId;
     services.push(withImage(spec, pin ?? { image: taggedImage(image), platforms: [] }, id));
   }
   return { services, logins };
+}
+
+/** Another deploy may upload the same name meanwhile, so the digest says which build is meant. */
+function pinFor(upload: Upload): Pin {
+  const { OS, Architecture } = upload;
+  return {
+    image: pinOfUpload(upload),
+    platforms: [{ ...(Architecture !== "arm" && { Architecture }), OS }],
+  };
 }
 
 function pinOf({ TaskTemplate: task }: ServiceSpec): Pin {

@@ -15,6 +15,8 @@ export interface Project {
   readonly running: readonly ServiceSpec[];
   /** The project's Compose files. */
   readonly sources?: readonly Source[];
+  /** True under a login below admin, which can't look at a node's disk. */
+  readonly isLimited?: boolean;
 }
 
 export interface ProjectFile {

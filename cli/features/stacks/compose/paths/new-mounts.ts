@@ -106,6 +106,10 @@ function inProject(facts: Facts, bind: Bind, path: PathReport, peers: Peers): Ch
     const why = `${host} runs Skep 0.2.0 and can't tell whether it has this folder: upgrade it`;
     return { ...unplaced, remark: lost(`${what}, and ${why}`) };
   }
+  if (facts.isLimited) {
+    const why = "only an admin can give a service a folder of a manager's own checkout";
+    return { ...unplaced, remark: lost(`${what}, and ${why}: ${WAYS_OUT}`) };
+  }
   if (!facts.seesProject) {
     const remedy = `deploy from a manager that has the project, ${WAYS_OUT}`;
     return {

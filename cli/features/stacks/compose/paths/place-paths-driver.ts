@@ -11,7 +11,7 @@ import type { PathReport } from "../../../../../shared/domain/path-report.ts";
 import { STACK_LABEL } from "../../../../../shared/domain/service-labels.ts";
 import { MAX_FILE_BYTES } from "../../../../../shared/domain/spec.ts";
 import type { VolumeReport } from "../../../../../shared/domain/volume-report.ts";
-import { lookAtPath } from "../../../../../shared/node/look-at-path.ts";
+import { lookAtPath, UNKNOWN_PATH } from "../../../../../shared/node/look-at-path.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../../../commands/api-types.ts";
 import { type CliContext, filtersQuery } from "../../../../context.ts";
 import { type Bind, bindsOf, mountsOf } from "./binds.ts";
@@ -30,7 +30,7 @@ export async function placePaths(context: CliContext, project: Project): Promise
   if (binds.length === 0) return { spec: project.spec, remarks: [] };
   const [cluster, seen, own] = await Promise.all([
     askCluster(context, project),
-    askNode(context, project.folder),
+    askNode(context, project, project.folder),
     lookAtPath(project.folder, context.signal),
   ]);
   const paths = new Map<string, PathReport>();
@@ -38,7 +38,7 @@ export async function placePaths(context: CliContext, project: Project): Promise
     if (scope === "node" || paths.has(source)) continue;
     const path = await (scope === "project"
       ? lookAtPath(source, context.signal)
-      : askNode(context, source));
+      : askNode(context, project, source));
     if (path !== undefined) paths.set(source, path);
   }
   const seesProject = seen && own.Stamp !== "" && seen.Stamp === own.Stamp;
@@ -90,7 +90,12 @@ function innerCheckouts({ folder, running, sources = [] }: Project): readonly st
 }
 
 /** Returns undefined if skepd is of 0.2.0, which lacks the route. */
-function askNode({ api }: CliContext, path: string): Promise<PathReport | undefined> {
+async function askNode(
+  { api }: CliContext,
+  { isLimited }: Project,
+  path: string,
+): Promise<PathReport | undefined> {
+  if (isLimited) return UNKNOWN_PATH;
   return api().find<PathReport>(`/skep/v1/path?${new URLSearchParams({ path })}`);
 }
 

@@ -1,0 +1,185 @@
+/** Uploads an image of an engine to a team's stack: only the layers that the stack lacks. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import {
+  parseUploadName,
+  type StackUploads,
+  UPLOADS_PATH,
+  type Upload,
+  type UploadAnswer,
+  type UploadRequest,
+} from "../../../../shared/features/access/uploads.ts";
+import { messageOf } from "../../../../shared/util/errors.ts";
+import { megabytesOf } from "../../../../shared/util/size.ts";
+import { progressPrinter } from "../../../commands/follow-progress.ts";
+import { type CliContext, warn } from "../../../context.ts";
+import { CliError, EXIT } from "../../../exit.ts";
+import { runDocker } from "../../stacks/compose/docker-driver.ts";
+import { NEW_IMAGE_TIMEOUT_MS } from "../../stacks/stack-api.ts";
+import { imageArchitectureOf, type OwnEngine, orNothing } from "./own-engine.ts";
+import { gzipOf, readSavedImage, type SavedImage } from "./saved-image.ts";
+
+export interface Destination {
+  readonly stack: string;
+  /** The architecture of each node, as its kernel names it. */
+  readonly architectures: readonly string[];
+}
+
+/** The manager forgets the layers of an unfinished upload after an hour, and when it restarts. */
+const MAX_ROUNDS = 3;
+
+export function uploadsPath(stack: string): string {
+  return `${UPLOADS_PATH}/${encodeURIComponent(stack)}`;
+}
+
+/** Returns undefined for a stack of no team, and on a cluster of an older version. */
+export async function readUploads(
+  context: CliContext,
+  stack: string,
+): Promise<StackUploads | undefined> {
+  const path = `${UPLOADS_PATH}?${new URLSearchParams({ stack })}`;
+  return (await context.api().find<readonly StackUploads[]>(path))?.[0];
+}
+
+/** Returns undefined if the engine lacks the image. */
+async function engineIdOf(
+  context: CliContext,
+  engine: OwnEngine["run"],
+  image: string,
+): Promise<string | undefined> {
+  const args = ["image", "inspect", "--format", "{{.Id}}", "--", image];
+  const id = await runDocker(context, args, { ...engine, failure: "" }).catch(orNothing(context));
+  // Podman's id has no prefix.
+  return id && `sha256:${id.trim().replace(/^sha256:/, "")}`;
+}
+
+export async function uploadImage(
+  context: CliContext,
+  engine: OwnEngine["run"],
+  image: string,
+  to: Destination,
+): Promise<Upload> {
+  const Name = parseUploadName(image);
+  const EngineID = await engineIdOf(context, engine, Name);
+  if (EngineID === undefined) {
+    throw new CliError(
+      EXIT.notFound,
+      `this machine's engine has no image ${Name}. Build or pull it first`,
+    );
+  }
+  const ask = async (more: Pick<UploadRequest, "Config">): Promise<UploadAnswer> => {
+    const answer = await context.api().call<UploadAnswer>(uploadsPath(to.stack), {
+      method: "POST",
+      body: { Name, EngineID, ...more } satisfies UploadRequest,
+      signal: context.signal,
+      timeoutMs: NEW_IMAGE_TIMEOUT_MS,
+    });
+    for (const warning of answer.Warnings) warn(context, warning);
+    return answer;
+  };
+  const { Image: known } = await ask({});
+  if (known !== undefined) return known;
+  const folder = await mkdtemp(join(tmpdir(), "skep-upload-"));
+  try {
+    // By id, because the name may move meanwhile.
+    const saved = await save(context, engine, EngineID, folder);
+    checkPlatform(Name, saved.platform, to.architectures);
+    for (let round = 0; ; round++) {
+      const { Image, Missing } = await ask({ Config: saved.config.toString("base64") });
+      if (Image !== undefined) return Image;
+      if (round === MAX_ROUNDS) {
+        throw new CliError(
+          EXIT.failed,
+          `${Name}: the manager keeps losing its layers. Does the address lead to several managers?`,
+        );
+      }
+      await sendLayers(context, to.stack, Name, saved, Missing);
+    }
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+/** Goes through the docker CLI, which reaches an engine in a virtual machine too. */
+async function save(
+  { signal }: CliContext,
+  { flags, env }: OwnEngine["run"],
+  id: string,
+  folder: string,
+): Promise<SavedImage> {
+  const docker = spawn("docker", [...flags, "save", id], {
+    env,
+    signal,
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  const reading = readSavedImage(docker.stdout, folder);
+  // Otherwise docker would wait for a reader.
+  reading.catch(() => docker.stdout.destroy());
+  const [read, ended, said] = await Promise.allSettled([
+    reading,
+    once(docker, "close"),
+    text(docker.stderr),
+  ]);
+  if (signal.aborted) throw new CliError(EXIT.interrupted, "interrupted");
+  const isDone = ended.status === "fulfilled" && ended.value[0] === 0;
+  if (isDone && read.status === "fulfilled") return read.value;
+  const reasons = [
+    said.status === "fulfilled" && said.value.trim(),
+    read.status === "rejected" && messageOf(read.reason),
+  ];
+  throw new CliError(
+    EXIT.failed,
+    `docker save into ${tmpdir()} failed: ${reasons.filter(Boolean).join(": ")}`,
+  );
+}
+
+function checkPlatform(name: string, platform: string, architectures: readonly string[]): void {
+  const wanted = [
+    ...new Set(architectures.filter(Boolean).map((one) => `linux/${imageArchitectureOf(one)}`)),
+  ];
+  if (wanted.length === 0 || wanted.includes(platform)) return;
+  const remedy = `Build it with --platform ${wanted[0]}, or set that as the service's platform`;
+  throw new CliError(
+    EXIT.failed,
+    `${name} is for ${platform}: expected ${wanted.join(" or ")}, as the nodes have. ${remedy}`,
+  );
+}
+
+async function sendLayers(
+  context: CliContext,
+  stack: string,
+  name: string,
+  { layers }: SavedImage,
+  missing: readonly string[],
+): Promise<void> {
+  const files = [...layers].filter(([digest]) => missing.includes(digest));
+  const size = files.reduce((sum, [, file]) => sum + file.size, 0);
+  const what = `Uploading ${name}, ${files.length} of ${layers.size} layers`;
+  const print = progressPrinter(context);
+  let bytes = 0;
+  const onBytes = (count: number): void => {
+    bytes += count;
+    print(name, `${what}: ${megabytesOf(bytes, size)}`);
+  };
+  try {
+    for (const [digest, file] of files) {
+      const body = await gzipOf(file, onBytes);
+      const headers = { "Content-Type": "application/gzip" };
+      await context
+        .api()
+        .call(`${uploadsPath(stack)}/layers/${digest}`, {
+          method: "PUT",
+          headers,
+          body,
+          signal: context.signal,
+        })
+        .finally(() => body.destroy());
+    }
+  } finally {
+    print("", "");
+  }
+}
