@@ -38,8 +38,8 @@ interface Loose {
 
 /**
  * INVARIANT: a stack has a layer only if this code, on some manager, has unpacked the stack's own
- * bytes to that digest. An engine skips the download of a layer whose unpacked digest it knows, so a
- * mere claim would give the stack another's layer.
+ * bytes to that digest. An engine skips the download of a layer whose unpacked digest it knows, so
+ * a mere claim would give the stack another's layer.
  */
 export class Layers {
   readonly #store: ContentStore;

@@ -2,6 +2,7 @@ import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { MAX_UPLOADS } from "../../../manager/features/access/images/actions.ts";
+import { AGENT_HEADER } from "../../../shared/domain/docker-api.ts";
 import { parseManifest } from "../../../shared/domain/image-manifest.ts";
 import { ARRIVAL_MS } from "../images-driver.ts";
 import { callerHeader } from "../nodes-driver.ts";
@@ -110,13 +111,12 @@ test("unfinished uploads have limits for each stack, and expire", async () => {
 });
 
 test("a stack forgets replaced uploads first, then the oldest that no service uses", async () => {
-  const { push, create, uploads, nodes } = await teamsForTest();
+  const { push, create, nodes } = await teamsForTest();
   await push(JANE, "shop", "db", ["db1"]);
   await create("shop", (await push(JANE, "shop", "db", ["db2"])).image);
-  await push(JANE, "shop", "app:0", ["app"]);
-  const EngineID = digestOf(configOf(["app"]));
-  for (let tag = 1; tag < MAX_UPLOADS; tag++) {
-    await uploads.addImage(JANE, "shop", { Name: `app:${tag}`, EngineID });
+  const headers = { ...callerHeader(JANE), [AGENT_HEADER]: "1" };
+  for (let tag = 0; tag < MAX_UPLOADS; tag++) {
+    await nodes.api("/agent/uploads/shop", headers, { Name: `app:${tag}`, Digest: digestOf("a") });
   }
   const [{ Uploads }] = await teamStacks(nodes, JANE, "shop");
   expect(Uploads).toHaveLength(MAX_UPLOADS);
@@ -124,4 +124,4 @@ test("a stack forgets replaced uploads first, then the oldest that no service us
     { Name: "app:1" },
     { Name: "db:latest", EngineID: digestOf(configOf(["db2"])) },
   ]);
-}, 60_000);
+});
