@@ -77,6 +77,11 @@ import { raisingOf } from "./raising.ts";
 
 /** One error ends all requests, because a stack trace for each costs more than its routing. */
 const DISCONNECTED = new ClusterError("CANCELLED", "the client disconnected");
+/**
+ * Node's servers silently drop the headers after the first thousand. That could be the length of a
+ * body here, or at the manager the header that names the caller.
+ */
+const MAX_HEADERS = 500;
 
 export interface EngineProxy {
   readonly parts: ProxyParts;
@@ -160,6 +165,9 @@ function createProxyServer(parts: ProxyParts, choose: ChooseApi): Server {
 }
 
 function admit(parts: ProxyParts, incoming: IncomingMessage): VersionedPath {
+  if (incoming.rawHeaders.length > 2 * MAX_HEADERS) {
+    throw new ClusterError("INVALID_ARGUMENT", `headers: expected at most ${MAX_HEADERS}`);
+  }
   parts.refusePages(incoming);
   const target = splitTarget(incoming.url ?? "/");
   if (target.version !== undefined) requireSupported(target.version);

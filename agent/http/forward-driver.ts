@@ -43,6 +43,11 @@ function bodyHeaders(incoming: IncomingMessage, body: Uint8Array | undefined): O
 
 /** Larger bodies (images, build contexts) are streamed. */
 const MAX_WHOLE_BYTES = 1024 * 1024;
+/**
+ * With any other method, Node streams a body of unknown length without chunks. The server would
+ * take those bytes for a further request, which nobody has checked.
+ */
+const STREAMING_METHODS: ReadonlySet<string> = new Set(["POST", "PUT", "PATCH"]);
 
 /**
  * Reads a small body, to send it in one write with the head. When Node pipes a body, it ends with
@@ -50,8 +55,9 @@ const MAX_WHOLE_BYTES = 1024 * 1024;
  */
 export async function wholeBody(incoming: IncomingMessage): Promise<Uint8Array | undefined> {
   const length = Number(incoming.headers["content-length"] ?? Number.NaN);
-  if (!isRead(incoming) && !(length > 0 && length <= MAX_WHOLE_BYTES)) return undefined;
-  return readBody(incoming);
+  const isSmall = length > 0 && length <= MAX_WHOLE_BYTES;
+  const needsLength = hasBody(incoming) && !STREAMING_METHODS.has(incoming.method ?? "");
+  return isRead(incoming) || isSmall || needsLength ? readBody(incoming) : undefined;
 }
 
 /**

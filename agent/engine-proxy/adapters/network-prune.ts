@@ -12,6 +12,7 @@ import { type ListedNetwork, networksToPrune } from "../network-prune.ts";
 import {
   announce,
   attachmentsSettled,
+  clientHeader,
   type Exchange,
   engineOf,
   type ProxyParts,
@@ -30,7 +31,8 @@ export async function pruneNetworks(parts: ProxyParts, exchange: Exchange): Prom
   const removed = parts.engineUpstream ? [...(await pruneEngine(parts, exchange, filters))] : [];
   if (parts.life.status().controlAvailable) {
     await attachmentsSettled(parts.networks?.()?.attachments, signal);
-    removed.push(...(await askToPrune(parts.manager(), incoming.url ?? "/", signal)));
+    const caller = clientHeader(parts, incoming);
+    removed.push(...(await askToPrune(parts.manager(), incoming.url ?? "/", signal, caller)));
   }
   sendJson(response, { NetworksDeleted: removed });
 }
@@ -74,8 +76,9 @@ async function askToPrune(
   upstream: Upstream,
   target: string,
   signal: AbortSignal,
+  caller: Readonly<Record<string, string>> = {},
 ): Promise<readonly unknown[]> {
-  const headers = { "content-length": 0 };
+  const headers = { ...caller, "content-length": 0 };
   const { status, value } = await upstream.json({ method: "POST", target, headers, signal });
   if (status !== 200) {
     throw new ClusterError(status === 400 ? "INVALID_ARGUMENT" : "UNAVAILABLE", textOf(value));

@@ -19,6 +19,7 @@ import {
   parseRestore,
   parseUnlock,
 } from "../node-requests.ts";
+import { auditNote } from "./audit-notes.ts";
 import { type Exchange, type NodeRoute, type ProxyParts, toManager } from "./exchange.ts";
 import { IMAGE_ROUTES } from "./image-calls.ts";
 import { LOCAL_BACKUP_ROUTES } from "./local-backup-calls.ts";
@@ -90,9 +91,15 @@ const findNodeRoute = createRouteFinder(NODE_ROUTES);
 
 export async function answerNodeRoute(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { incoming, target, signal } = exchange;
-  const route = findNodeRoute(incoming.method ?? "GET", withoutTrailingSlashes(target.path));
+  const { method = "GET" } = incoming;
+  const route = findNodeRoute(method, withoutTrailingSlashes(target.path));
   if (route === undefined) throw new ClusterError("NOT_FOUND", "page not found");
   if (route.waitsForManager === true) await managerToStart(parts.life, { signal });
+  // These calls change something or give a backup away, and no write of the manager tells of it.
+  const isNoted = route.access === "admin" && method !== "GET" && method !== "HEAD";
+  if (isNoted && parts.life.status().controlAvailable) {
+    auditNote(parts, incoming, { Action: method, Subject: target.path });
+  }
   return route.handler(parts, exchange);
 }
 
