@@ -155,6 +155,20 @@ test("records a refusal, and shows a team only what is its own", async () => {
   expect((await records("", JANE)).map(({ Subject }) => Subject)).toEqual(["shop_web", "/swarm"]);
 });
 
+test("records the denials of a deploy, and not its other refusals, which may quote a value", async () => {
+  await turnOn();
+  await addJane();
+  const Services = [specOf("shop_a", ["=hidden"], IN_SHOP), specOf("shop_b", [], IN_SHOP)];
+  const { status, json } = await ask(JANE, "POST", "/skep/v1/stacks/shop/deploy", {
+    Spec: { Services },
+  });
+  expect([status, json.message]).toEqual([403, expect.stringContaining("hidden")]);
+  await passes(0);
+  const refused = await records("refused=1");
+  expect(refused.map(({ Refusal }) => Refusal)).toEqual([expect.stringContaining("shop_b")]);
+  expect(JSON.stringify(refused)).not.toContain("hidden");
+});
+
 test.each(["down", "loses answers"])(
   "stores an exec once when the link to the leader %s",
   async (fault) => {

@@ -20,6 +20,8 @@ import { checkStoresVersions } from "./rollback.ts";
 import { storesVersions } from "./version-writes.ts";
 import { historyOfStack } from "./versions.ts";
 
+const FORBIDDEN = 403;
+
 /** The leader answers with its refusals as data, because gRPC has little room for an error's text. */
 export function actingOnStack(action: string): Handler {
   return async (request, ports) => {
@@ -28,14 +30,17 @@ export function actingOnStack(action: string): Handler {
     const { answerJson } = await ports.control.actOnCluster(asked, request.signal);
     const { IsCheck, ...result } = parseJson(answerJson) as StackResult & { IsCheck?: boolean };
     if (result.Refusals.length === 0 || IsCheck) return json(audited(ports, asked, result));
-    const code = result.Refusals.some(isDenial) ? "PERMISSION_DENIED" : "INVALID_ARGUMENT";
-    return refuse("", refusalText(subject, result.Refusals), code);
+    const message = refusalText(subject, result.Refusals);
+    if (!result.Refusals.some(isDenial)) return refuse("", message);
+    // The audit would record a thrown text whole, and the other refusals may quote a variable.
+    audited(ports, asked, result);
+    return json({ message }, FORBIDDEN);
   };
 }
 
 const isDenial = ({ IsDenied }: StackRemark): boolean => IsDenied === true;
 
-/** A check answers with its denials as data, which the audit would miss. */
+/** Records the denials, which the audit would miss in an answer. */
 function audited(
   { audit }: GatewayPorts,
   { action, subject }: { readonly action: string; readonly subject: string },
