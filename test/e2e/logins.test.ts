@@ -7,7 +7,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { GITHUB_CLAIMS, startOidcServer } from "../features/access/oidc-server.ts";
-import { runCommand, SKEP, TestCluster } from "../lib/cluster.ts";
+import { runCommand, SKEP, TestCluster, type TestNode } from "../lib/cluster.ts";
 import { LONG } from "../lib/later.ts";
 import { findCommand, unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
@@ -17,11 +17,11 @@ const PAGE_PORT = 8443;
 const STACK = "com.docker.stack.namespace";
 
 describe.skipIf(unavailable("docker"))("logins", LONG, () => {
-  let cluster;
-  let first;
-  let second;
-  let environment;
-  let fingerprint;
+  let cluster: TestCluster;
+  let first: TestNode;
+  let second: TestNode;
+  let environment: string[];
+  let fingerprint: string;
 
   const inFolder = (name) => join(cluster.folder, name);
   const skep = (args, more = []) =>

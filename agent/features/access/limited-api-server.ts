@@ -22,8 +22,8 @@ import { destinationOf, soughtOf } from "../../engine-proxy/destination.ts";
 import { hasBody, readDocument } from "../../http/messages-driver.ts";
 import { DAEMON_ANSWERS } from "./daemon-calls-server.ts";
 import { deny } from "./deny-driver.ts";
-import { answerTaskCall, upgradeTaskCall } from "./task-calls-server.ts";
 import { isPlainPath, taskCallOf } from "./task-calls.ts";
+import { answerTaskCall, upgradeTaskCall } from "./task-calls-server.ts";
 
 type Answer = (parts: ProxyParts, exchange: Exchange) => Promise<void>;
 

@@ -2,11 +2,12 @@
  * Stores the logins' CA with the first login or port. An action can't wait for a signature, so its
  * route makes the CA and sends it along with the client's document.
  */
+
+import { jsonBytes } from "../../../../shared/domain/json-bytes.ts";
 import type { Cluster } from "../../../../shared/domain/objects.ts";
 import { DEFAULT_AUDIT_KEEP_MS } from "../../../../shared/features/audit/api.ts";
 import { createAccessCa } from "../../../../shared/node/access-ca.ts";
 import type { KeyPair } from "../../../../shared/node/tls-keys.ts";
-import { jsonBytes } from "../../../../shared/domain/json-bytes.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import type { ApiRequest } from "../../../api/route.ts";
 import { checkManagersKnow } from "../../../store/managers-level.ts";

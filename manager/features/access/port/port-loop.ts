@@ -1,4 +1,6 @@
 /** On the leader: tells the managers when the port's settings change, and keeps their reports. */
+
+import { jsonBytes } from "../../../../shared/domain/json-bytes.ts";
 import type { Cluster } from "../../../../shared/domain/objects.ts";
 import {
   PORT_ROW,
@@ -6,7 +8,6 @@ import {
   type PortReport,
 } from "../../../../shared/features/access/port-topic.ts";
 import { digestOfDer } from "../../../../shared/node/access-ca.ts";
-import { jsonBytes } from "../../../../shared/domain/json-bytes.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
 import { ACCESS_PORTS } from "../../../api/access-ports.ts";
 import type { ActingPorts } from "../../../api/feature.ts";
