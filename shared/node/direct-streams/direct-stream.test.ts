@@ -5,7 +5,7 @@ import { type Duplex, duplexPair, Readable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { createServer as createTlsServer } from "node:tls";
 import fc from "fast-check";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { ClusterError } from "../../util/errors.ts";
 import { createRoot } from "../pki.ts";
 import { DirectStream } from "./direct-stream.ts";
@@ -80,6 +80,22 @@ describe("a direct stream", () => {
     await once(pair.b, "data");
     cut(pair);
     await expect(text(pair.b)).rejects.toThrow("the other end has closed");
+  });
+
+  test("keeps an idle connection busy for a proxy until its end, and no reader sees that", async () => {
+    vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const [near, far] = await socketPair();
+    const [a, b] = [new DirectStream(near), new DirectStream(far)];
+    vi.advanceTimersByTime(10_000);
+    expect([near.bytesWritten, far.bytesWritten]).toEqual([4, 4]);
+    await once(a.end("question"), "finish");
+    const sent = near.bytesWritten;
+    vi.advanceTimersByTime(10_000);
+    expect([near.bytesWritten, far.bytesWritten]).toEqual([sent, 8]);
+    b.end("answer");
+    expect(await Promise.all([text(a), text(b)])).toEqual(["answer", "question"]);
+    expect(vi.getTimerCount()).toBe(0);
   });
 
   test("fails with the signal's reason, and closes its connection", async () => {

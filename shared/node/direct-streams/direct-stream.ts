@@ -10,6 +10,9 @@ import { ReadBuffers, readInto } from "./read-buffers.ts";
 const HEAD_BYTES = 4;
 const WRITE_AHEAD_BYTES = 256 << 10;
 const READ_AHEAD_BYTES = 16 << 10;
+/** A head without data. A proxy closes a silent connection, and does not count TCP's keepalives. */
+const BEAT = 0xffff_ffff;
+const BEAT_EVERY_MS = 10_000;
 
 export function otherEndClosed(cause?: unknown): ClusterError {
   return new ClusterError("UNAVAILABLE", "the other end has closed", { cause });
@@ -18,6 +21,7 @@ export function otherEndClosed(cause?: unknown): ClusterError {
 export class DirectStream extends Duplex {
   readonly buffers: ReadBuffers = new ReadBuffers();
   readonly #socket: Duplex;
+  readonly #beats: NodeJS.Timeout;
   /** The next frame's head may come in pieces. */
   #head = { bytes: 0, value: 0 };
   /** What is missing of the present frame's data. */
@@ -29,6 +33,9 @@ export class DirectStream extends Duplex {
   constructor(socket: Duplex) {
     super({ readableHighWaterMark: READ_AHEAD_BYTES, writableHighWaterMark: WRITE_AHEAD_BYTES });
     this.#socket = socket;
+    this.#beats = setInterval(() => {
+      if (socket.writableLength === 0) socket.write(headOf(BEAT));
+    }, BEAT_EVERY_MS).unref();
     // The stream may break before its user listens. "close" follows.
     this.on("error", () => {});
     const onBreak = (cause?: unknown): void => this.cut(otherEndClosed(cause));
@@ -95,7 +102,7 @@ export class DirectStream extends Duplex {
     const head = this.#head;
     head.value = head.value * 256 + byte;
     if (++head.bytes < HEAD_BYTES) return;
-    this.#missingBytes = head.value;
+    this.#missingBytes = head.value === BEAT ? 0 : head.value;
     this.#hasAll = head.value === 0;
     this.#head = { bytes: 0, value: 0 };
   }
@@ -143,6 +150,7 @@ export class DirectStream extends Duplex {
   }
 
   override _final(done: () => void): void {
+    clearInterval(this.#beats);
     this.#socket.write(headOf(0));
     this.#sentAll = true;
     this.#maybeClose();
@@ -150,6 +158,7 @@ export class DirectStream extends Duplex {
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    clearInterval(this.#beats);
     if (!this.#isWhole) this.#socket.destroy();
     done(error);
   }
