@@ -13,14 +13,14 @@ import {
 import { escapedLine } from "../shared/util/plain-text.ts";
 import { connectionFailure } from "./errors/system-errors.ts";
 import { CliError, EXIT, type ExitCode, RefusalError } from "./exit.ts";
-import { connectThrough, tunnelOverSsh } from "./ssh-tunnel.ts";
+import { connectThrough, type Tunnel, tunnelOverSsh } from "./ssh-tunnel.ts";
 
 export interface ApiTarget {
   /** As the user wrote it. */
   readonly name: string;
   readonly address: ApiAddress;
   /** Over ssh: opens the tunnel, and returns the local socket that leads to skepd. */
-  readonly tunnel?: () => Promise<string>;
+  readonly tunnel?: Tunnel;
 }
 
 /** Parses unix:///PATH, tcp://HOST:PORT or ssh://HOST/PATH. */
@@ -80,7 +80,7 @@ export class ApiClient {
 
   /** Begins a login over ssh, to go on beside other work. The first request reports its failure. */
   logInEarly(): void {
-    this.target.tunnel?.().catch(() => {});
+    this.target.tunnel?.("early").catch(() => {});
   }
 
   async call<T>(path: string, options: CallOptions = {}): Promise<T> {

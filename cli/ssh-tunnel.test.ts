@@ -1,8 +1,10 @@
+import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 import { ApiClient, targetFrom } from "./api-client.ts";
 
@@ -44,6 +46,24 @@ test("calls go through one ssh, which names its errors", async () => {
   const listeners = process.listenerCount("exit");
   await expect(lost.call("/a")).rejects.toThrow("ssh: Could not resolve hostname nowhere");
   expect(process.listenerCount("exit"), "each lost tunnel leaves one").toBe(listeners);
+});
+
+test("an early login holds up no exit, and a request waits for it", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "skep-ssh-test-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const ssh = '#!/bin/sh\ncase "$*" in *silent*) exec cat;; esac\nsleep 0.2; echo open; exec cat\n';
+  writeFileSync(join(folder, "ssh"), ssh, { mode: 0o755 });
+  const script = `import { tunnelOverSsh } from "${new URL("ssh-tunnel.ts", import.meta.url)}";
+    const [silent, slow] = ["silent", "slow"].map((host) => tunnelOverSsh({ host, socketPath: "/s" }));
+    silent("early");
+    slow("early");
+    console.log(await slow());`;
+  const { stdout } = await promisify(execFile)(
+    process.execPath,
+    ["--import", "tsx", "--input-type=module", "-e", script],
+    { env: { ...process.env, PATH: `${folder}:${process.env["PATH"]}` }, timeout: 60_000 },
+  );
+  expect(stdout).toMatch(/api\.sock\n$/);
 });
 
 test.each(["ssh://-oProxyCommand=x/s", "ssh://box", "ssh://a b/s"])("refuses %s", (name) => {

@@ -25,20 +25,27 @@ const OPTIONS = [
   "ServerAliveInterval=15",
   "RemoteCommand=none",
 ];
+const HOUR_MS = 3_600_000;
+
+/** Returns the local socket that leads to skepd. After an `early` call, the process may still end. */
+export type Tunnel = (when?: "early") => Promise<string>;
 
 /** Starts ssh at the first call. It ends with this process, however that ends. */
-export function tunnelOverSsh(address: SshAddress): () => Promise<string> {
+export function tunnelOverSsh(address: SshAddress): Tunnel {
   let tunnel: Promise<string> | undefined;
   const forget = (): void => {
     tunnel = undefined;
   };
-  return () => {
+  return (when) => {
     tunnel ??= openTunnel(address, forget);
-    return tunnel;
+    if (when === "early") return tunnel;
+    // Keeps the process alive, which ssh does not.
+    const waiting = setTimeout(() => {}, HOUR_MS);
+    return tunnel.finally(() => clearTimeout(waiting));
   };
 }
 
-export async function connectThrough(tunnel: () => Promise<string>): Promise<Socket> {
+export async function connectThrough(tunnel: Tunnel): Promise<Socket> {
   const socket = connect(await tunnel());
   await once(socket, "connect");
   return socket;
@@ -83,8 +90,8 @@ async function openTunnel(
   const failed = once(child, "close").then(async () => {
     throw new Error((await errors).trim() || `ssh: exit ${child.exitCode}`);
   });
-  await Promise.race([opened, failed]);
   child.unref();
   for (const stream of child.stdio) (stream as Socket).unref();
+  await Promise.race([opened, failed]);
   return path;
 }
