@@ -67,6 +67,11 @@ test.each([
     container({ Env: ["A=2", "A=1"] }),
   ],
   ["a field that the schema lacks", { constructor: 0 }, {}],
+  [
+    "an unknown field whose name spells known ones",
+    container({ Mounts: [{ Consistency: "cached", ReadOnly: true, Source: "/" }] }),
+    container({ Mounts: [{ 'Consistency:"cached",ReadOnly': true, Source: "/" }] }),
+  ],
 ])("specs differ by %s", (_name, a, b) => {
   expect(isSameSpec(a, b)).toBe(false);
   expect([keepUnchanged(a, b), keepUnchanged(b, a)]).toStrictEqual([b, a]);

@@ -115,8 +115,10 @@ function textOf(value: unknown, shape: Shape, name: string): string {
     case "object": {
       const fields = value ?? {};
       const texts = namesOf(shape.fields, fields).flatMap((field) => {
-        const text = meaningOf(fieldOf(fields, field), shapeOf(shape, field), field);
-        return text === "" ? [] : [`${field}:${text}`];
+        const inner = shapeOf(shape, field);
+        const text = meaningOf(fieldOf(fields, field), inner, field);
+        // The name of an unknown field could spell the text of known ones.
+        return text === "" ? [] : [`${inner ? field : JSON.stringify(field)}:${text}`];
       });
       return texts.length === 0 ? "" : `{${texts.sort().join()}}`;
     }
