@@ -4,6 +4,7 @@ import { networksOf } from "../../../../shared/domain/spec-parts.ts";
 import { stackOrRunsStack } from "../../../../shared/features/run/label.ts";
 import { show } from "../../../../shared/util/document.ts";
 import type { NetworkId } from "../../../../shared/util/ids.ts";
+import { nameKey } from "../../../store/schema.ts";
 import type { ReadTx, Tables } from "../../../store/types.ts";
 import { MEMBER_KINDS } from "../../stacks/members.ts";
 import { allow, type Finding, type Scene } from "./rules.ts";
@@ -15,13 +16,21 @@ export function isStackInUse(tx: ReadTx, stack: string): boolean {
   );
 }
 
-/** `shop_x_db` is a name of the stack `shop` only while there is no stack `shop_x`. */
+/**
+ * `shop_x_db` is a name of the stack `shop` only while there is no stack `shop_x`. The store and
+ * DNS ignore case, so the same holds for `shop_X_db`.
+ */
 export function isNameOfStack(tx: ReadTx, stack: string, name: string): boolean {
   if (stack === "" || !name.startsWith(`${stack}_`)) return false;
-  return [...name.matchAll(/_/g)]
-    .filter(({ index }) => index > stack.length)
-    .map(({ index }) => name.slice(0, index))
-    .every((longer) => tx.get("ownedStack", longer) === undefined && !isStackInUse(tx, longer));
+  if (!name.includes("_", stack.length + 1)) return true;
+  const hasName = (other = ""): boolean =>
+    other.length > stack.length && nameKey(name).startsWith(`${nameKey(other)}_`);
+  return (
+    ![...tx.all("ownedStack")].some(({ id }) => hasName(id)) &&
+    !MEMBER_KINDS.some((kind) =>
+      [...tx.all(kind)].some(({ spec }) => hasName(stackOrRunsStack(spec))),
+    )
+  );
 }
 
 /** True for a service of the stack, also for one that a deploy has yet to create. */

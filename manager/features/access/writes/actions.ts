@@ -51,6 +51,19 @@ const ofStack: Check = ({ rights }, { subject }) => requireStack(rights, subject
 const ofService: Check = (guard, { subject }) => ownService(guard, subject);
 const ofVolume: Check = (guard, { subject }) => ownVolume(guard, subject);
 
+/** The answer would say whether another stack's secret or config has the request's data. */
+const ofStackFile: Check = (guard, asked) => {
+  const { tx, rights } = guard;
+  ofStack(guard, asked);
+  const { documents } = parseDeploy(argumentsOf(asked, object({})));
+  for (const kind of FILE_KINDS) {
+    for (const { Name = "" } of documents[kind]) {
+      const isOwn = tx.by(kind, "name", Name).every(({ owner }) => owns(rights, owner));
+      if (!isOwn) deny(`the ${kind} ${show(Name)} is in no stack of ${rights.name}`);
+    }
+  }
+};
+
 const NAMED = object({ Name: string });
 const ofNamedVolume: Check = (guard, asked) => ownVolume(guard, argumentsOf(asked, NAMED).Name);
 
@@ -80,7 +93,7 @@ function checkBackupSecrets(guard: Guard, asked: ClientWrite, volume: string): v
 }
 
 const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
-  "deploy-stack": ofStack,
+  "deploy-stack": ofStackFile,
   "roll-back-stack": ofStack,
   "check-stack-rollback": ofStack,
   "record-upload": ofStack,
@@ -93,17 +106,7 @@ const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
     const lacking = lackedFor(guard.tx, guard.rights, spec, owner);
     refuseLacking(guard.rights, lacking, `a run of ${spec.Name} is refused, because it has `);
   },
-  "run-from-file": (guard, asked) => {
-    ofStack(guard, asked);
-    // The answer says whether a stored file has the request's data.
-    const { documents } = parseDeploy(argumentsOf(asked, object({})));
-    for (const kind of FILE_KINDS) {
-      for (const { Name = "" } of documents[kind]) {
-        const isOwn = guard.tx.by(kind, "name", Name).every((one) => owns(guard.rights, one.owner));
-        if (!isOwn) deny(`the ${kind} ${show(Name)} is in no stack of ${guard.rights.name}`);
-      }
-    }
-  },
+  "run-from-file": ofStackFile,
   "start-run": ofService,
   "hold-run": ofService,
   "back-up-volume": ofNamedVolume,
