@@ -58,7 +58,7 @@ export interface SettledWrite {
   /** Replaces the client's. */
   readonly document?: object;
   readonly warnings: readonly string[];
-  /** For a limited caller: the service's image, if the caller may run it. */
+  /** The service's image, if a limited caller may run it, or an admin's name has led to an upload. */
   readonly allowed?: string;
 }
 

@@ -12,7 +12,10 @@ export interface ApiCaller {
   readonly from: string;
   /** The `Access` that has the caller's rights. A caller without one is an admin. */
   readonly accessId?: string;
-  /** The images of this request that skepd has found the caller may run. */
+  /**
+   * The images of this request that skepd has found the caller may run. For an admin, they are the
+   * uploads of teams that skepd has put in place of the request's names.
+   */
   readonly images?: readonly string[];
 }
 

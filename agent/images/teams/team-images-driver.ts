@@ -143,7 +143,9 @@ export class TeamImages {
     const warning =
       `${upload.Name}: using the image that was uploaded to the stack ${stack.Stack} at ` +
       `${upload.CreatedAt.replace(/\.\d+/, "")}. For another, run skep image push or skep image rm.`;
-    return settledTo(write, { ...(await this.#uploaded(subject, upload)), warning });
+    const found = await this.#uploaded(subject, upload);
+    // The leader refuses a listed upload in a service that has more than the team's grants.
+    return { ...settledTo(write, { ...found, warning }), allowed: found.image };
   }
 
   async #settleLimited(

@@ -66,7 +66,7 @@ export function refuseFeeding(
   }
 }
 
-export function writtenVolumes(spec: ServiceSpec): readonly string[] {
+function writtenVolumes(spec: ServiceSpec): readonly string[] {
   return volumesOf(spec).flatMap(({ name, mount }) => (mount.ReadOnly ? [] : name));
 }
 
@@ -75,21 +75,38 @@ export function sharedVolume(spec: ServiceSpec, names: readonly string[]): strin
   return names.find((name) => mounted.some((volume) => mayBeSame(volume.name, name)));
 }
 
-/** @param except the id of a service that the caller of this function judges itself */
 export function requireWritable(
   tx: ReadTx,
   rights: Rights,
   volumes: readonly string[],
   except?: string,
+  what = "a write to",
 ): void {
   if (volumes.length === 0) return;
   for (const service of tx.all("service")) {
     for (const spec of service.id === except ? [] : specsInEffect(tx, service)) {
       const name = sharedVolume(spec, volumes);
       if (name === undefined) continue;
-      refuseFeeding(tx, rights, { ...service, spec }, `a write to the volume ${name}`, isPower);
+      refuseFeeding(tx, rights, { ...service, spec }, `${what} the volume ${name}`, isPower);
     }
   }
+}
+
+/**
+ * For a new spec. An engine copies the image's files into an empty volume, also a read-only one.
+ * @param except the id of a service that the caller of this function judges itself
+ */
+export function requireFillable(
+  tx: ReadTx,
+  rights: Rights,
+  spec: ServiceSpec,
+  except: string | undefined,
+): void {
+  requireWritable(tx, rights, writtenVolumes(spec), except);
+  const filled = volumesOf(spec).flatMap(({ name, mount }) =>
+    mount.ReadOnly && !mount.VolumeOptions?.NoCopy ? name : [],
+  );
+  requireWritable(tx, rights, filled, except, "without the option nocopy, the image's files in");
 }
 
 /**

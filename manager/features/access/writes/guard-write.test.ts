@@ -222,6 +222,7 @@ describe("names", () => {
     const { admin, jane, named } = await teamsForTest();
     await ok(admin.deploy({ Secrets: [file("key", "k", "shop_x")] }, {}, "shop_x"));
     await denied(jane.create(app("x_db")));
+    await denied(jane.create(app("X_db")));
     await denied(jane.create({ ...app("web"), Name: "web" }));
     await denied(jane.create(app("web", {}, {}, "billing")));
     await denied(jane.create(mounting(volume("shop_x_data"))));
@@ -230,6 +231,15 @@ describe("names", () => {
     await ok(jane.create({ ...app("web"), Labels: {} }));
     expect(named("service", "shop_web").owner).toBe("owner1");
     await denied(jane.update(labelled({ [STACK_LABEL]: "billing" })));
+  });
+
+  test("of other stacks' secrets get the same answer for right and wrong data", async () => {
+    const { admin, jane } = await teamsForTest();
+    const guess = (text) => ({ ...file("", text), Name: "common" });
+    await ok(admin.post("/secrets/create", { ...guess("right"), Labels: {} }));
+    await ok(admin.change("secret", guess("right")));
+    const refusalOf = (text) => denied(jane.deploy({ Secrets: [guess(text)] }));
+    expect(await refusalOf("right")).toBe(await refusalOf("wrong"));
   });
 
   test("of other stacks lead to no action", async () => {
@@ -361,7 +371,10 @@ describe("a service that has more than the caller's grants", () => {
     await denied(jane.create(mounting(volume("shop_data"))));
     await denied(jane.post("/skep/v1/volumes/restore", { Volumes: [{ Name: "shop_data" }] }));
     expect(enter(teams, "shop_agent")).toThrow("--socket full");
-    await ok(jane.create(mounting(volume("shop_data", { ReadOnly: true }))));
+    const reading = (NoCopy) =>
+      mounting(volume("shop_data", { ReadOnly: true, VolumeOptions: { NoCopy } }));
+    expect(await denied(jane.create(reading(false)))).toContain("nocopy");
+    await ok(jane.create(reading(true)));
     expect(enter(teams, "shop_web")).not.toThrow();
     await ok(teams.admin.update(mounting(volume("shop_data"))));
     expect(enter(teams, "shop_web")).toThrow("the volume shop_data");

@@ -10,10 +10,11 @@ import type {
   Secret,
   Service,
 } from "../../../../shared/domain/objects.ts";
-import { boolean, object } from "../../../../shared/util/document.ts";
+import { object } from "../../../../shared/util/document.ts";
 import type { ClientWrite, ServiceCheck } from "../../../api/feature.ts";
 import type { IdOf, ReadTx, TableName, Tables, WriteTx } from "../../../store/types.ts";
 import { stackOf } from "../../stacks/members.ts";
+import { parseDeploy } from "../../stacks/parse-deploy.ts";
 import { deny, refuseLacking, sceneOf, ungranted } from "../needs/lacking.ts";
 import { needsOfFile, needsOfNetwork } from "../needs/needs.ts";
 import { rightsOf } from "../rights.ts";
@@ -30,6 +31,7 @@ import {
   withOwner,
 } from "./stamps.ts";
 import { requireWritableObject } from "./tables.ts";
+import { checkUpload } from "./uploads.ts";
 
 type Member = Network | Secret | Config;
 
@@ -37,12 +39,15 @@ const guards: WeakMap<ReadTx, Guard> = new WeakMap();
 
 export function guardWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: WriteTx) => R): R {
   const rights = rightsOf(tx, asked.caller, asked.now);
-  if (rights === undefined) return write(tx.count("ownedStack") === 0 ? tx : guarded(tx));
+  const { images = [] } = asked.caller ?? {};
+  if (rights === undefined) {
+    return write(tx.count("ownedStack") === 0 ? tx : guarded(tx, undefined, images));
+  }
+  const { isCheck = false, seen = new Map() } =
+    asked.name === "deploy-stack" ? parseDeploy(argumentsOf(asked, object({}))) : {};
   // `skep up` asks for a check before it builds its images.
-  const isCheck =
-    asked.name === "deploy-stack" && argumentsOf(asked, object({ Check: boolean })).Check === true;
-  const mayRun = (image: string): boolean => isCheck || !!asked.caller?.images?.includes(image);
-  const guard: Guard = { tx, rights, mayRun, originals: new Map(), claimed: new Set() };
+  const mayRun = (image: string): boolean => isCheck || images.includes(image);
+  const guard: Guard = { tx, rights, mayRun, seen, originals: new Map(), claimed: new Set() };
   checkRequest(guard, asked);
   const limited = guarded(tx, guard);
   guards.set(limited, guard);
@@ -113,8 +118,11 @@ function isNewest(object: object | undefined): object is Secret | Config {
   return object !== undefined && (object as Secret).replacedBy === undefined;
 }
 
-/** @param guard undefined for an admin */
-function guarded(tx: WriteTx, guard?: Guard): WriteTx {
+/**
+ * @param guard undefined for an admin
+ * @param uploads the images of teams that skepd has put in place of an admin's names
+ */
+function guarded(tx: WriteTx, guard: Guard | undefined, uploads: readonly string[] = []): WriteTx {
   const store = <T extends TableName>(
     call: "create" | "update",
     table: T,
@@ -127,6 +135,7 @@ function guarded(tx: WriteTx, guard?: Guard): WriteTx {
     else if (table === "network" || isFile(table)) {
       admitted = admitMember(tx, guard, table, given as Member);
     }
+    if (table === "service" && uploads.length > 0) checkUpload(tx, admitted as Service, uploads);
     if (guard) requireWritableObject(guard, table, admitted as Tables[T], before === undefined);
     tx[call](table, admitted as Tables[T]);
     if (guard && isFile(table) && isNewest(admitted) && !isNewest(before)) {

@@ -2,6 +2,7 @@
 import type { Service } from "../../../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import type { SeenVolumes } from "../../../../shared/domain/stack.ts";
 import { grantOption } from "../../../../shared/features/access/grants.ts";
 import { show } from "../../../../shared/util/document.ts";
 import type { WriteTx } from "../../../store/types.ts";
@@ -16,6 +17,8 @@ export interface Guard {
   readonly rights: Rights;
   /** True for an image that skepd has found the caller may run. */
   readonly mayRun: (image: string) => boolean;
+  /** What skepd has found in the containers of a deploy's services, by the service's name. */
+  readonly seen: ReadonlyMap<string, SeenVolumes>;
   /** The services as they were before this write, which may store one several times. */
   readonly originals: Map<string, Service | undefined>;
   /** The volumes that had no record before this write. */

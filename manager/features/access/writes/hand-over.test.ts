@@ -113,21 +113,6 @@ describe("a volume", () => {
     await ok(jane.deploy({ Services }, found));
   });
 
-  test("that was anonymous stays with a service that the caller may not change", async () => {
-    const { admin, jane, named, store } = await teamsForTest();
-    await ok(admin.create(mounting("web", bind("/srv"))));
-    const { id: serviceId } = named("service", "shop_web");
-    const status = { state: "running", timestampMs: 0, message: "" };
-    const lists = { networks: [], endpointPorts: [], assignedGeneric: [] };
-    const place = { serviceId, serviceName: "shop_web", slot: 1, nodeId: NODE_ID, specVersion: 1 };
-    const task = { id: "t", meta: {}, ...place, desiredState: "running", status, ...lists };
-    await store.update((tx) => tx.create("task", task));
-    const name = "a".repeat(64);
-    const Volumes = { "/var/lib/db": name };
-    await ok(jane.post("/skep/v1/services/shop_web/keep-volumes", { TaskID: "t", Volumes }));
-    expect(store.view((tx) => ownerOfVolume(tx, name))).toBe("owner1");
-  });
-
   test("of a team gets a warning in another stack's service", async () => {
     const { admin, jane } = await teamsForTest();
     await ok(jane.create(mounting("web", volume("shop_x_data"))));

@@ -1,6 +1,7 @@
 /** Judges the service that a limited caller's write is about to store. */
 import { isAtOrIn } from "../../../../shared/domain/folders.ts";
 import { isHostImage } from "../../../../shared/domain/host-image.ts";
+import { isEngineName } from "../../../../shared/domain/image-volumes.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
 import { isSameSpec } from "../../../../shared/domain/same-spec.ts";
 import { HOOK_LABEL_NAMES } from "../../../../shared/domain/service-labels.ts";
@@ -12,13 +13,7 @@ import { show } from "../../../../shared/util/document.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { recordOfVolume } from "../../../store/volume-patterns.ts";
 import { asLasting, withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
-import {
-  isPower,
-  requireWritable,
-  sharedVolume,
-  specsInEffect,
-  writtenVolumes,
-} from "../needs/entry.ts";
+import { isPower, requireFillable, sharedVolume, specsInEffect } from "../needs/entry.ts";
 import { deny, lackedFor, owns, refuseLacking, sceneOf } from "../needs/lacking.ts";
 import { isClaimable, type NamedVolume, volumesOf } from "../needs/volumes.ts";
 import { checkRelabelling, type Guard, ownerOfNew } from "./guard.ts";
@@ -48,8 +43,8 @@ export function judgeService(
   if (original && isOnlyScaled(original.spec, asked)) return owner;
   if (original) checkRelabelling(guard, original, spec);
   refuseLacking(rights, lackedFor(tx, rights, spec, owner));
-  requireWritable(tx, rights, writtenVolumes(spec), original?.id);
-  if (original) checkDrop(guard, original, asked);
+  requireFillable(tx, rights, spec, original?.id);
+  if (original) checkDrop(guard, original, spec, asked);
   checkImage(guard, imageOf(spec), owner);
   return owner;
 }
@@ -61,11 +56,16 @@ function isOnlyScaled(before: ServiceSpec, after: ServiceSpec): boolean {
 
 /**
  * Leaves out the mounts that keep an image's `VOLUME` in a volume which nobody has had. Such a
- * volume holds only what the image has put there, unless it hides a part of another mount.
+ * volume holds only what the image has put there, unless it hides a part of another mount. An
+ * anonymous one may come from any container of the caller's, so its word for that is not enough.
  */
 function withoutKeptVolumes(guard: Guard, original: Service, spec: ServiceSpec): ServiceSpec {
   const { tx, rights, claimed } = guard;
   const scene = sceneOf(tx, rights, spec, original.owner);
+  const hasPower = (one: ServiceSpec): boolean =>
+    lackedFor(tx, rights, one, original.owner).some(isPower);
+  const mayBeBrought = (name: string, path: string): boolean =>
+    isEngineName(name) && guard.seen.get(spec.Name ?? "")?.Container?.Volumes[path] !== name;
   const isKept = (volume: NamedVolume): boolean => {
     const { name, mount } = volume;
     const { Source = "", Target = "" } = mount;
@@ -74,7 +74,8 @@ function withoutKeptVolumes(guard: Guard, original: Service, spec: ServiceSpec):
       isSameSpec(withMounts({}, [plain]), withMounts({}, [mount])) &&
       !/[^\w/.-]/.test(name + Target) &&
       !mountsOf(original.spec).some((other) => isAtOrIn(Target, other.Target ?? "")) &&
-      (claimed.has(name) || (!recordOfVolume(tx, name) && isClaimable(scene, volume)))
+      (claimed.has(name) || (!recordOfVolume(tx, name) && isClaimable(scene, volume))) &&
+      !(mayBeBrought(name, Target) && specsInEffect(tx, original).some(hasPower))
     );
   };
   const kept = volumesOf(spec).flatMap((volume) => (isKept(volume) ? volume.mount : []));
@@ -84,14 +85,21 @@ function withoutKeptVolumes(guard: Guard, original: Service, spec: ServiceSpec):
 
 /**
  * An update may drop what the caller has no grant for. The old tasks run on for a while, and a
- * failed update brings them back. So new code must not share a volume with them.
+ * failed update brings them back. So new code must not share a volume with them, also not a new
+ * one that the rollback would carry over.
+ * @param asked `spec` without its new lasting mounts
  */
-function checkDrop({ tx, rights }: Guard, original: Service, spec: ServiceSpec): void {
+function checkDrop(
+  { tx, rights }: Guard,
+  original: Service,
+  spec: ServiceSpec,
+  asked: ServiceSpec,
+): void {
   const volumes = volumesOf(spec).map(({ name }) => name);
   if (volumes.length === 0) return;
   for (const earlier of specsInEffect(tx, original)) {
     const name = sharedVolume(withPresentVolumes(earlier, spec), volumes);
-    if (name === undefined || runsSameCode(earlier, spec)) continue;
+    if (name === undefined || runsSameCode(earlier, asked)) continue;
     refuseLacking(
       rights,
       lackedFor(tx, rights, earlier, original.owner).filter(isPower),

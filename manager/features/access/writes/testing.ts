@@ -49,8 +49,8 @@ export async function teamsForTest(grants = []) {
   onTestFinished(close);
   const named = (kind, name) => store.view((tx) => tx.by(kind, "name", name)[0]);
 
-  function client(name, accessId) {
-    const caller = formatApiCaller({ name, from: "test", accessId, images: IMAGES });
+  function client(name, accessId, images = accessId && IMAGES) {
+    const caller = formatApiCaller({ name, from: "test", accessId, images });
     const send = async (method, path, body, headers = {}) => {
       const answer = await ask(method, path, body, { [CALLER_HEADER]: caller, ...headers });
       const json = answer.text === "" ? undefined : answer.json;
@@ -102,6 +102,7 @@ export async function teamsForTest(grants = []) {
     ...gateway,
     clock,
     admin,
+    client,
     jane: await login("jane", "deploy", ["shop"], grants),
     login,
     named,
