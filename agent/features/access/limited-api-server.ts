@@ -64,7 +64,7 @@ async function answer(parts: ProxyParts, exchange: Exchange, login: SelfReport):
   const { method = "" } = incoming;
   const { path } = target;
   if (!isPlainPath(path)) refuse("", "page not found", "NOT_FOUND");
-  // Node would pass such a body on without its framing, where it would be a request of its own.
+  // No such call takes a body, and a server that misreads its end finds a request in it.
   if (hasBody(incoming) && method !== "POST" && method !== "PUT") {
     refuse("body", `expected none for ${method}`);
   }
