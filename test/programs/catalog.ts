@@ -35,6 +35,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/daily/scenario.ts",
       "spends a day with Gitea from a laptop over ssh, and compares each verb with Compose's",
     ],
+    teams: [
+      "features/access/scenario.ts",
+      "lets two teams and a CI job deploy beside an admin, and tries their ways to the host and to each other",
+    ],
     autoscale: [
       "features/autoscale/scenario.ts",
       "lets each signal scale a service under real load, down to zero",

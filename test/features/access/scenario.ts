@@ -1,0 +1,5 @@
+import { longTests } from "../../programs/tests.ts";
+
+export const program = longTests({
+  files: ["test/e2e/teams.test.ts"],
+});
