@@ -229,7 +229,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("teams:", () => {
       ]) {
         await refuses(jane, script, "--path /etc");
       }
-      await jane.ok("docker service update -d --mount-rm /host shop_web");
+      await jane.ok("skep up --detach -p shop");
       await settles("shop_web");
       await refuses(jane, "docker service rollback -d shop_web", "--path /etc");
       await refuses(jane, "skep stack rollback shop", "--path /etc");
@@ -273,7 +273,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("teams:", () => {
           "top",
           "volume ls",
           "http ls",
-          "audit",
+          "audit --who 'the unix socket'",
           "logs shop --since 1h",
         ].map((one) => `skep ${one}`),
         get(`live/at?time=${Date.now()}`),

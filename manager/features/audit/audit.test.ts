@@ -6,8 +6,8 @@ import { silentLogger } from "../../../shared/util/logger.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
 import { HandClock } from "../../../test/lib/hand-clock.ts";
 import { createGateway } from "../../gateway/gateway-server.ts";
-import { listen } from "../../gateway/testing/http-client.ts";
-import { gatewayForTest } from "../../gateway/testing/gateway.ts";
+import { listen, type TestClient } from "../../gateway/testing/http-client.ts";
+import { type GatewayForTest, gatewayForTest } from "../../gateway/testing/gateway.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { DutyViews } from "../../topics/duty-views.ts";
 import { leavingRecords } from "./expiry.ts";
@@ -19,10 +19,10 @@ const ROOT = { name: "ops", from: "192.0.2.9" };
 const JANE = { name: "jane", from: "198.51.100.7", accessId: "jane-id" };
 const IN_SHOP = { "com.docker.stack.namespace": "shop" };
 
-let gateway;
-let client;
-let clock;
-let life;
+let gateway: GatewayForTest;
+let client: TestClient;
+let clock: HandClock;
+let life: AbortController;
 /** What happens to the notes on their way to the leader. */
 let link: "up" | "down" | "loses answers";
 
