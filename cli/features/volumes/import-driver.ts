@@ -21,8 +21,8 @@ import { getNode, selfId } from "../../commands/node-calls.ts";
 import { type CliContext, warn } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
 import { usageError } from "../../units.ts";
-import { managersHave } from "../stacks/compose/paths/cluster-facts.ts";
 import { isKnownLimited } from "../access/is-limited.ts";
+import { managersHave } from "../stacks/compose/paths/cluster-facts.ts";
 import { fullVolumeName } from "../stacks/names/volume-names.ts";
 import { followMove } from "../volume-moves/follow-move.ts";
 

@@ -2,12 +2,12 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { formSwarm, runCommand, SKEP } from "../../lib/cluster.ts";
-import { BUSYBOX_IMAGE } from "../../lib/engine.ts";
-import { HOSTS_NEED, startHosts } from "../../lib/hosts.ts";
-import { LONG } from "../../lib/later.ts";
-import { unavailable } from "../../lib/machine.ts";
-import { eventually } from "../../lib/wait.ts";
+import { formSwarm, runCommand, SKEP } from "../lib/cluster.ts";
+import { BUSYBOX_IMAGE } from "../lib/engine.ts";
+import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { LONG } from "../lib/later.ts";
+import { unavailable } from "../lib/machine.ts";
+import { eventually } from "../lib/wait.ts";
 
 const PROJECT = "/home/jane/shop";
 const FILES = {
@@ -25,12 +25,12 @@ volumes:
 };
 
 describe.skipIf(unavailable(...HOSTS_NEED))("a limited login's images", LONG, () => {
-  let hosts;
-  let manager;
+  let hosts: Hosts;
+  let manager: Host;
   /** The containerd store, Docker 20.10 and Podman. They are no nodes. */
-  let laptop;
-  let oldLaptop;
-  let podman;
+  let laptop: Host;
+  let oldLaptop: Host;
+  let podman: Host;
 
   const write = (host, path, text) => {
     const file = host.file(join(PROJECT, path));
