@@ -24,7 +24,7 @@ const DEPLOYS = {
 /** A service that prints its word, and which image it has. */
 const service = (word, more = {}) => ({
   image: IMAGE,
-  command: ["sh", "-c", `while echo ${word} $$BUILT_BY; do sleep 1; done`],
+  command: ["sh", "-c", `httpd -p 80 -h /www; while echo ${word} $$BUILT_BY; do sleep 1; done`],
   environment: { PASSWORD: `${word}-password` },
   stop_signal: "SIGKILL",
   ...more,
