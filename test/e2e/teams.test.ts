@@ -370,8 +370,9 @@ describe.skipIf(unavailable(...HOSTS_NEED))("teams:", () => {
     await job.use("skep").write("compose.yaml", project("quinces")).ok("skep up -p shop");
     await says(jane, "shop_web", "quinces jane");
     const records = await audit("stack=shop");
-    expect(records.findLast(({ Action }) => Action === "deploy-stack").Who).toContain(
-      GITHUB_CLAIMS.sub,
+    const { Who } = records.findLast(({ Action }) => Action === "deploy-stack");
+    expect(await audit(`who=${Who}`)).toContainEqual(
+      expect.objectContaining({ Action: "login", Subject: GITHUB_CLAIMS.sub }),
     );
   });
 
@@ -404,7 +405,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("teams:", () => {
 
   test("each change has one record across elections, without its data", LONG, async () => {
     const writer = jane.start(
-      "i=0; until [ -e enough ]; do echo hidden | docker secret create shop_n$((++i)) - || sleep 0.2; done",
+      "i=0; until [ -e enough ]; do i=$((i + 1)); echo hidden | docker secret create shop_n$i - || sleep 0.2; done",
     );
     const names = async () =>
       (await hosts.first.api("/secrets"))
@@ -434,13 +435,15 @@ describe.skipIf(unavailable(...HOSTS_NEED))("teams:", () => {
       await root.ok(`docker service create -d --name rescue ${here} ${BUSYBOX_IMAGE} sleep 9999`);
       await settles("rescue");
       const ops = await new Person(hosts, "ops").logIn(first, ["--role", "admin"]);
+      // Only the leader can have a node open a stream, so the admin names a container of this engine.
+      const container = await ops.ok("docker ps -q -f name=rescue");
       first.cut();
       await eventually(
         "the quorum is lost",
         WAIT_MS,
         async () => (await root.sh("docker node ls")).code !== 0,
       );
-      expect(await ops.ok("docker exec rescue.1 echo in")).toBe("in");
+      expect(await ops.ok(`docker exec ${container} echo in`)).toBe("in");
       first.heal();
       await eventually("the record", WAIT_MS, async () => (await audit("who=ops")).length > 0);
       expect(await audit("who=ops")).toMatchObject([
