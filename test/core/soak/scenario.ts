@@ -12,8 +12,9 @@ import { keepsGrowing, LEAST_SAMPLES } from "./growth.ts";
 const BOUND_MS = 60_000;
 const REPLICAS = 3;
 const PROGRAMS = ["skepd", "skep-manager", "name server", "dockerd", "containerd", "nft", "ip"];
-/** A manager's folders that fill for longer than a run lasts, and what ends that. */
+/** The folders that fill for longer than a run lasts, and what ends that. */
 const FILLING = [
+  { figure: "kept logs", folder: "logs", until: "a week", isOnWorkers: true },
   { figure: "log and history", folder: "swarm/raft", until: "a week" },
   { figure: "kept images", folder: "swarm/images", until: "a week" },
 ];
@@ -85,7 +86,8 @@ async function figuresOf(host: Host): Promise<readonly (readonly [string, number
   const diskOf = async (...words: readonly string[]): Promise<number> =>
     Number.parseInt((await host.run("du", "-skx", ...words)).stdout, 10) / 1024;
   const { dataRoot, execRoot } = host.plan;
-  const filling = [JOURNALS, ...(host.plan.role === "manager" ? FILLING : [])];
+  const own = FILLING.filter(({ isOnWorkers }) => isOnWorkers || host.plan.role === "manager");
+  const filling = [JOURNALS, ...own];
   const others = filling.map(({ folder }) => `--exclude=${dataRoot}/${folder}`);
   const ofFolders = filling.map(
     async ({ figure, folder }) =>
