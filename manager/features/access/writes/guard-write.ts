@@ -47,7 +47,15 @@ export function guardWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: Write
     asked.name === "deploy-stack" ? parseDeploy(argumentsOf(asked, object({}))) : {};
   // `skep up` asks for a check before it builds its images.
   const mayRun = (image: string): boolean => isCheck || images.includes(image);
-  const guard: Guard = { tx, rights, mayRun, seen, originals: new Map(), claimed: new Set() };
+  const guard: Guard = {
+    tx,
+    rights,
+    mayRun,
+    isCheck,
+    seen,
+    originals: new Map(),
+    claimed: new Set(),
+  };
   checkRequest(guard, asked);
   const limited = guarded(tx, guard);
   guards.set(limited, guard);

@@ -17,6 +17,8 @@ export interface Guard {
   readonly rights: Rights;
   /** True for an image that skepd has found the caller may run. */
   readonly mayRun: (image: string) => boolean;
+  /** A deploy's check stores nothing, and its images have no digests yet. */
+  readonly isCheck: boolean;
   /** What skepd has found in the containers of a deploy's services, by the service's name. */
   readonly seen: ReadonlyMap<string, SeenVolumes>;
   /** The services as they were before this write, which may store one several times. */

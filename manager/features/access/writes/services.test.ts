@@ -81,3 +81,15 @@ test("an admin's name leads to a team's upload only within the team's grants", a
   await login("jane", "deploy", ["shop"], ["socket=full"]);
   await ok(byName.create({ ...proxy(), Name: "shop_second" }));
 });
+
+test("a check passes an admin's unchanged service without its digest, and a deploy does not", async () => {
+  const { admin, jane } = await teamsForTest();
+  const web = (Image, Mounts) => ({ Services: [app("web", { Image, Mounts })] });
+  const mounts = [SOCKET, volume("shop_data")];
+  await ok(admin.deploy(web(`app:1@sha256:${ANONYMOUS}`, mounts)));
+  const refusals = async (spec) => (await ok(jane.deploy(spec, { Check: true }))).Refusals;
+  expect(await refusals(web("app:1", mounts))).toEqual([]);
+  expect(await refusals(web("app:1", mounts.slice(1)))).toEqual([]);
+  expect(await refusals(web("app:2", mounts))).toHaveLength(1);
+  expect(await denied(jane.deploy(web("app:1", mounts)))).toContain("--socket full");
+});

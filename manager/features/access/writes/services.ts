@@ -1,6 +1,7 @@
 /** Judges the service that a limited caller's write is about to store. */
 import { isAtOrIn } from "../../../../shared/domain/folders.ts";
 import { isHostImage } from "../../../../shared/domain/host-image.ts";
+import { taggedImage } from "../../../../shared/domain/image-name.ts";
 import { isEngineName } from "../../../../shared/domain/image-volumes.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
 import { isSameSpec } from "../../../../shared/domain/same-spec.ts";
@@ -39,7 +40,9 @@ export function judgeService(
   if (known && !owns(rights, known.owner)) deny(`${show(name)} is in no stack of ${rights.name}`);
   const owner = known?.owner ?? ownerOfNew(guard, name, stackOrRunsStack(spec));
   if (original?.spec === spec) return owner;
-  const asked = original ? withoutKeptVolumes(guard, original, spec) : spec;
+  const asked = original
+    ? withStoredDigest(guard, original, withoutKeptVolumes(guard, original, spec))
+    : spec;
   if (original && isOnlyScaled(original.spec, asked)) return owner;
   if (original) checkRelabelling(guard, original, spec);
   refuseLacking(rights, lackedFor(tx, rights, spec, owner));
@@ -47,6 +50,15 @@ export function judgeService(
   if (original) checkDrop(guard, original, spec, asked);
   checkImage(guard, imageOf(spec), owner);
   return owner;
+}
+
+/** A check assumes that a name still means the same image. The deploy is judged with the real one. */
+function withStoredDigest({ isCheck }: Guard, original: Service, spec: ServiceSpec): ServiceSpec {
+  const Image = imageOf(original.spec);
+  const [name = ""] = Image.split("@");
+  if (!isCheck || taggedImage(name) !== taggedImage(imageOf(spec))) return spec;
+  const ContainerSpec = { ...spec.TaskTemplate?.ContainerSpec, Image };
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } };
 }
 
 /** A restart counts too, and so does a deploy of the same file. */
