@@ -72,6 +72,8 @@ test("skepd keeps only the known routes of the gateway from its clients", () => 
     "GET /metrics",
     "GET /readyz",
     "GET /version",
+    "POST /agent/audit",
+    "POST /agent/uploads/:id",
     "POST /swarm/init",
     "POST /swarm/join",
   ]);

@@ -1,4 +1,4 @@
-/** One seed of each play of the verdict. `npm run scenario -- sim-verdict` plays others. */
+/** A few seeds of each play of the verdict. `npm run scenario -- sim-verdict` plays others. */
 import { expect, test } from "vitest";
 import { LONG } from "../lib/later.ts";
 import { playFaults } from "./verdict-faults.ts";
@@ -10,10 +10,15 @@ function expectSafe({ violation, trace }: Played): void {
 }
 
 test("lasting faults become problems, and nothing short is well", async () => {
-  const played = await playFaults({ seed: 5 });
-  expectSafe(played);
-  expect(played.seen.overdue).toBeGreaterThan(0);
-  expect(played.seen.allWell).toBeGreaterThan(0);
+  // Any change of timing changes what a seed draws, so the test plays until it has seen both.
+  const seen = { overdue: false, allWell: false };
+  for (let seed = 5; seed < 11 && !(seen.overdue && seen.allWell); seed++) {
+    const played = await playFaults({ seed });
+    expectSafe(played);
+    seen.overdue ||= played.seen.overdue > 0;
+    seen.allWell ||= played.seen.allWell > 0;
+  }
+  expect(seen).toEqual({ overdue: true, allWell: true });
 });
 
 test("a skepd that restarts beside a silent engine does not end its problem", LONG, async () => {

@@ -11,7 +11,8 @@ function read(answers) {
     "/skep/v1/raft/status": () => ({ Members: [] }),
     ...answers,
   };
-  return readStatus({ api: () => ({ call: async (path) => all[path]() }) });
+  const target = { address: { kind: "unix", path: "/run/skep/skep.sock" } };
+  return readStatus({ api: () => ({ target, call: async (path) => all[path]() }) });
 }
 
 test("has the verdicts from after a follower has caught up", async () => {

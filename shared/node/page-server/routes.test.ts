@@ -33,6 +33,7 @@ const ROWS: readonly (readonly [method: string, target: string, least: UiRole])[
   ["GET", "/skep/v1/services/web/history", READ],
   ["GET", "/skep/v1/scale", READ],
   ["GET", "/skep/v1/scale/web", READ],
+  ["GET", "/skep/v1/access/self", READ],
   ["GET", "/skep/v1/audit", READ],
   ["GET", "/skep/v1/schedules", READ],
   ["GET", "/skep/v1/http", READ],
