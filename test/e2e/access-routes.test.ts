@@ -26,8 +26,8 @@ const OF_ENGINE = [
   ["DELETE", "/containers/x"],
   ["DELETE", "/volumes/x"],
 ].map(([method, path]) => ({ method, path, access: "admin" }));
-/** An admin's call of this route ends the cluster. */
-const LEAVE = "/skep/v1/backup/local/leave";
+/** An admin's call of these routes would end the walk. */
+const ENDING = ["POST /skep/v1/backup/local/leave", "DELETE /skep/v1/access/port"];
 
 const CALLS = [...ROUTE_TABLE, ...OF_ENGINE].map(({ method, path, access }) => ({
   method: method === "*" ? "PATCH" : method,
@@ -61,7 +61,7 @@ describe.skipIf(unavailable("docker"))("the routes on the port for logins", () =
 
   /** Returns the calls that get the status of a missing login, and those that lack a role. */
   async function walk(keys, calls) {
-    const agent = new Agent({ ...keys, rejectUnauthorized: false });
+    const agent = new Agent({ ...keys, keepAlive: true, rejectUnauthorized: false });
     const found = { unknown: [], denied: [] };
     for (const { method, path } of calls) {
       const { status, text } = await call(agent, method, path);
@@ -74,7 +74,7 @@ describe.skipIf(unavailable("docker"))("the routes on the port for logins", () =
 
   function call(agent, method, path) {
     // No route takes this body, so that a call that gets through changes nothing.
-    const body = method === "GET" || method === "HEAD" ? "" : "0";
+    const body = method === "POST" || method === "PUT" ? "0" : "";
     const headers = { "content-type": "application/json", "content-length": body.length };
     const to = { host: cluster.first.plan.address, port: PORT, path: `/v1.47${path}` };
     return new Promise((resolve, reject) => {
@@ -96,7 +96,9 @@ describe.skipIf(unavailable("docker"))("the routes on the port for logins", () =
   });
 
   test.for(ACCESS_ROLES)("%s gets those of its role, and no others", async (role) => {
-    const calls = CALLS.filter(({ path }) => role !== "admin" || path !== LEAVE);
+    const calls = CALLS.filter(
+      ({ method, path }) => role !== "admin" || !ENDING.includes(`${method} ${path}`),
+    );
     const above = calls.filter(
       ({ access }) => ACCESS_ROLES.indexOf(access) > ACCESS_ROLES.indexOf(role),
     );
