@@ -95,7 +95,7 @@ export class LiveStream {
     response.uncork();
   }
 
-  /** Ends the streams of logins that are gone, and starts anew for those that have other stacks. */
+  /** Ends the streams of logins that are gone, and restarts those of logins with other stacks. */
   checkReaders(): void {
     for (const [response, reader] of this.#readers) {
       let rights: Rights | undefined;

@@ -4,7 +4,7 @@ import type { Leadership, RaftStatus } from "../consensus.ts";
 
 type Listener<T> = (value: T) => void;
 
-/** Most listeners plan anew after each call, which is work for a manager at rest. */
+/** Most listeners plan again after each call, which is work for a manager at rest. */
 const REPORTS_A_REPEAT = 10;
 
 export abstract class WatchedConsensus {
