@@ -1,9 +1,12 @@
 /** Finds a team's volume. A name with a template stands for many volumes, and has one record. */
 import type { OwnedVolume } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ReadTx } from "./types.ts";
 
 const FIRST_SLOT = /^\{\{if eq \.Task\.Slot "1"\}\}([^{}]*)\{\{end\}\}$/;
 const ACTION = /\{\{\s*(?:"([\w.-]*)"|\.(\w+\.\w+))\s*\}\}/g;
+const LABEL = /\{\{\s*(?:index\s+\.Service\.Labels\s+"([^"\\]*)"|\.Service\.Labels\.(\w+))\s*\}\}/g;
+const FIRST_HOSTNAME = /^\{\{\s*\.Node\.Hostname\s*\}\}/;
 /** No engine takes a longer one, and a match could take very long. */
 const MAX_NAME = 255;
 const SLOT_OR_ID = String.raw`(?:\d+|[a-z0-9]{25})`;
@@ -13,6 +16,34 @@ const SLOT_OR_ID = String.raw`(?:\d+|[a-z0-9]{25})`;
  * for any other template, whose results nobody can list.
  */
 export function patternOf(template: string, service = ""): string | undefined {
+  const pattern = withFields(template, service);
+  // Nothing would say where the first of two adjacent numbers ends.
+  return /\{|#\d*#/.test(pattern) ? undefined : pattern;
+}
+
+/**
+ * Covers all that any template can become, with `*` for any text. A leading host name counts for
+ * the present nodes only, or `{{.Node.Hostname}}_data` would be every stack's `data`.
+ */
+export function coverOf(
+  tx: Pick<ReadTx, "all">,
+  template: string,
+  { Name = "", Labels = {} }: ServiceSpec,
+): readonly string[] {
+  const labelled = template.replace(LABEL, (action, quoted, field) =>
+    Object.hasOwn(Labels, quoted ?? field) ? `${Labels[quoted ?? field]}` : action,
+  );
+  const rest = labelled.replace(FIRST_HOSTNAME, "");
+  const starts =
+    rest === labelled
+      ? [""]
+      : [...tx.all("node")].flatMap((node) => node.description?.hostname ?? []);
+  const pattern =
+    patternOf(rest, Name) ?? withFields(rest, Name).replace(/\s*[{#](.*[}#])?\s*/s, "*");
+  return starts.map((start) => start + pattern);
+}
+
+function withFields(template: string, service: string): string {
   const fields: Readonly<Record<string, string>> = {
     "Service.Name": service,
     "Service.ID": "#",
@@ -21,12 +52,10 @@ export function patternOf(template: string, service = ""): string | undefined {
     "Task.Slot": "#",
     "Task.Name": `${service}.#.#`,
   };
-  const pattern = (FIRST_SLOT.exec(template)?.[1] ?? template).replace(
+  return (FIRST_SLOT.exec(template)?.[1] ?? template).replace(
     ACTION,
     (action, quoted?: string, field = "") => quoted ?? fields[field] ?? action,
   );
-  // Nothing would say where the first of two adjacent numbers ends.
-  return /\{|#\d*#/.test(pattern) ? undefined : pattern;
 }
 
 function matches(pattern: string, name: string): boolean {
@@ -36,8 +65,19 @@ function matches(pattern: string, name: string): boolean {
   return new RegExp(`^${parts.join(SLOT_OR_ID)}$`).test(name.replaceAll("#", "1"));
 }
 
+/** Compares only the text before the first and after the last unknown part. */
+function endsAgree(a: string, b: string): boolean {
+  const [ofA, ofB] = [a.split(/[#*]/), b.split(/[#*]/)];
+  const agree = (at: number, has: "startsWith" | "endsWith"): boolean => {
+    const [endA = "", endB = ""] = [ofA.at(at), ofB.at(at)];
+    return (ofB.length > 1 && endA[has](endB)) || (ofA.length > 1 && endB[has](endA));
+  };
+  return agree(0, "startsWith") && agree(-1, "endsWith");
+}
+
 /** True if two names or patterns may mean the same volume. */
 export function mayBeSame(a: string, b: string): boolean {
+  if (a.includes("*") || b.includes("*")) return endsAgree(a, b);
   const outline = (pattern: string): string => pattern.replace(/[\d#]+/g, "#");
   if (a.includes("#") && b.includes("#") && outline(a) === outline(b)) return true;
   return a === b || matches(a, b) || matches(b, a);

@@ -14,7 +14,7 @@ import { withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
 import { type Rights, requireRole } from "../rights.ts";
 import { deny, lackedFor, owns, refuseLacking } from "./lacking.ts";
 import type { Need } from "./rules.ts";
-import { volumesOf } from "./volumes.ts";
+import { reachedVolumes, volumesOf } from "./volumes.ts";
 
 /** The present spec, and during an update those that tasks have or that it may go back to. */
 export function specsInEffect(tx: ReadTx, service: Service): readonly ServiceSpec[] {
@@ -70,9 +70,13 @@ function writtenVolumes(spec: ServiceSpec): readonly string[] {
   return volumesOf(spec).flatMap(({ name, mount }) => (mount.ReadOnly ? [] : name));
 }
 
-export function sharedVolume(spec: ServiceSpec, names: readonly string[]): string | undefined {
-  const mounted = volumesOf(spec);
-  return names.find((name) => mounted.some((volume) => mayBeSame(volume.name, name)));
+export function sharedVolume(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  names: readonly string[],
+): string | undefined {
+  const mounted = reachedVolumes(tx, spec);
+  return names.find((name) => mounted.some((volume) => mayBeSame(volume, name)));
 }
 
 export function requireWritable(
@@ -85,7 +89,7 @@ export function requireWritable(
   if (volumes.length === 0) return;
   for (const service of tx.all("service")) {
     for (const spec of service.id === except ? [] : specsInEffect(tx, service)) {
-      const name = sharedVolume(spec, volumes);
+      const name = sharedVolume(tx, spec, volumes);
       if (name === undefined) continue;
       refuseFeeding(tx, rights, { ...service, spec }, `${what} the volume ${name}`, isPower);
     }

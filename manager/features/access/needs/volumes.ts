@@ -6,7 +6,7 @@ import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
 import { parseCopyName } from "../../../../shared/features/volume-copies/copy-names.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
-import { mayBeSame, patternOf, recordOfVolume } from "../../../store/volume-patterns.ts";
+import { coverOf, mayBeSame, patternOf, recordOfVolume } from "../../../store/volume-patterns.ts";
 import { isNameOfStack } from "./names.ts";
 import type { Scene } from "./rules.ts";
 
@@ -22,6 +22,13 @@ export function volumesOf(spec: ServiceSpec): readonly NamedVolume[] {
     const name = mount.Type === "volume" ? patternOf(mount.Source ?? "", spec.Name) : undefined;
     return name ? [{ name, mount }] : [];
   });
+}
+
+/** Returns every volume that the spec may mount, also by an admin's template that has no pattern. */
+export function reachedVolumes(tx: ReadTx, spec: ServiceSpec): readonly string[] {
+  return mountsOf(spec).flatMap(({ Type, Source }) =>
+    Type === "volume" && Source ? coverOf(tx, Source, spec) : [],
+  );
 }
 
 export function hasOptions({ VolumeOptions }: Mount): boolean {
@@ -67,5 +74,9 @@ export function isClaimable(scene: Scene, { name, mount }: NamedVolume): boolean
   const isAdopted = isEngineName(name) && isLasting(mount);
   if (!isAdopted && !isNameOfStack(tx, stack, name)) return false;
   if (parseCopyName(name.replaceAll("#", "1")) !== undefined) return false;
-  return [...knownVolumes(tx)].every((one) => !mayBeSame(one, name) || isOwnVolume(scene, one));
+  const reached = [...tx.all("service")].flatMap(({ spec, previousSpec = {} }) =>
+    [spec, previousSpec].flatMap((one) => reachedVolumes(tx, one)),
+  );
+  const taken = [...knownVolumes(tx), ...reached];
+  return taken.every((one) => !mayBeSame(one, name) || isOwnVolume(scene, one));
 }

@@ -86,6 +86,55 @@ describe("a volume", () => {
     expect(owners).toEqual(["owner1", undefined]);
   });
 
+  const HOST = `host-${NODE_ID}`;
+  const ofAdmin = (template, ...more) =>
+    app("agent", { Mounts: [volume(template), ...more] }, { Labels: { app: "shop" } }, "billing");
+
+  test.each([
+    ["shop_cache_{{.Node.Hostname}}", "shop_cache_a-later-node", "shop_data"],
+    ["shop_cache_{{.Node.Hostname}}", "shop_cache_{{.Task.Slot}}", "shop_data{{.Task.Slot}}"],
+    ["shop_{{.Node.Platform.OS}}_{{.Task.Slot}}_log", "shop_linux_1_log", "shop_linux_1"],
+    ["shop_n{{.Task.Slot}}{{.Node.ID}}", "shop_n1x", "shop_data"],
+    ['{{index .Service.Labels "app"}}_log', "shop_log", "shop_x_log"],
+    ["{{.Service.Labels.app}}_log", "shop_log", "shop_x_log"],
+    ['{{printf "%s" .Service.Labels.app -}} _log', "shop_log", "shop_data"],
+  ])("%s of an admin keeps a team from %s", async (template, taken, free) => {
+    const { admin, jane } = await teamsForTest();
+    await ok(admin.create(ofAdmin(template)));
+    expect(await denied(jane.create(mounting("web", volume(taken))))).toContain("--volume");
+    await ok(jane.create(mounting("web", volume(free))));
+  });
+
+  test("that begins with a host name is that of each present node", async () => {
+    const { admin, jane, login } = await teamsForTest();
+    await ok(admin.create(ofAdmin("{{.Node.Hostname}}_data")));
+    await ok(jane.create(mounting("web", volume("shop_data"))));
+    const bob = await login("bob", "deploy", [HOST]);
+    const spec = app("web", { Mounts: [volume(`${HOST}_data`)] }, {}, HOST);
+    expect(await denied(bob.create(spec))).toContain("--volume");
+  });
+
+  test("of a team can't be written once an admin's template may put it beside a bind", async () => {
+    const { admin, jane } = await teamsForTest();
+    await ok(jane.create(mounting("web", volume("shop_cache_a"))));
+    const agent = ofAdmin("shop_cache_{{.Node.Hostname}}", bind("/"));
+    const { Warnings } = await ok(admin.create(agent));
+    expect(Warnings).toContainEqual(expect.stringContaining("shop_cache_a belongs to the logins"));
+    const message = await denied(jane.create(mounting("other", volume("shop_cache_a"))));
+    expect(message).toContain("has access to its node");
+  });
+
+  test("that another stack's template may mean is not handed over unless it is named", async () => {
+    const { admin } = await teamsForTest();
+    await ok(admin.create(ofAdmin("misc_cache_{{.Node.Hostname}}")));
+    const Mounts = [volume("misc_cache_a"), volume("misc_data", { Target: "/other" })];
+    await ok(admin.create(app("db", { Mounts }, {}, "misc")));
+    const { Given } = await ok(handOver(admin, "misc"));
+    expect(Given.filter(({ Kind }) => Kind === "volume")).toEqual([
+      { Kind: "volume", Name: "misc_data" },
+    ]);
+  });
+
   test("that had options needs their grant, also in a plain mount", async () => {
     const { admin, jane } = await teamsForTest();
     const VolumeOptions = { DriverConfig: { Options: { o: "bind", type: "none", device: "/" } } };

@@ -1,5 +1,6 @@
 /** `skep access hand-over`: gives an existing stack, with its volumes, to the logins that name it. */
 import type { OwnedStack } from "../../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isGranted } from "../../../../shared/features/access/grants.ts";
 import {
   HAND_OVER_PATH,
@@ -22,7 +23,7 @@ import { forgetVersions } from "../../stacks/version-writes.ts";
 import { specsInEffect } from "../needs/entry.ts";
 import { isNameOfStack, isStackInUse } from "../needs/names.ts";
 import { needsOfService } from "../needs/needs.ts";
-import { hasOptions, knownVolumes, type NamedVolume, volumesOf } from "../needs/volumes.ts";
+import { hasOptions, knownVolumes, reachedVolumes, volumesOf } from "../needs/volumes.ts";
 import { stackOfOwner } from "./stamps.ts";
 
 type Given = HandOverReport["Given"];
@@ -91,13 +92,14 @@ function giveVolumes(
   named: readonly string[],
   takesLeftovers: boolean,
 ): Given {
-  const mountedBy = (isOwn: boolean): readonly NamedVolume[] =>
+  const specsOf = (isOwn: boolean): readonly ServiceSpec[] =>
     [...tx.all("service")]
       .filter((service) => (service.owner === owner) === isOwn)
-      .flatMap((service) => specsInEffect(tx, service).flatMap(volumesOf));
-  const [own, others] = [mountedBy(true), mountedBy(false)];
+      .flatMap((service) => specsInEffect(tx, service));
+  const own = specsOf(true).flatMap(volumesOf);
+  const others = specsOf(false).flatMap((spec) => reachedVolumes(tx, spec));
   const isFree = (name: string): boolean =>
-    !others.some((other) => mayBeSame(other.name, name)) &&
+    !others.some((other) => mayBeSame(other, name)) &&
     [...tx.all("ownedVolume")].every(
       (one) => !mayBeSame(one.id, name) || one.owner === owner || !stackOfOwner(tx, one.owner),
     );

@@ -110,7 +110,7 @@ function checkDrop(
   const volumes = volumesOf(spec).map(({ name }) => name);
   if (volumes.length === 0) return;
   for (const earlier of specsInEffect(tx, original)) {
-    const name = sharedVolume(withPresentVolumes(earlier, spec), volumes);
+    const name = sharedVolume(tx, withPresentVolumes(earlier, spec), volumes);
     if (name === undefined || runsSameCode(earlier, asked)) continue;
     refuseLacking(
       rights,

@@ -6,9 +6,9 @@ import { stackOrRunsStack } from "../../../../shared/features/run/label.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
-import { recordOfVolume } from "../../../store/volume-patterns.ts";
+import { mayBeSame, recordOfVolume } from "../../../store/volume-patterns.ts";
 import { stackOf } from "../../stacks/members.ts";
-import { hasOptions, isClaimable, volumesOf } from "../needs/volumes.ts";
+import { hasOptions, isClaimable, reachedVolumes, volumesOf } from "../needs/volumes.ts";
 
 export function withOwner<Of extends { readonly owner?: string }>(
   object: Of,
@@ -67,9 +67,14 @@ export function sharingWarnings(
   stored: Service | undefined,
 ): readonly string[] {
   const owner = stored === undefined ? ownerByLabel(tx, spec) : stored.owner;
-  const had = volumesOf(stored?.spec ?? {}).map(({ name }) => name);
-  return volumesOf(spec).flatMap(({ name }) => {
-    const its = had.includes(name) ? undefined : recordOfVolume(tx, name)?.owner;
+  const had = reachedVolumes(tx, stored?.spec ?? {});
+  const names = reachedVolumes(tx, spec).flatMap((name) => {
+    if (had.includes(name)) return [];
+    if (!name.includes("*")) return name;
+    return [...tx.all("ownedVolume")].flatMap(({ id }) => (mayBeSame(id, name) ? id : []));
+  });
+  return names.flatMap((name) => {
+    const its = recordOfVolume(tx, name)?.owner;
     const stack = its === undefined || its === owner ? undefined : stackOfOwner(tx, its);
     return stack
       ? `${spec.Name}: the volume ${name} belongs to the logins of the stack ${stack}`
