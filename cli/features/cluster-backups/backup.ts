@@ -12,6 +12,7 @@ import { CliError, EXIT } from "../../exit.ts";
 import { createFile, describe, UNLOCK_KEY_NOTE } from "./backup-file.ts";
 import { registerDrill } from "./drill/command.ts";
 import { type BackupToRestore, leaveForRestore, registerLocalBackups } from "./local.ts";
+import { warnOfRestoredLogins } from "./restored-logins.ts";
 import { registerSchedule } from "./schedule.ts";
 
 interface RestoreOptions {
@@ -79,6 +80,7 @@ async function restore(context: CliContext, file: string, options: RestoreOption
       "The former managers are kept as nodes that are down. Keep those machines off, or wipe them once this\n" +
       "cluster has all that you need. From Skep 0.4.0 on, one that reaches this cluster stops managing, and\n`skep info` there says how it joins again.\n",
   );
+  await warnOfRestoredLogins(context);
   const { UnlockKey } = await context.api().call<{ UnlockKey: string }>("/swarm/unlockkey");
   if (UnlockKey !== "") context.write(`\n${UNLOCK_KEY_NOTE}\n`);
 }

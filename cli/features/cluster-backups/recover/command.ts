@@ -16,6 +16,7 @@ import { reasonOf } from "../../../errors/system-errors.ts";
 import { CliError, EXIT } from "../../../exit.ts";
 import { usageError } from "../../../units.ts";
 import { UNLOCK_KEY_NOTE } from "../backup-file.ts";
+import { warnOfRestoredLogins } from "../restored-logins.ts";
 import { checkChoices, type NodeChoices, type NodePlan, planNodes, planVolumes } from "./plan.ts";
 import { bringVolumesBack, callRecovery } from "./volumes-driver.ts";
 import { closingText, managerObstacle, namesOf, planText } from "./words.ts";
@@ -181,6 +182,7 @@ async function recover(context: CliContext, options: RecoverOptions): Promise<vo
       ListenAddr,
     });
     context.write("Restored the state: this machine is the cluster's only manager.\n");
+    await warnOfRestoredLogins(context);
     if (survey.HasAutolock) context.write(`${UNLOCK_KEY_NOTE}\n`);
     survey = await callRecovery<Survey>(context, "survey", { Take });
   }
