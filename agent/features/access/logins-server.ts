@@ -1,6 +1,6 @@
 /**
- * Serves the connections that have a login's certificate. Each request looks the login up, and so
- * does each open connection every two seconds, to end with the rights that it was opened under.
+ * Serves the connections that have a login's certificate. Each request looks the login up. So does
+ * one loop for each login every two seconds, to end a connection with the rights that it had.
  */
 import { X509Certificate } from "node:crypto";
 import type { IncomingMessage, Server } from "node:http";
@@ -9,6 +9,7 @@ import { digestOfDer } from "../../../shared/node/access-ca.ts";
 import type { TlsConnection } from "../../../shared/node/listener/tls-listener.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { spkiOf } from "../../../shared/node/x509.ts";
+import { cached } from "../../../shared/util/cached.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { invariant, messageOf } from "../../../shared/util/errors.ts";
 import type { Api, ProxyParts } from "../../engine-proxy/adapters/exchange.ts";
@@ -24,6 +25,8 @@ interface Holder {
   readonly standing: Standing;
 }
 
+type Connections = Map<Socket, Standing>;
+
 const CHECK_MS = 2_000;
 const KEEP_ALIVE_MS = 60_000;
 /** `skep forward` opens one for each client's connection. */
@@ -35,7 +38,7 @@ export class LoginsServer {
   readonly #http: Server;
   readonly #holders = new WeakMap<Socket, Holder>();
   /** By the login's id. */
-  readonly #counts = new Map<string, number>();
+  readonly #open = new Map<string, Connections>();
 
   constructor(proxy: EngineProxy, clock: Clock) {
     this.#parts = proxy.parts;
@@ -50,28 +53,22 @@ export class LoginsServer {
     const keyDigest = digestOfDer(spkiOf(new X509Certificate(raw).publicKey));
     const standing = new Standing(keyDigest, this.#clock.now());
     const holder = { accessId, keyDigest, from: from.host, standing };
-    const closed = new AbortController();
-    socket.once("close", () => {
-      this.#count(accessId, -1);
-      closed.abort();
+    const open = cached(this.#open, accessId, () => {
+      const fresh: Connections = new Map();
+      void this.#follow(accessId, fresh);
+      return fresh;
     });
-    if (this.#count(accessId, 1) > MAX_CONNECTIONS_PER_LOGIN) return void socket.destroy();
+    if (open.size >= MAX_CONNECTIONS_PER_LOGIN) return void socket.destroy();
+    open.set(socket, standing);
+    socket.once("close", () => open.delete(socket));
     this.#holders.set(socket, holder);
     // A client whose machine is gone must give its place back.
     socket.setKeepAlive(true, KEEP_ALIVE_MS);
     this.#http.emit("connection", socket);
-    void this.#follow(holder, closed.signal).finally(() => socket.destroy());
   }
 
   close(): void {
     this.#http.close();
-  }
-
-  #count(accessId: string, change: number): number {
-    const count = (this.#counts.get(accessId) ?? 0) + change;
-    if (count === 0) this.#counts.delete(accessId);
-    else this.#counts.set(accessId, count);
-    return count;
   }
 
   async #choose(incoming: IncomingMessage, whole: Api): Promise<Api> {
@@ -94,17 +91,22 @@ export class LoginsServer {
     );
   }
 
-  /** Resolves when the connection must end. */
-  async #follow({ accessId, standing }: Holder, closed: AbortSignal): Promise<void> {
+  /** Asks once for all connections of the login, until it has none. */
+  async #follow(accessId: string, open: Connections): Promise<void> {
     const clock = this.#clock;
-    do {
-      await sleep(clock, CHECK_MS, closed);
-      if (closed.aborted) return;
+    for (;;) {
+      await sleep(clock, CHECK_MS);
+      if (open.size === 0) return void this.#open.delete(accessId);
+      // A connection that opens meanwhile may get a newer answer than this one.
+      const asked = [...open];
       await lookUpLogin(this.#parts, accessId).then(
-        (login) => standing.note(login, clock.now()),
+        (login) => {
+          for (const [, standing] of asked) standing.note(login, clock.now());
+        },
         (error: unknown) =>
           this.#parts.logger.debug({ error: messageOf(error) }, "cannot confirm a login"),
       );
-    } while (!standing.isOver(clock.now()));
+      for (const [socket, standing] of open) if (standing.isOver(clock.now())) socket.destroy();
+    }
   }
 }
