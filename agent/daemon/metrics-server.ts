@@ -2,6 +2,7 @@
  * Serves the node's metrics address: the metrics of agent and manager, health, and Prometheus'
  * targets. Leaves out a manager that does not answer.
  */
+
 import { once } from "node:events";
 import {
   createServer,
@@ -11,6 +12,7 @@ import {
   type ServerResponse,
 } from "node:http";
 import type { AddressInfo } from "node:net";
+import { AS_SKEPD } from "../../shared/domain/api-caller.ts";
 import { readText, statusOf } from "../../shared/node/docker-client/answers.ts";
 import { DockerClient } from "../../shared/node/docker-client/docker-client.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
@@ -183,7 +185,7 @@ async function askOrRefuse(socket: string, path: string): Promise<Answer> {
 async function ask(socketPath: string, path: string): Promise<Answer> {
   const signal = AbortSignal.timeout(MANAGER_TIMEOUT_MS);
   const manager = new DockerClient({ address: { kind: "unix", path: socketPath } });
-  const reply = await manager.send({ method: "GET", path, signal });
+  const reply = await manager.send({ method: "GET", path, headers: AS_SKEPD, signal });
   const tooLong = (): Error => new Error(`the manager's answer exceeds ${MAX_BYTES} bytes`);
   return {
     status: statusOf(reply),

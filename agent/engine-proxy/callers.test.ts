@@ -1,15 +1,18 @@
-/** Tests that the manager learns who makes each request, since one without a caller is an admin's. */
+/** Tests that the manager learns who makes each request, since it refuses one without a caller. */
+
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { CALLER_HEADER, formatApiCaller } from "../../shared/domain/api-caller.ts";
+import { AS_SKEPD, CALLER_HEADER, formatApiCaller } from "../../shared/domain/api-caller.ts";
 import { AUDIT_NOTE_PATH } from "../../shared/features/audit/api.ts";
+import { choosePageApi } from "../features/access/login-driver.ts";
 import { ask, exchange, MANAGER, proxyForTest } from "./testing/fakes.ts";
 
 const caller = formatApiCaller({ name: "the unix socket", from: "host1" });
 
-async function start() {
+async function start(options = {}) {
   const seen = [];
   const proxy = await proxyForTest({
+    ...options,
     manager: async (request, response) => {
       const { url, headers } = request;
       seen.push({ url, caller: headers[CALLER_HEADER], body: await text(request) });
@@ -47,6 +50,28 @@ test("a prune of networks names its caller", async () => {
   const { seen, socket } = await start();
   await ask(socket, "POST", "/networks/prune");
   expect(seen).toEqual([{ url: "/networks/prune", caller, body: "" }]);
+});
+
+test.each([
+  ["GET /networks", ""],
+  ["GET /networks/net", ""],
+  ["GET /events", ""],
+  ["POST /networks/create", '{"Name":"net"}'],
+])("%s, which the engine answers too, names its caller and no other", async (line, body) => {
+  const engine = (_request, response) =>
+    response.writeHead(200, { "api-version": "1.44" }).end("[]");
+  const { seen, send } = await start({ engine });
+  const ofBody = ["Content-Type: application/json", `Content-Length: ${body.length}`];
+  await send(line, [`${CALLER_HEADER}: {"name":"eve"}`, ...ofBody], body);
+  expect(new Set(seen.map((request) => request.caller))).toEqual(new Set([caller]));
+});
+
+test("the page's socket refuses a request that names no caller", async () => {
+  const { seen, send } = await start({ choose: choosePageApi });
+  expect(await send("GET /services", [])).toMatch(/^HTTP\/1.1 401 /);
+  expect(seen).toEqual([]);
+  await send("GET /services", [`${CALLER_HEADER}: ${AS_SKEPD[CALLER_HEADER]}`]);
+  expect(seen).toHaveLength(1);
 });
 
 test("the audit hears of the export of a local backup, and not of a look", async () => {

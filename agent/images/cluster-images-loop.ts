@@ -1,5 +1,6 @@
 /** The part of a manager's node in the cluster's images: keeps what services use, and no more. */
 
+import { AS_SKEPD } from "../../shared/domain/api-caller.ts";
 import { parseDigest } from "../../shared/domain/image-manifest.ts";
 import type { ImageProgress } from "../../shared/domain/image-progress.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
@@ -91,7 +92,7 @@ export class ClusterImages {
     const { clock, signal } = this.#options;
     const listedMs = clock.now();
     const inUse = JSON.stringify([...(await this.#inUse()).keys()]);
-    for (const node of await this.#nodes.api<readonly ApiNode[]>("/nodes")) {
+    for (const node of await this.#nodes.api<readonly ApiNode[]>("/nodes", AS_SKEPD)) {
       const { ID, Status } = node;
       const Node = hostOf(node);
       try {
@@ -174,7 +175,7 @@ export class ClusterImages {
 
   /** @returns the names of the images by digest */
   async #inUse(): Promise<ReadonlyMap<Digest, string>> {
-    const names = await this.#nodes.api<readonly string[]>("/skep/v1/used-images");
+    const names = await this.#nodes.api<readonly string[]>("/skep/v1/used-images", AS_SKEPD);
     return new Map(
       names.flatMap((name) => {
         const digest = parseDigest(parseImageReference(name).digest ?? "");

@@ -1,6 +1,6 @@
 /** A manager's calls to its own API, and to the `node-images-server.ts` of other nodes. */
 import type { Readable } from "node:stream";
-import { type ApiCaller, CALLER_HEADER, formatApiCaller } from "../../shared/domain/api-caller.ts";
+import { AS_SKEPD } from "../../shared/domain/api-caller.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import type { Content } from "../../shared/node/images/content-store.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
@@ -39,11 +39,6 @@ export function isReady({ Status }: ApiNode): boolean {
   return Status.State === "ready";
 }
 
-/** With this header, the manager shows only what the caller may see. */
-export function callerHeader(caller: ApiCaller | undefined): Readonly<Record<string, string>> {
-  return caller === undefined ? {} : { [CALLER_HEADER]: formatApiCaller(caller) };
-}
-
 export class Nodes {
   readonly #options: NodesOptions;
 
@@ -55,16 +50,18 @@ export class Nodes {
   async others(filters: Readonly<Record<string, readonly string[]>>): Promise<readonly ApiNode[]> {
     const own = this.#options.life.status().nodeId;
     const query = new URLSearchParams({ filters: JSON.stringify(filters) });
-    return (await this.api<readonly ApiNode[]>(`/nodes?${query}`)).filter(({ ID }) => ID !== own);
+    const all = await this.api<readonly ApiNode[]>(`/nodes?${query}`, AS_SKEPD);
+    return all.filter(({ ID }) => ID !== own);
   }
 
   /**
+   * @param headers must name the caller
    * @param document makes the call a POST
    * @throws NOT_FOUND, UNAVAILABLE, or the manager's refusal of a caller
    */
   async api<T>(
     target: string,
-    headers: Readonly<Record<string, string>> = {},
+    headers: Readonly<Record<string, string>>,
     document?: object,
   ): Promise<T> {
     const { life } = this.#options;

@@ -1,6 +1,6 @@
 /** The one place where a service gets its image, whichever client writes it. */
 
-import type { ApiCaller } from "../../shared/domain/api-caller.ts";
+import { type ApiCaller, AS_SKEPD, callerHeaders } from "../../shared/domain/api-caller.ts";
 import { AGENT_HEADER } from "../../shared/domain/docker-api.ts";
 import { taggedImage } from "../../shared/domain/image-name.ts";
 import type { ServiceVersion } from "../../shared/domain/service-report.ts";
@@ -9,7 +9,7 @@ import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { encodeAuth } from "../engine/client-driver.ts";
 import { isImageId, parseImageReference } from "../engine/image-reference.ts";
 import type { Images } from "./images-driver.ts";
-import { callerHeader, type Nodes } from "./nodes-driver.ts";
+import type { Nodes } from "./nodes-driver.ts";
 import { type DistributionAnswer, type Resolution, wordOf } from "./resolution.ts";
 import type { AskRegistry, Resolver } from "./resolve-driver.ts";
 import {
@@ -48,8 +48,8 @@ export interface ServiceWrite {
   /** The path of the service that is updated, which may be in a plan. */
   readonly servicePath: string | undefined;
   readonly registry: RegistryAccess;
-  /** Undefined for an admin. */
-  readonly caller?: ApiCaller | undefined;
+  /** `SKEPD` for an admin. */
+  readonly caller: ApiCaller;
   /** True if a later service of the same request has this image: its client has asked only once. */
   readonly sharesAnswer?: boolean;
 }
@@ -168,7 +168,7 @@ export class ServiceImages {
     if (servicePath === undefined) return undefined;
     const { ID, Spec } = await this.#options.nodes.api<{ ID: string; Spec: unknown }>(
       servicePath,
-      callerHeader(caller),
+      callerHeaders(caller),
     );
     return { id: ID, image: "", platforms: [], ...imageOfSpec(Spec) };
   }
@@ -203,7 +203,7 @@ export class ServiceImages {
     if (service === undefined || registry.credentials !== "") return "";
     const target = `/agent/services/${service.id}/registry-auth`;
     const { RegistryAuth } = await this.#options.nodes
-      .api<{ readonly RegistryAuth: string }>(target, { [AGENT_HEADER]: "1" })
+      .api<{ readonly RegistryAuth: string }>(target, { ...AS_SKEPD, [AGENT_HEADER]: "1" })
       .catch(orIfNew({ RegistryAuth: "" }));
     return encodeAuth(Buffer.from(RegistryAuth, "base64"));
   }
@@ -216,7 +216,7 @@ export class ServiceImages {
     const { images, nodes, signal } = this.#options;
     const digest = pinOf(image, name) ?? "";
     const history = await nodes
-      .api<readonly ServiceVersion[]>(`/skep/v1/services/${id}/history`)
+      .api<readonly ServiceVersion[]>(`/skep/v1/services/${id}/history`, AS_SKEPD)
       .catch(orIfNew([]));
     const first = history.findLast((version) => pinOf(version.Image, name) === digest);
     const found = wordOf(answer);

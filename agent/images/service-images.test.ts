@@ -1,5 +1,7 @@
 /** From a client's request to the spec that is stored, with a registry and nodes in memory. */
+
 import { beforeEach, describe, expect, test } from "vitest";
+import { SKEPD } from "../../shared/domain/api-caller.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { Digest, NodeId } from "../../shared/util/ids.ts";
@@ -141,6 +143,7 @@ class World {
   async write(image: string, { query = "", userAgent = "curl/8", credentials = "" } = {}) {
     const document = { TaskTemplate: { ContainerSpec: { Image: image } } };
     const settled = await this.names.settle({
+      caller: SKEPD,
       document,
       query: new URLSearchParams(query),
       userAgent,

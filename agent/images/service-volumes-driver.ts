@@ -1,6 +1,6 @@
 /** Finds out where a service's image has a `VOLUME`, and which volumes its container has there. */
 
-import type { ApiCaller } from "../../shared/domain/api-caller.ts";
+import { type ApiCaller, AS_SKEPD, callerHeaders } from "../../shared/domain/api-caller.ts";
 import { type DescribedNode, nodeFrom } from "../../shared/domain/api-node.ts";
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import { isHostImage } from "../../shared/domain/host-image.ts";
@@ -14,7 +14,7 @@ import type { Clock, Instant } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { type DeclaredVolumes, type Pull, volumesIn } from "./declared-volumes-driver.ts";
-import { type ApiNode, callerHeader, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
+import { type ApiNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
 import { nameOf } from "./service-image.ts";
 
 export interface ServiceVolumesOptions {
@@ -32,8 +32,8 @@ export interface Survey {
   /** The path of the plan that the deploy goes to, or else empty. A plan pulls no image. */
   readonly root: string;
   readonly credentials: () => Promise<string>;
-  /** Undefined for an admin. */
-  readonly caller?: ApiCaller | undefined;
+  /** `SKEPD` for an admin. */
+  readonly caller: ApiCaller;
 }
 
 interface ApiTask {
@@ -106,7 +106,7 @@ export class ServiceVolumes {
     const query = new URLSearchParams({ filters: JSON.stringify({ service: [serviceId] }) });
     const all = await this.#options.nodes.api<readonly ApiTask[]>(
       `${root}/tasks?${query}`,
-      callerHeader(caller),
+      callerHeaders(caller),
     );
     const tasks = all
       .filter(({ Status }) => Status.ContainerStatus?.ContainerID && Status.State !== "ready")
@@ -145,13 +145,13 @@ export class ServiceVolumes {
     signal: AbortSignal,
   ): Promise<Paths | undefined> {
     const image = imageOf(survey.spec);
-    const able = await this.#nodesFor(survey.spec, this.#options.nodes.api("/nodes"));
+    const able = await this.#nodesFor(survey.spec, this.#options.nodes.api("/nodes", AS_SKEPD));
     const node = able.length === 1 ? able[0] : able.find(({ ID }) => ID === task?.NodeID);
     const pull = { credentials: await survey.credentials() };
     for (const puller of new Set([node, undefined])) {
       const Node = puller === undefined ? "this manager" : hostOf(puller);
       const row = { Name: nameOf(image), Step: "pulling", Node, Bytes: 0, Size: 0 } as const;
-      this.#pulls.set(row, survey.caller?.accessId);
+      this.#pulls.set(row, survey.caller.accessId);
       const paths = await this.#read(puller, image, withTimeout(signal, PULL_TIMEOUT_MS), pull);
       this.#pulls.delete(row);
       if (paths !== undefined) return paths;

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { SKEPD } from "../../shared/domain/api-caller.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { ServiceVolumes } from "./service-volumes-driver.ts";
 
@@ -41,7 +42,13 @@ function clusterWith({ has = [], isInRegistry = true, runs = "", Mounts = [] }) 
   });
   const survey = (spec = specOf(), root = "") =>
     volumes.survey(
-      { spec, root, serviceId: runs ? "s1" : undefined, credentials: async () => "login" },
+      {
+        spec,
+        root,
+        caller: SKEPD,
+        serviceId: runs ? "s1" : undefined,
+        credentials: async () => "login",
+      },
       signal,
     );
   return { volumes, survey, pulls };

@@ -1,5 +1,6 @@
 /** On the leader's node: tells every node which images the services need, so that the others can go. */
 
+import { AS_SKEPD } from "../../shared/domain/api-caller.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
@@ -43,10 +44,10 @@ export function sweepNodes(options: SweepsOptions): void {
 
 async function sweepAll(options: SweepsOptions): Promise<void> {
   const { nodes, life, clock, logger, signal } = options;
-  const own = await nodes.api<ApiNode>(`/nodes/${life.status().nodeId}`);
+  const own = await nodes.api<ApiNode>(`/nodes/${life.status().nodeId}`, AS_SKEPD);
   if (own.ManagerStatus?.Leader !== true) return;
   let list = { atMs: Number.NEGATIVE_INFINITY, body: "" };
-  for (const node of (await nodes.api<readonly ApiNode[]>("/nodes")).filter(isReady)) {
+  for (const node of (await nodes.api<readonly ApiNode[]>("/nodes", AS_SKEPD)).filter(isReady)) {
     if (Math.abs(clock.now() - list.atMs) > LIST_LIFE_MS) {
       list = { atMs: clock.now(), body: JSON.stringify(await readNeeded(options)) };
     }
@@ -61,8 +62,8 @@ async function sweepAll(options: SweepsOptions): Promise<void> {
 
 async function readNeeded({ nodes, images }: SweepsOptions): Promise<readonly string[]> {
   return neededKeys({
-    all: await nodes.api("/skep/v1/used-images"),
-    current: await nodes.api("/skep/v1/used-images?current=true"),
+    all: await nodes.api("/skep/v1/used-images", AS_SKEPD),
+    current: await nodes.api("/skep/v1/used-images?current=true", AS_SKEPD),
     kept: new Set(images.kept.map(({ digest }) => digest)),
   });
 }

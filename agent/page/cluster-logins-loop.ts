@@ -7,7 +7,7 @@
  */
 
 import { ACCESS_ROLES, type UiRole } from "../../shared/domain/objects.ts";
-import { isReduced, type LoginRights } from "../../shared/features/access/api.ts";
+import { isReduced, type LoginRights, UNCONFIRMED_MS } from "../../shared/features/access/api.ts";
 import type { Login, Logins } from "../../shared/node/page-server/logins.ts";
 import { digestOf } from "../../shared/node/page-server/one-time-logins.ts";
 import { sleep } from "../../shared/node/sleep.ts";
@@ -43,8 +43,6 @@ export interface ClusterLoginsOptions {
 const REFRESH_MS = 2_000;
 /** Bounds what unknown tokens cost the manager. */
 const SHARED_MS = 250;
-/** Longer than an election. */
-const UNCONFIRMED_MS = 10_000;
 
 /** These roles get the page's buttons. The cluster limits `deploy` to its stacks. */
 const OPERATORS: readonly string[] = ["operator", "deploy", "admin"];

@@ -1,7 +1,9 @@
 /** Entry point of the web page's thread, so that no visitor delays the node's own work. */
+
 import { createServer } from "node:https";
 import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
+import { AS_SKEPD } from "../../shared/domain/api-caller.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { PageFiles } from "../../shared/node/page-server/page-files.ts";
 import { PAGE_LIMITS, servePage } from "../../shared/node/page-server/page-server.ts";
@@ -40,6 +42,7 @@ const logins = new ClusterLogins({
     upstream.json<UiTokens>({
       method: "GET",
       path: "/skep/v1/ui/tokens",
+      headers: AS_SKEPD,
       signal: new AbortController().signal,
       timeoutMs: LIST_TIMEOUT_MS,
     }),

@@ -46,7 +46,8 @@ type Answerer = (call: Pick<ApiRequest, "header" | "body" | "signal">) => Promis
 /** Throws for an unknown page, before the request's body is read. */
 export type Router = (method: string, url: string) => Answerer;
 
-export function createRouter(ports: GatewayPorts): Router {
+/** @param requiresCaller true for requests that come from skepd: each must name its caller */
+export function createRouter(ports: GatewayPorts, requiresCaller = false): Router {
   const router = findMyWay({ ignoreTrailingSlash: true, maxParamLength: 512 });
   const handlers = new Map<unknown, Handler>();
   for (const route of routesOf(ports.features)) {
@@ -68,7 +69,7 @@ export function createRouter(ports: GatewayPorts): Router {
     const version = target.version ?? MAX_API_VERSION;
     return async ({ header, body, signal }) => {
       const [client = "", text = ""] = [header(CLIENT_HEADER), header(CALLER_HEADER)];
-      const caller = parseApiCaller(text);
+      const caller = parseApiCaller(text, requiresCaller);
       const control = sentBy(ports.control, { client, caller: text });
       const request = {
         header,

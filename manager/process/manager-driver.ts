@@ -175,6 +175,7 @@ class Manager implements RunningManager {
       stateDir: start.stateDir,
       socket: liveSocketOf(start.apiSocket),
       historyBytes: start.historyBytes ?? 0,
+      requiresCaller: start.namesCallers === true,
     });
     this.#live = live;
     this.#closers.push(() => live.close());

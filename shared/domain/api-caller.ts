@@ -1,8 +1,12 @@
 /**
  * Says who makes a request of the Docker API. skepd knows the client's connection, and tells its
  * manager in a header, which a follower passes on to the leader.
+ *
+ * INVARIANT: no request becomes an admin's by lacking the header. skepd names a caller in each
+ * request, `SKEPD` in its own, and the manager refuses a request that names none.
  */
 import { conform, list, object, refuse, string } from "../util/document.ts";
+import { CLIENT_HEADER } from "./docker-api.ts";
 
 export const CALLER_HEADER = "skep-caller";
 
@@ -19,16 +23,38 @@ export interface ApiCaller {
   readonly images?: readonly string[];
 }
 
+/** The caller of skepd's own requests. It has an admin's rights, and the audit leaves it out. */
+export const SKEPD: ApiCaller = { name: "skepd", from: "its own work" };
+export const UNIX_SOCKET = "the unix socket";
+
 const CALLER = object({ name: string, from: string, accessId: string, images: list(string) });
 
-/** The result is ASCII, since Node refuses a header with other characters. */
-export function formatApiCaller(caller: ApiCaller): string {
-  return JSON.stringify(caller).replace(/[^ -~]/g, "?");
+/** Node refuses a header with other characters. */
+function ascii(text: string): string {
+  return text.replace(/[^ -~]/g, "?");
 }
 
-/** Returns undefined for an empty text. */
-export function parseApiCaller(text: string): ApiCaller | undefined {
-  if (text === "") return undefined;
+export function formatApiCaller(caller: ApiCaller): string {
+  return ascii(JSON.stringify(caller));
+}
+
+export function callerHeaders(caller: ApiCaller): Readonly<Record<string, string>> {
+  const client = caller.name === UNIX_SOCKET ? caller.from : caller.name;
+  return { [CLIENT_HEADER]: ascii(client), [CALLER_HEADER]: formatApiCaller(caller) };
+}
+
+/** The headers of skepd's own requests. */
+export const AS_SKEPD: Readonly<Record<string, string>> = callerHeaders(SKEPD);
+
+/**
+ * Returns undefined for skepd's own request.
+ * @param isRequired if false, an empty text counts as skepd's own request
+ */
+export function parseApiCaller(text: string, isRequired = false): ApiCaller | undefined {
+  if (text === "" && isRequired) {
+    refuse(CALLER_HEADER, "missing: expected who makes this request", "UNAUTHENTICATED");
+  }
+  if (text === "" || text === AS_SKEPD[CALLER_HEADER]) return undefined;
   const { name = "", from = "", ...rest } = conform(documentOf(text), CALLER, CALLER_HEADER);
   return { name, from, ...rest };
 }

@@ -30,6 +30,11 @@ export interface ManagerStart {
   readonly stateDir: string;
   /** Serves the Docker API's swarm routes to skepd. */
   readonly apiSocket: string;
+  /**
+   * True if skepd names a caller in each request (api-caller.ts). A skepd of 0.3.0 does not, has no
+   * logins, and starts a newer manager if its files were upgraded while it ran.
+   */
+  readonly namesCallers?: boolean;
   /** host:port for control traffic. */
   readonly listenAddr: string;
   /** host:port for other nodes. */

@@ -1,10 +1,15 @@
 /** Walks the whole table of routes on the port for logins, as nobody and as each role. */
+
 import { readFileSync } from "node:fs";
 import { Agent, request } from "node:https";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { ask } from "../../agent/engine-proxy/testing/fakes.ts";
 import { ROUTE_TABLE } from "../../shared/domain/gen/routes.ts";
 import { ACCESS_ROLES } from "../../shared/domain/objects.ts";
+import { liveSocketOf } from "../../shared/features/live/live-socket.ts";
+import { openChannel, writeSocketOf } from "../../shared/node/write-channel.ts";
 import { runCommand, TestCluster } from "../lib/cluster.ts";
 import { unavailable } from "../lib/machine.ts";
 
@@ -43,6 +48,22 @@ describe.skipIf(unavailable("docker"))("the routes on the port for logins", () =
     await cluster.first.skepOk("access", "listen");
   });
   afterAll(() => cluster?.stop());
+
+  test("the manager refuses a request that names no caller, and skepd names itself", async () => {
+    const { execRoot, metricsAddr } = cluster.first.plan;
+    const socket = join(execRoot, "manager.sock");
+    const statusOf = async (at, path) => (await ask(at, "HEAD", path)).status;
+    expect(await statusOf(socket, "/swarm")).toBe(401);
+    await expect.poll(() => statusOf(liveSocketOf(socket), "/skep/v1/live")).toBe(401);
+    const channel = connect(writeSocketOf(socket));
+    const write = { id: 1, method: "DELETE", url: "/services/x", headers: {}, body: "" };
+    const answer = await new Promise((resolve) => openChannel(channel, resolve)(write));
+    channel.destroy();
+    expect(answer.status).toBe(401);
+
+    expect((await cluster.first.api("/info")).Swarm).toMatchObject({ Error: "", Managers: 1 });
+    expect((await fetch(`http://${metricsAddr}/readyz`)).status).toBe(200);
+  });
 
   async function keysOf(role) {
     const [file, config] = [join(cluster.folder, role), join(cluster.folder, "docker")];

@@ -1,11 +1,14 @@
 /** Tells the manager's audit of the calls that skepd answers without the manager. */
+
 import type { IncomingMessage } from "node:http";
+import { callerHeaders } from "../../../shared/domain/api-caller.ts";
 import { AGENT_HEADER } from "../../../shared/domain/docker-api.ts";
 import { type AgentNote, AUDIT_NOTE_PATH } from "../../../shared/features/audit/api.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import { containerCallOf } from "../../engine/container-calls.ts";
 import { readDocument } from "../../http/messages-driver.ts";
-import { clientHeader, type ProxyParts } from "./exchange.ts";
+import { callerOf, type ProxyParts } from "./exchange.ts";
+import { callManager } from "./manager-call.ts";
 
 const NOTE_TIMEOUT_MS = 10_000;
 
@@ -55,20 +58,14 @@ export function notingRefusal(
 
 /** Nobody waits for the note, and the log has it if the manager does not. */
 export function auditNote(parts: ProxyParts, incoming: IncomingMessage, note: AgentNote): void {
-  const caller = clientHeader(parts, incoming);
-  const send = async (): Promise<void> => {
-    const body = Buffer.from(JSON.stringify(note));
-    const json = { "content-type": "application/json", "content-length": body.length };
-    const { status } = await parts.manager().json({
-      method: "POST",
-      target: AUDIT_NOTE_PATH,
-      headers: { ...caller, ...json, [AGENT_HEADER]: "1" },
-      body,
-      signal: AbortSignal.timeout(NOTE_TIMEOUT_MS),
-    });
-    if (status >= 300) throw new Error(`the manager answered with ${status}`);
-  };
-  send().catch((error: unknown) => {
-    parts.logger.info({ ...caller, ...note, error: messageOf(error) }, "the audit lacks this call");
+  const caller = callerOf(parts, incoming);
+  callManager(parts, {
+    path: AUDIT_NOTE_PATH,
+    headers: { ...callerHeaders(caller), [AGENT_HEADER]: "1" },
+    document: note,
+    signal: parts.closed,
+    timeoutMs: NOTE_TIMEOUT_MS,
+  }).catch((error: unknown) => {
+    parts.logger.info({ caller, ...note, error: messageOf(error) }, "the audit lacks this call");
   });
 }

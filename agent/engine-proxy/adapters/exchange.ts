@@ -2,13 +2,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
+import { type ApiCaller, callerHeaders, UNIX_SOCKET } from "../../../shared/domain/api-caller.ts";
 import {
-  type ApiCaller,
-  CALLER_HEADER,
-  formatApiCaller,
-} from "../../../shared/domain/api-caller.ts";
-import {
-  CLIENT_HEADER,
   formatApiVersion,
   MAX_API_VERSION,
   type VersionedPath,
@@ -95,7 +90,7 @@ export interface NodeRoute extends RouteFacts {
 
 export interface ProxyParts extends EngineProxyOptions {
   readonly engineUpstream: Upstream | undefined;
-  /** Throws UNAVAILABLE when no manager answers. */
+  /** Throws UNAVAILABLE when no manager answers. Each request needs `callerHeaders`. */
   readonly manager: () => Upstream;
   /** Takes the small writes for `manager`. */
   readonly writes: ManagerWrites | undefined;
@@ -149,7 +144,7 @@ export async function toManager(
 ): Promise<void> {
   const { incoming, response } = exchange;
   const manager = parts.manager();
-  const headers = clientHeader(parts, incoming);
+  const headers = callerHeaders(callerOf(parts, incoming));
   if (await parts.writes?.pass(incoming, response, { body, headers })) return;
   await forward(incoming, response, manager, incoming.url ?? "/", {
     ...(body !== undefined && { body }),
@@ -171,10 +166,7 @@ export function askManager(
 ): ReturnType<Upstream["json"]> {
   const headers = {
     ...endToEnd(incoming),
-    ...clientHeader(parts, incoming),
-    ...(images.length > 0 && {
-      [CALLER_HEADER]: formatApiCaller({ ...callerOf(parts, incoming), images }),
-    }),
+    ...callerHeaders({ ...callerOf(parts, incoming), ...(images.length > 0 && { images }) }),
     "content-length": body.length,
   };
   return manager.json({ method: "POST", target: incoming.url ?? "/", headers, body, signal });
@@ -183,16 +175,7 @@ export function askManager(
 export function callerOf(parts: ProxyParts, incoming: IncomingMessage): ApiCaller {
   if (parts.caller !== undefined) return parts.caller;
   const from = incoming.socket.remoteAddress ?? parts.host.hostname;
-  return { name: clientOf(parts, incoming) ?? "the unix socket", from };
-}
-
-export function clientHeader(parts: ProxyParts, incoming: IncomingMessage): Record<string, string> {
-  const client = clientOf(parts, incoming) ?? parts.host.hostname;
-  return {
-    // Node refuses a header with other characters.
-    [CLIENT_HEADER]: client.replace(/[^ -~]/g, "?"),
-    [CALLER_HEADER]: formatApiCaller(callerOf(parts, incoming)),
-  };
+  return { name: clientOf(parts, incoming) ?? UNIX_SOCKET, from };
 }
 
 export function engineTarget(

@@ -1,6 +1,6 @@
 /** Answers calls about images, and gives each service that is written its image. */
 
-import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
+import { type ApiCaller, SKEPD } from "../../../shared/domain/api-caller.ts";
 import { IMAGE_PROGRESS_PATH } from "../../../shared/domain/image-progress.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { refuse } from "../../../shared/util/document.ts";
@@ -74,10 +74,10 @@ export const IMAGE_ROUTES: readonly NodeRoute[] = [
   ...UPLOAD_ROUTES,
 ];
 
-/** Returns undefined for an admin. */
-export function limitedCallerOf(parts: ProxyParts, { incoming }: Exchange): ApiCaller | undefined {
+/** Returns `SKEPD` for an admin: skepd looks things up for an admin in its own name. */
+export function limitedCallerOf(parts: ProxyParts, { incoming }: Exchange): ApiCaller {
   const caller = callerOf(parts, incoming);
-  return caller.accessId === undefined || parts.isAdmin ? undefined : caller;
+  return caller.accessId === undefined || parts.isAdmin ? SKEPD : caller;
 }
 
 function requireManager({ life }: ProxyParts): void {
@@ -97,7 +97,7 @@ async function listMissing(parts: ProxyParts, exchange: Exchange): Promise<void>
 }
 
 async function listProgress(parts: ProxyParts, exchange: Exchange): Promise<void> {
-  const accessId = limitedCallerOf(parts, exchange)?.accessId;
+  const { accessId } = limitedCallerOf(parts, exchange);
   sendJson(exchange.response, (await parts.images?.()?.progress(accessId)) ?? []);
 }
 
@@ -119,7 +119,7 @@ async function resolve(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const images = parts.life.status().controlAvailable ? parts.images?.() : undefined;
   const registry = registryOf(parts, exchange);
   const caller = limitedCallerOf(parts, exchange);
-  if (caller !== undefined && images === undefined) {
+  if (caller !== SKEPD && images === undefined) {
     throw new ClusterError("UNAVAILABLE", "this node's manager does not run");
   }
   const { status, value } = await (images?.names.answer(name, registry, caller) ??
@@ -168,7 +168,7 @@ export async function writeService(parts: ProxyParts, exchange: Exchange): Promi
   const body = settled.document ? Buffer.from(JSON.stringify(settled.document)) : bytes;
   // A rollback ignores the spec that its request has.
   const spec = (query.get("rollback") !== "previous" && specIn(settled.document ?? document)) || {};
-  const mayLook = caller === undefined || allowed.length > 0;
+  const mayLook = caller === SKEPD || allowed.length > 0;
   const paths = (mayLook && (await images.volumes.look(spec, signal))) || [];
   if ([...settled.warnings, ...paths, ...allowed].length === 0)
     return toManager(parts, exchange, body);

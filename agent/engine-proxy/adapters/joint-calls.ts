@@ -1,5 +1,7 @@
 /** Answers calls that need both the engine and the manager, or several steps. */
+
 import type { IncomingMessage } from "node:http";
+import { callerHeaders } from "../../../shared/domain/api-caller.ts";
 import { type ApiVersion, isBefore, MAX_API_VERSION } from "../../../shared/domain/docker-api.ts";
 import { eventFormatOf } from "../../../shared/domain/event-stream.ts";
 import { parseNodeLocalEngineName } from "../../../shared/domain/network/node-local.ts";
@@ -17,6 +19,7 @@ import { isNamed } from "../network-name.ts";
 import { needsRaising, raisedEvent } from "../raising.ts";
 import {
   announce,
+  callerOf,
   type Exchange,
   engineOf,
   engineTarget,
@@ -28,8 +31,9 @@ import { headersOfRead, sendLines } from "./raised-answers.ts";
 /** Leaves out the local bridges of overlays, since the manager lists the overlays. */
 export async function mergeNetworks(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { incoming, response, signal } = exchange;
+  const caller = callerHeaders(callerOf(parts, incoming));
   const swarm = parts.life.status().controlAvailable
-    ? await listOf(parts.manager(), incoming.url ?? "/", signal)
+    ? await listOf(parts.manager(), incoming.url ?? "/", signal, caller)
     : [];
   let local: readonly unknown[] = [];
   if (parts.engineUpstream !== undefined) {
@@ -59,8 +63,9 @@ export async function listOf(
   upstream: Upstream,
   target: string,
   signal: AbortSignal,
+  headers: Readonly<Record<string, string>> = {},
 ): Promise<readonly unknown[]> {
-  const { status, value } = await upstream.json({ method: "GET", target, signal });
+  const { status, value } = await upstream.json({ method: "GET", target, headers, signal });
   if (status === 200 && Array.isArray(value)) return value;
   throw new ClusterError(status === 400 ? "INVALID_ARGUMENT" : "UNAVAILABLE", textOf(value));
 }
@@ -95,7 +100,7 @@ export async function mergeEvents(parts: ProxyParts, exchange: Exchange): Promis
   }
   const { engine, ping } = await engineOf(parts);
   announce(response, parts, ping);
-  const headers = headersOfRead(incoming);
+  const headers = { ...headersOfRead(incoming), ...callerHeaders(callerOf(parts, incoming)) };
   const asked = [
     // The manager comes first, because it explains what is wrong with a filter.
     ...(manager === undefined ? [] : [{ upstream: manager, to: incoming.url ?? "/" }]),

@@ -1,4 +1,5 @@
 /** Finds out whether the engine or the swarm owns a network. */
+import { callerHeaders } from "../../../shared/domain/api-caller.ts";
 import { isBefore } from "../../../shared/domain/docker-api.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
@@ -6,7 +7,7 @@ import type { Upstream } from "../../http/upstream-driver.ts";
 import { PREDEFINED } from "../attachable.ts";
 import { loweredTarget } from "../lowering.ts";
 import { decodedName, isNamed } from "../network-name.ts";
-import { type Exchange, engineOf, type ProxyParts } from "./exchange.ts";
+import { callerOf, type Exchange, engineOf, type ProxyParts } from "./exchange.ts";
 import { idOf, isOfDockerSwarm, isOurs } from "./joint-calls.ts";
 
 export type Owner = "engine" | "swarm";
@@ -26,7 +27,7 @@ export async function ownerOfNetwork(parts: ProxyParts, exchange: Exchange): Pro
   const name = decodedName(target.path.split("/")[2] ?? "");
   if (local.status !== 200 || PREDEFINED.has(name) || idOf(local.value) === name) return "engine";
   const [path = ""] = (incoming.url ?? "").split("?");
-  const swarm = await askOther(parts, async () => parts.manager(), path, signal);
+  const swarm = await askOther(parts, async () => parts.manager(), path, exchange);
   if (swarm === undefined) return "engine";
   const isNamedHere = isNamed(local.value, name);
   // A name wins over the start of an id.
@@ -42,10 +43,11 @@ export async function ownerOfNetwork(parts: ProxyParts, exchange: Exchange): Pro
 /** Refuses a new network whose name the other side uses. */
 export async function refuseTakenName(
   parts: ProxyParts,
-  { target, signal }: Exchange,
+  exchange: Exchange,
   document: unknown,
   creator: Owner,
 ): Promise<void> {
+  const { target } = exchange;
   const { Name: name, CheckDuplicate: check } = Object(document) as Record<string, unknown>;
   if (typeof name !== "string") return;
   // Before API 1.44 the client decides.
@@ -63,7 +65,7 @@ export async function refuseTakenName(
     creator === "swarm"
       ? async (): Promise<Upstream> => (await engineOf(parts)).engine
       : async (): Promise<Upstream> => parts.manager();
-  const networks = await askOther(parts, other, path, signal);
+  const networks = await askOther(parts, other, path, exchange);
   const same = (one: unknown): boolean =>
     isNamed(one, name) && !isOurs(one) && !(creator === "swarm" && isOfDockerSwarm(one));
   if (Array.isArray(networks) && networks.some(same)) throw nameTaken(name);
@@ -78,10 +80,11 @@ async function askOther(
   parts: ProxyParts,
   other: () => Promise<Upstream>,
   target: string,
-  signal: AbortSignal,
+  { incoming, signal }: Exchange,
 ): Promise<unknown> {
   try {
-    const asked = { method: "GET", target, signal: withTimeout(signal, OTHER_TIMEOUT_MS) };
+    const headers = callerHeaders(callerOf(parts, incoming));
+    const asked = { method: "GET", target, headers, signal: withTimeout(signal, OTHER_TIMEOUT_MS) };
     const { status, value } = await (await other()).json(asked);
     return status === 200 ? value : undefined;
   } catch (error) {

@@ -1,5 +1,6 @@
 /** Runs `docker network prune` on the engine and in the swarm. */
 
+import { callerHeaders } from "../../../shared/domain/api-caller.ts";
 import { parseNodeLocalEngineName } from "../../../shared/domain/network/node-local.ts";
 import { type Filters, givenFiltersOf } from "../../../shared/node/docker-query.ts";
 import { NETWORK_PRUNE_FILTERS, untilOf } from "../../../shared/node/prune-filter.ts";
@@ -12,7 +13,7 @@ import { type ListedNetwork, networksToPrune } from "../network-prune.ts";
 import {
   announce,
   attachmentsSettled,
-  clientHeader,
+  callerOf,
   type Exchange,
   engineOf,
   type ProxyParts,
@@ -31,7 +32,7 @@ export async function pruneNetworks(parts: ProxyParts, exchange: Exchange): Prom
   const removed = parts.engineUpstream ? [...(await pruneEngine(parts, exchange, filters))] : [];
   if (parts.life.status().controlAvailable) {
     await attachmentsSettled(parts.networks?.()?.attachments, signal);
-    const caller = clientHeader(parts, incoming);
+    const caller = callerHeaders(callerOf(parts, incoming));
     removed.push(...(await askToPrune(parts.manager(), incoming.url ?? "/", signal, caller)));
   }
   sendJson(response, { NetworksDeleted: removed });

@@ -1,4 +1,5 @@
 /** Answers `/_ping`, `/version` and `/info`, which tell about both the engine and the swarm. */
+import { AS_SKEPD } from "../../../shared/domain/api-caller.ts";
 import {
   type ApiVersion,
   compareApiVersions,
@@ -148,7 +149,7 @@ async function clusterInfo(parts: ProxyParts, exchange: Exchange): Promise<objec
   try {
     const { status, value } = await parts
       .manager()
-      .json({ method: "GET", target: "/skep/v1/swarm-info", signal });
+      .json({ method: "GET", target: "/skep/v1/swarm-info", headers: AS_SKEPD, signal });
     if (status === 200 && typeof value === "object" && value !== null) return value;
     return { Error: messageIn(value) };
   } catch (error) {

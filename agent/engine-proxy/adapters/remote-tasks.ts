@@ -2,8 +2,10 @@
  * Sends calls on a task's container to the task's node, through the local manager. A container of
  * this node's engine comes first.
  */
+
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
+import { UNIX_SOCKET } from "../../../shared/domain/api-caller.ts";
 import type { ApiVersion } from "../../../shared/domain/docker-api.ts";
 import {
   type ContainerCall,
@@ -137,7 +139,7 @@ function logCall(
   { call: { action }, name: container, taskId }: RemoteTask,
   command?: string,
 ): void {
-  const client = clientOf(parts, incoming) ?? "the unix socket";
+  const client = clientOf(parts, incoming) ?? UNIX_SOCKET;
   const level = FREQUENT.has(action) ? "debug" : "info";
   const fields = { client, action, container, task: taskId, ...(command && { command }) };
   parts.logger[level](fields, "a client connects to a task on another node");

@@ -1,6 +1,6 @@
 /** Does for each object of a stack's deploy what skepd does on that object's own route. */
 
-import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
+import { type ApiCaller, callerHeaders, SKEPD } from "../../../shared/domain/api-caller.ts";
 import { discardsImageVolumes, isSingleReplica } from "../../../shared/domain/image-volumes.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { imageOf } from "../../../shared/domain/spec-parts.ts";
@@ -25,7 +25,6 @@ import {
 import { ClusterError, type ErrorCode } from "../../../shared/util/errors.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
-import { callerHeader } from "../../images/nodes-driver.ts";
 import { imageOfSpec } from "../../images/service-image.ts";
 import type { ServiceWrite } from "../../images/service-images-driver.ts";
 import { decodedName } from "../network-name.ts";
@@ -54,8 +53,8 @@ interface Call extends Exchange {
   readonly parts: ProxyParts;
   /** The path of the plan that the deploy goes to, or else empty. */
   readonly root: string;
-  /** Undefined for an admin. */
-  readonly caller: ApiCaller | undefined;
+  /** `SKEPD` for an admin. */
+  readonly caller: ApiCaller;
 }
 
 /** A service with the image that it gets. */
@@ -83,7 +82,7 @@ export async function writeStack(parts: ProxyParts, exchange: Exchange): Promise
   // A limited caller could name the volumes of another stack's container here.
   const given = {
     ...rest,
-    ...(caller === undefined && SeenVolumes !== undefined && { SeenVolumes }),
+    ...(caller === SKEPD && SeenVolumes !== undefined && { SeenVolumes }),
   };
   const refusals = await takenNames(call, given, decodedName(stack));
   // A check comes before the build, when the images may not exist yet.
@@ -130,7 +129,7 @@ async function idsByName(
   named: readonly { readonly Name?: string }[],
 ): Promise<ReadonlyMap<string, string>> {
   if (named.length === 0) return new Map();
-  const asked = { method: "GET", target: `${root}${path}`, headers: callerHeader(caller), signal };
+  const asked = { method: "GET", target: `${root}${path}`, headers: callerHeaders(caller), signal };
   const { status, value } = await parts.manager().json(asked);
   if (status !== 200) throw new ClusterError("UNAVAILABLE", String(Object(value).message));
   const found = (value as readonly object[]).map(Object);
@@ -145,7 +144,7 @@ async function takenNames(
 ): Promise<readonly StackRemark[]> {
   // The leader refuses a limited caller any other name, and the engine's networks are not for its eyes.
   const networks = (Spec?.Networks ?? []).filter(
-    ({ Name = "" }) => call.caller === undefined || Name.startsWith(`${stack}_`),
+    ({ Name = "" }) => call.caller === SKEPD || Name.startsWith(`${stack}_`),
   );
   const existing = await idsByName(call, "/networks", networks);
   const refusals: StackRemark[] = [];
@@ -216,7 +215,7 @@ async function settle(
   const { document = write.document, warnings, allowed } = await names.settle(write);
   const spec = specIn(document) ?? {};
   const settled = { name, document, spec, warnings, allowed };
-  if (caller !== undefined && allowed === undefined) return { ...settled, seen: {} };
+  if (caller !== SKEPD && allowed === undefined) return { ...settled, seen: {} };
   if (!keeps || !isSingleReplica(spec) || discardsImageVolumes(spec)) {
     const Paths = await volumes.look(spec, signal);
     return { ...settled, seen: { ...(Paths && { Paths }) } };

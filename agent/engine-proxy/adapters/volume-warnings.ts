@@ -1,11 +1,10 @@
 /** Warns a client of the data in an image's `VOLUME` that end with their task. */
 
-import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
+import { type ApiCaller, callerHeaders } from "../../../shared/domain/api-caller.ts";
 import { unkeptWarnings } from "../../../shared/domain/image-volumes.ts";
 import { SERVICE_SPEC, type ServiceSpec } from "../../../shared/domain/spec.ts";
 import { conform } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
-import { callerHeader } from "../../images/nodes-driver.ts";
 import type { ProxyParts } from "./exchange.ts";
 
 /** @returns undefined for a document that the manager will refuse, in its own words */
@@ -28,12 +27,12 @@ export async function volumeWarnings(
   servicePath: string | undefined,
   given: ServiceSpec,
   paths: readonly string[],
-  { signal, caller }: { readonly signal: AbortSignal; readonly caller: ApiCaller | undefined },
+  { signal, caller }: { readonly signal: AbortSignal; readonly caller: ApiCaller },
 ): Promise<readonly string[]> {
   const warnings = unkeptWarnings(given, paths);
   if (warnings.length === 0 || servicePath === undefined) return warnings;
   // The write has succeeded, so a manager that is gone now must not fail it.
-  const request = { method: "GET", target: servicePath, headers: callerHeader(caller), signal };
+  const request = { method: "GET", target: servicePath, headers: callerHeaders(caller), signal };
   const asked = async () => parts.manager().json(request);
   const { value } = await asked().catch(() => ({ value: undefined }));
   return unkeptWarnings(Object(value).Spec ?? given, paths);

@@ -3,10 +3,9 @@
  * role, and the calls of task-calls-server.ts. No request falls through to the engine.
  */
 import { isSwarmNetwork } from "../../../shared/domain/docker-api.ts";
-import { ACCESS_ROLES } from "../../../shared/domain/objects.ts";
 import type { Answerer } from "../../../shared/domain/routes/route-facts.ts";
 import { routeOf } from "../../../shared/domain/routes/route-of.ts";
-import type { SelfReport } from "../../../shared/features/access/api.ts";
+import { hasRole, type SelfReport } from "../../../shared/features/access/api.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import {
   type Api,
@@ -77,7 +76,7 @@ async function answer(parts: ProxyParts, exchange: Exchange, login: SelfReport):
   // Without the query, `scope=local` can't choose the engine.
   const destination = destinationOf(method, path, new URLSearchParams());
   const answerer = ANSWERS[destination];
-  if (answerer === undefined || ACCESS_ROLES.indexOf(login.Role) < ACCESS_ROLES.indexOf(least)) {
+  if (answerer === undefined || !hasRole(login.Role, least)) {
     const engine = destination === "engine" ? ", since this call goes to a node's engine" : "";
     const why = `${login.Name} has the role ${login.Role}, expected ${least}${engine}`;
     return deny(parts, incoming, `${method} ${path.slice(0, 100)}`, why);

@@ -1,13 +1,14 @@
 /** Looks a login up in this node's manager, for each request, and gives it the API of its role. */
 import {
   type ApiCaller,
+  AS_SKEPD,
   CALLER_HEADER,
   parseApiCaller,
 } from "../../../shared/domain/api-caller.ts";
 import { type CheckedLogin, LOGINS_PATH } from "../../../shared/features/access/api.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Api, ChooseApi, ProxyParts } from "../../engine-proxy/adapters/exchange.ts";
-import { askAboutAccess } from "./ask-driver.ts";
+import { callManager } from "../../engine-proxy/adapters/manager-call.ts";
 import { limitedApi } from "./limited-api-server.ts";
 
 /** The manager answers within a second, also without a quorum. */
@@ -19,8 +20,9 @@ export async function lookUpLogin(
   accessId: string,
 ): Promise<CheckedLogin | undefined> {
   try {
-    const login = await askAboutAccess<CheckedLogin>(parts, {
+    const login = await callManager<CheckedLogin>(parts, {
       path: `${LOGINS_PATH}/${encodeURIComponent(accessId)}`,
+      headers: AS_SKEPD,
       signal: parts.closed,
       timeoutMs: LOOKUP_TIMEOUT_MS,
     });
@@ -39,9 +41,9 @@ export function apiOf(whole: Api, login: CheckedLogin, from: string): Api {
   return parts.isAdmin ? { ...whole, parts } : limitedApi(parts, login);
 }
 
-/** For the socket of this node's web page, whose thread says who uses it. */
+/** For the socket of this node's web page, whose thread must say who uses it. */
 export const choosePageApi: ChooseApi = async ({ headers }, whole) => {
-  const caller = parseApiCaller([headers[CALLER_HEADER]].flat()[0] ?? "");
+  const caller = parseApiCaller([headers[CALLER_HEADER]].flat()[0] ?? "", true);
   if (caller?.accessId === undefined) return { ...whole, parts: { ...whole.parts, caller } };
   const login = await lookUpLogin(whole.parts, caller.accessId);
   if (login === undefined || Date.parse(login.ExpiresAt) <= whole.parts.now()) {

@@ -1,5 +1,7 @@
 /** Keeps the port for logins as this node's manager orders it, with a certificate that is valid. */
+
 import { networkInterfaces } from "node:os";
+import { AS_SKEPD } from "../../../shared/domain/api-caller.ts";
 import { PORT_PATH, type PortOrder } from "../../../shared/features/access/api.ts";
 import type { PortReport } from "../../../shared/features/access/port-topic.ts";
 import { TlsListener } from "../../../shared/node/listener/tls-listener.ts";
@@ -10,8 +12,8 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { bareHost } from "../../../shared/util/host-port.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
+import { callManager } from "../../engine-proxy/adapters/manager-call.ts";
 import type { EngineProxy } from "../../engine-proxy/engine-proxy-server.ts";
-import { askAboutAccess } from "./ask-driver.ts";
 import { LoginsServer } from "./logins-server.ts";
 import { StrangersServer } from "./strangers-server.ts";
 
@@ -72,7 +74,7 @@ export class PortLoop {
     const { csrPem: CSR = "", keyPem = "" } = isManager ? await createSigningRequest() : {};
     const question = { path: `${PORT_PATH}/certificate`, document: { CSR, Names: this.#names() } };
     const { Open, Confirmed }: PortOrder = isManager
-      ? await askAboutAccess(parts, { ...question, signal })
+      ? await callManager(parts, { ...question, headers: AS_SKEPD, signal })
       : { Confirmed: true };
     if (Open === undefined) {
       await this.close();

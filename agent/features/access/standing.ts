@@ -1,9 +1,10 @@
 /** Decides whether the holder of a certificate may make a request, and may keep its connection. */
-import { type CheckedLogin, isReduced } from "../../../shared/features/access/api.ts";
+import {
+  type CheckedLogin,
+  isReduced,
+  UNCONFIRMED_MS,
+} from "../../../shared/features/access/api.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-
-/** Longer than an election. */
-const UNCONFIRMED_MS = 10_000;
 
 export const REMOVED = "this login was removed. Ask an admin for a new one";
 

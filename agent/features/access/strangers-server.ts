@@ -1,6 +1,8 @@
 /** Serves the connections without a valid certificate. They can only trade a CI job's token. */
+
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { callerHeaders } from "../../../shared/domain/api-caller.ts";
 import { OIDC_PATH } from "../../../shared/features/access/api.ts";
 import { originOf } from "../../../shared/node/listener/peer-address.ts";
 import type { TlsConnection } from "../../../shared/node/listener/tls-listener.ts";
@@ -9,10 +11,10 @@ import { Allowance } from "../../../shared/util/allowance.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { refuse } from "../../../shared/util/document.ts";
-import { clientHeader, type ProxyParts } from "../../engine-proxy/adapters/exchange.ts";
+import type { ProxyParts } from "../../engine-proxy/adapters/exchange.ts";
+import { callManager } from "../../engine-proxy/adapters/manager-call.ts";
 import { readDocument, sendJson, sendRefusal } from "../../http/messages-driver.ts";
 import { describeFailure } from "../../http/upgrade-driver.ts";
-import { askAboutAccess } from "./ask-driver.ts";
 
 const MAX_CONNECTIONS = 500;
 /** Longer than two requests for an issuer's keys. */
@@ -75,12 +77,11 @@ export class StrangersServer {
     }
     const { Token, CSR, Name } = Object((await readDocument(incoming)).document);
     // The manager gets a request of skepd's own making, since a caller without a login is an admin.
-    const parts = { ...this.#parts, caller: { name: "a CI job", from: from.host } };
-    const answer = await askAboutAccess(parts, {
+    const answer = await callManager(this.#parts, {
       path: OIDC_PATH,
-      headers: clientHeader(parts, incoming),
+      headers: callerHeaders({ name: "a CI job", from: from.host }),
       document: { Token, CSR, Name },
-      signal: parts.closed,
+      signal: this.#parts.closed,
     });
     sendJson(response, answer);
   }

@@ -3,25 +3,27 @@
  * the caller may use it. The call then goes through the manager to that task's node, also if that
  * is this node, so no name of the caller's ever reaches an engine.
  */
+
 import type { IncomingMessage } from "node:http";
+import { callerHeaders } from "../../../shared/domain/api-caller.ts";
 import type { VersionedPath } from "../../../shared/domain/docker-api.ts";
 import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
 import { TASKS_PATH } from "../../../shared/features/access/api.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { execIdOf } from "../../engine/container-calls.ts";
 import {
-  clientHeader,
+  callerOf,
   type Exchange,
   type ProxyParts,
   type Upgrade,
 } from "../../engine-proxy/adapters/exchange.ts";
+import { callManager } from "../../engine-proxy/adapters/manager-call.ts";
 import {
   answerRemoteCall,
   inspectRemoteTask,
   upgradeRemoteCall,
 } from "../../engine-proxy/adapters/remote-tasks.ts";
 import { keepBody, readDocument, sendJson } from "../../http/messages-driver.ts";
-import { askAboutAccess } from "./ask-driver.ts";
 import { deny } from "./deny-driver.ts";
 import { type TaskCall, unprivilegedExec, visibleContainer } from "./task-calls.ts";
 
@@ -78,9 +80,9 @@ async function targetAtTask(
     "task-ids": isInspect(call) ? "0" : "1",
     program,
   });
-  const { Name: task } = await askAboutAccess<{ readonly Name: string }>(parts, {
+  const { Name: task } = await callManager<{ readonly Name: string }>(parts, {
     path: `${TASKS_PATH}/${encodeURIComponent(name)}?${query}`,
-    headers: clientHeader(parts, incoming),
+    headers: callerHeaders(callerOf(parts, incoming)),
     signal,
   });
   const stem = call.kind === "exec" ? `/exec/${execIdOf(call.id, task)}` : `/containers/${task}`;

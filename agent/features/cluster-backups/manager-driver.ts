@@ -1,5 +1,7 @@
 /** Reads what a backup needs from this node's manager, also through an election or its restart. */
+
 import type { IncomingMessage } from "node:http";
+import { AS_SKEPD } from "../../../shared/domain/api-caller.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { verifiedBytes } from "../../../shared/node/backup-file.ts";
 import { isRefusal, readRefusal, readText } from "../../../shared/node/docker-client/answers.ts";
@@ -60,7 +62,7 @@ export class LocalManager {
   }
 
   async #ask(target: string, signal: AbortSignal): Promise<IncomingMessage> {
-    const answer = await this.#upstream.ask({ method: "GET", target, headers: {}, signal });
+    const answer = await this.#upstream.ask({ method: "GET", target, headers: AS_SKEPD, signal });
     if (!isRefusal(answer)) return answer;
     throw new ClusterError("UNAVAILABLE", (await readRefusal(answer)).message);
   }

@@ -2,7 +2,7 @@
  * Gives the services of a team's stack their images, and decides which images a limited caller may
  * run. All else goes to service-images-driver.ts.
  */
-import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
+import { type ApiCaller, SKEPD } from "../../../shared/domain/api-caller.ts";
 import { isHostImage } from "../../../shared/domain/host-image.ts";
 import { parseDigest } from "../../../shared/domain/image-manifest.ts";
 import { taggedImage } from "../../../shared/domain/image-name.ts";
@@ -86,24 +86,25 @@ export class TeamImages {
     return this.#options.others.credentialsFor(write, image);
   }
 
-  /** Answers `GET /distribution/NAME/json`. @param caller undefined for an admin */
+  /** Answers `GET /distribution/NAME/json`. @param caller `SKEPD` for an admin */
   async answer(
     image: string,
     registry: RegistryAccess,
-    caller?: ApiCaller,
+    caller: ApiCaller,
   ): Promise<DistributionAnswer> {
     const { others, nodes, clock } = this.#options;
-    const stacks = caller ? await teamStacks(nodes, caller, undefined) : [];
+    const isLimited = caller !== SKEPD;
+    const stacks = isLimited ? await teamStacks(nodes, caller, undefined) : [];
     const upload = newestUpload(stacks, image);
     const ofRegistry =
-      caller && !upload ? await this.#askRegistry(image, stacks, registry) : undefined;
+      isLimited && !upload ? await this.#askRegistry(image, stacks, registry) : undefined;
     const answer = upload
       ? answerFor(upload)
       : (ofRegistry ?? (await others.answer(image, registry)));
     const word = wordOf(answer);
     if (word.kind === "image" && isResolvable(image)) {
       const pinned = `${taggedImage(image)}@${word.digest}`;
-      const told = { accessId: caller?.accessId, image: pinned, ofRegistry, atMs: clock.now() };
+      const told = { accessId: caller.accessId, image: pinned, ofRegistry, atMs: clock.now() };
       this.#told = [...this.#told, told].slice(-MOST_ANSWERS);
     }
     return answer;
@@ -116,7 +117,7 @@ export class TeamImages {
     const isRollback = write.query.get("rollback") === "previous";
     const hasImage = image !== "" && !isRollback && !isHostImage(image);
     const told = hasImage ? this.#takeTold(image, write) : undefined;
-    if (write.caller !== undefined) {
+    if (write.caller !== SKEPD) {
       // The leader refuses a change to any image that is not `allowed`.
       return hasImage ? this.#settleLimited(write, image, told) : { warnings: [] };
     }
@@ -132,7 +133,7 @@ export class TeamImages {
   ): Promise<SettledWrite | undefined> {
     const { nodes, others } = this.#options;
     const label = labelOf(write.document);
-    const stacks = label === undefined ? [] : await teamStacks(nodes, undefined, label);
+    const stacks = label === undefined ? [] : await teamStacks(nodes, SKEPD, label);
     const upload = newestUpload(stacks, nameOf(image));
     if (upload === undefined) return undefined;
     const service = await others.serviceOf(write);
@@ -254,7 +255,7 @@ export class TeamImages {
     const oldestMs = this.#options.clock.now() - ANSWER_LIFE_MS;
     const recent = this.#told.filter(({ atMs }) => atMs >= oldestMs);
     const taken = recent.findLast(
-      (one) => one.accessId === caller?.accessId && one.image === taggedImage(image),
+      (one) => one.accessId === caller.accessId && one.image === taggedImage(image),
     );
     this.#told = recent.filter((one) => sharesAnswer || one !== taken);
     return taken;

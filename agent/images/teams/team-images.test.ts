@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { SKEPD } from "../../../shared/domain/api-caller.ts";
 import { wordOf } from "../resolution.ts";
 import { isOwnRegistry } from "./team-image.ts";
 import { digestOf, JANE, KIM, MAX, teamsForTest } from "./testing.ts";
@@ -21,11 +22,9 @@ test("a name means the stack's own newest upload, and for all others the registr
     );
   }
   expect(
-    (await settle(undefined, "other", "postgres:16", { query: "resolveImage=always" })).image,
+    (await settle(SKEPD, "other", "postgres:16", { query: "resolveImage=always" })).image,
   ).toBe(`postgres:16@${PUBLIC}`);
-  const answers = await Promise.all(
-    [JANE, MAX, undefined].map((who) => answer(who, "postgres:16")),
-  );
+  const answers = await Promise.all([JANE, MAX, SKEPD].map((who) => answer(who, "postgres:16")));
   expect(answers.map((one) => wordOf(one).digest)).toEqual([digest, PUBLIC, PUBLIC]);
 });
 
@@ -95,12 +94,12 @@ test("an admin's deploy of a team's stack gets its upload, and says so", async (
   const { image } = await push(JANE, "shop", "app:1", ["v1"]);
   const warnings = [expect.stringContaining("uploaded to the stack shop")];
   const uploaded = { image, allowed: image, warnings };
-  expect(await settle(undefined, "shop", "app:1", { query: "resolveImage=never" })).toMatchObject(
+  expect(await settle(SKEPD, "shop", "app:1", { query: "resolveImage=never" })).toMatchObject(
     uploaded,
   );
-  await answer(undefined, "app:1");
-  expect(await settle(undefined, "shop", `app:1@${PUBLIC}`)).toMatchObject(uploaded);
-  expect((await settle(undefined, "shop", `app:1@${PUBLIC}`)).image).toBe(`app:1@${PUBLIC}`);
+  await answer(SKEPD, "app:1");
+  expect(await settle(SKEPD, "shop", `app:1@${PUBLIC}`)).toMatchObject(uploaded);
+  expect((await settle(SKEPD, "shop", `app:1@${PUBLIC}`)).image).toBe(`app:1@${PUBLIC}`);
 });
 
 test("an upload that the managers have removed does not give way to the registry's image", async () => {

@@ -1,10 +1,13 @@
 /** One manager's images for tests: a real store, gateway and content, and a registry in memory. */
+
 import { createHash } from "node:crypto";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { onTestFinished } from "vitest";
+import { createGateway } from "../../../manager/gateway/gateway-server.ts";
+import { createRouter } from "../../../manager/gateway/router.ts";
 import { gatewayForTest, NODE_ID } from "../../../manager/gateway/testing/gateway.ts";
 import { newMeta } from "../../../manager/store/new-meta.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
@@ -42,7 +45,7 @@ export async function teamsForTest() {
     }
   });
   const dataRoot = tempFolder();
-  const server = createServer(gateway.listener);
+  const server = createServer(createGateway(gateway.ports, createRouter(gateway.ports, true)));
   const life = { apiSocket: join(dataRoot, "api"), status: () => ({ nodeId: NODE_ID }) };
   await listenOnSocket(server, life.apiSocket);
   onTestFinished(() => void server.close());

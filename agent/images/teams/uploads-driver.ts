@@ -1,6 +1,6 @@
 /** Makes an image of a team's stack from uploaded layers, and gives it to the other managers. */
 import type { Readable } from "node:stream";
-import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
+import { type ApiCaller, callerHeaders } from "../../../shared/domain/api-caller.ts";
 import { AGENT_HEADER } from "../../../shared/domain/docker-api.ts";
 import { parseDigest } from "../../../shared/domain/image-manifest.ts";
 import {
@@ -18,7 +18,7 @@ import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Digest } from "../../../shared/util/ids.ts";
 import { Copies, type CopiesOptions, WORK_TIMEOUT_MS } from "../copies-driver.ts";
 import type { Images } from "../images-driver.ts";
-import { callerHeader, type Nodes } from "../nodes-driver.ts";
+import type { Nodes } from "../nodes-driver.ts";
 import { type Blob, formatManifest, parseImageConfig } from "./image-config.ts";
 import { Layers } from "./layers-driver.ts";
 
@@ -32,11 +32,11 @@ const REQUEST = object({ Name: string, EngineID: string, Config: base64 });
 /** Lists the teams' stacks that the caller has, or only the one with this name. */
 export function teamStacks(
   nodes: Pick<Nodes, "api">,
-  caller: ApiCaller | undefined,
+  caller: ApiCaller,
   stack: string | undefined,
 ): Promise<readonly StackUploads[]> {
   const query = stack === undefined ? "" : `?${new URLSearchParams({ stack })}`;
-  return nodes.api(`${UPLOADS_PATH}${query}`, callerHeader(caller));
+  return nodes.api(`${UPLOADS_PATH}${query}`, callerHeaders(caller));
 }
 
 /** A client sends no manifest: this class writes it, from content that it has checked. */
@@ -101,7 +101,7 @@ export class Uploads {
     const kept = await images.keep(wanted, withTimeout(signal, WORK_TIMEOUT_MS));
     const copies = new Copies(this.#options, await nodes.others({ role: ["manager"] }));
     const Warnings = await copies.make(kept);
-    const headers = { ...callerHeader(caller), [AGENT_HEADER]: "1" };
+    const headers = { ...callerHeaders(caller), [AGENT_HEADER]: "1" };
     await nodes.api(`${RECORD_UPLOAD_PATH}/${encodeURIComponent(Stack)}`, headers, Image);
     return { Image, Missing: [], Warnings };
   }

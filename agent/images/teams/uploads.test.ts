@@ -2,10 +2,10 @@ import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { MAX_UPLOADS } from "../../../manager/features/access/images/actions.ts";
+import { callerHeaders } from "../../../shared/domain/api-caller.ts";
 import { AGENT_HEADER } from "../../../shared/domain/docker-api.ts";
 import { parseManifest } from "../../../shared/domain/image-manifest.ts";
 import { ARRIVAL_MS } from "../images-driver.ts";
-import { callerHeader } from "../nodes-driver.ts";
 import { Layers } from "./layers-driver.ts";
 import { configOf, digestOf, gzipped, JANE, MAX, teamsForTest } from "./testing.ts";
 import { teamStacks } from "./uploads-driver.ts";
@@ -43,7 +43,7 @@ test("a login uploads only to its own stacks, and only skepd records an upload",
   await expect(push(JANE, "blog", "app", ["v1"])).rejects.toThrow("does not have the stack blog");
   await expect(uploads.addLayer(JANE, "blog", digestOf("a"), gzipped("a"))).rejects.toThrow("blog");
   const image = { Name: "app", Digest: digestOf("a") };
-  await expect(nodes.api("/agent/uploads/shop", callerHeader(JANE), image)).rejects.toThrow(
+  await expect(nodes.api("/agent/uploads/shop", callerHeaders(JANE), image)).rejects.toThrow(
     "page not found",
   );
 });
@@ -114,7 +114,7 @@ test("a stack forgets replaced uploads first, then the oldest that no service us
   const { push, create, nodes } = await teamsForTest();
   await push(JANE, "shop", "db", ["db1"]);
   await create("shop", (await push(JANE, "shop", "db", ["db2"])).image);
-  const headers = { ...callerHeader(JANE), [AGENT_HEADER]: "1" };
+  const headers = { ...callerHeaders(JANE), [AGENT_HEADER]: "1" };
   for (let tag = 0; tag < MAX_UPLOADS; tag++) {
     await nodes.api("/agent/uploads/shop", headers, { Name: `app:${tag}`, Digest: digestOf("a") });
   }

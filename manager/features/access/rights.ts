@@ -1,6 +1,8 @@
 /** Finds what a caller may do, from its record in the cluster's state. */
+
 import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
-import { ACCESS_ROLES, type AccessRole } from "../../../shared/domain/objects.ts";
+import type { AccessRole } from "../../../shared/domain/objects.ts";
+import { hasRole } from "../../../shared/features/access/api.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -45,8 +47,7 @@ export function rightsOf(
 
 /** @throws PERMISSION_DENIED */
 export function requireRole({ name, role }: Rights, least: AccessRole, what: string): void {
-  const needed = ACCESS_ROLES.indexOf(least);
-  if (needed >= 0 && ACCESS_ROLES.indexOf(role) >= needed) return;
+  if (hasRole(role, least)) return;
   throw new ClusterError(
     "PERMISSION_DENIED",
     `${what}: ${name} has the role ${role}, expected ${least}`,

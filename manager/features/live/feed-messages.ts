@@ -16,6 +16,7 @@ export interface LiveThreadOptions {
   readonly sealingKey: SealingKey;
   /** 0: keep no history. */
   readonly historyBytes: number;
+  readonly requiresCaller: boolean;
 }
 
 /** The changes of one Raft entry. */

@@ -60,9 +60,10 @@ export class LiveFeed {
   /** Before Raft starts, so that the thread gets what is replayed from the log. */
   constructor(options: LiveFeedOptions) {
     this.#options = options;
-    const { store, clock, logger, socket, stateDir, sealingKey, historyBytes } = options;
+    const { store, clock, logger } = options;
+    const { socket, stateDir, sealingKey, historyBytes, requiresCaller } = options;
     // The thread gets a copy of its options, which therefore may hold no functions.
-    const threadOptions: LiveThreadOptions = { socket, stateDir, sealingKey, historyBytes };
+    const threadOptions = { socket, stateDir, sealingKey, historyBytes, requiresCaller };
     this.#thread = new LiveThread(threadOptions, {
       ...{ clock, logger },
       onUsageAsked: (message) => void this.#answer(message),

@@ -27,6 +27,8 @@ export interface LivePorts {
   readonly slots: Slots;
   readonly loop: LiveLoop;
   readonly pageFiles: PageFiles;
+  /** True if a request that names no caller is refused. */
+  readonly requiresCaller: boolean;
 }
 
 const HOUR_MS = 3_600_000;
@@ -135,7 +137,7 @@ async function answer(
   const isRead = request.method === "GET" || request.method === "HEAD";
   if (handler === undefined || !isRead) throw new ClusterError("NOT_FOUND", "page not found");
   request.resume();
-  const caller = parseApiCaller(String(request.headers[CALLER_HEADER] ?? ""));
+  const caller = parseApiCaller(String(request.headers[CALLER_HEADER] ?? ""), ports.requiresCaller);
   // Refuses an unknown login before it waits for a turn.
   ports.loop.limitsOf(caller);
   const asked = { request, response, query: new URLSearchParams(query), caller, ports };

@@ -112,11 +112,20 @@ export const TASK_USES = [
 ] as const;
 export type TaskUse = (typeof TASK_USES)[number];
 
+/** How long a login counts as confirmed after a quorum's last answer. Longer than an election. */
+export const UNCONFIRMED_MS = 10_000;
+
+/** False for a role that this version does not know. */
+export function hasRole(role: AccessRole, least: AccessRole): boolean {
+  const needed = ACCESS_ROLES.indexOf(least);
+  return needed >= 0 && ACCESS_ROLES.indexOf(role) >= needed;
+}
+
 /** True if `after` lacks something that `before` allows. */
 export function isReduced(before: LoginRights, after: LoginRights): boolean {
   if (after.Role === "admin") return false;
   return (
-    ACCESS_ROLES.indexOf(after.Role) < ACCESS_ROLES.indexOf(before.Role) ||
+    !hasRole(after.Role, before.Role) ||
     before.Stacks.some((stack) => !after.Stacks.includes(stack)) ||
     before.Grants.some((grant) => !after.Grants.includes(grant))
   );

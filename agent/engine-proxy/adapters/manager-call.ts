@@ -1,14 +1,13 @@
 /** Asks this node's manager, and passes its refusals on with their status. */
-import type { OutgoingHttpHeaders } from "node:http";
 import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { ClusterError, type ErrorCode } from "../../../shared/util/errors.ts";
-import type { ProxyParts } from "../../engine-proxy/adapters/exchange.ts";
-import { textOf } from "../../engine-proxy/adapters/joint-calls.ts";
+import type { ProxyParts } from "./exchange.ts";
+import { textOf } from "./joint-calls.ts";
 
 interface Question {
   readonly path: string;
-  readonly headers?: OutgoingHttpHeaders;
+  readonly headers: Readonly<Record<string, string>>;
   /** Makes it a POST. */
   readonly document?: object;
   readonly signal: AbortSignal;
@@ -23,7 +22,7 @@ const CODES: ReadonlyMap<number, ErrorCode> = new Map([
   [404, "NOT_FOUND"],
 ]);
 
-export async function askAboutAccess<Answer>(
+export async function callManager<Answer>(
   { manager }: ProxyParts,
   { path, headers, document, signal, timeoutMs = TIMEOUT_MS }: Question,
 ): Promise<Answer> {
@@ -36,6 +35,6 @@ export async function askAboutAccess<Answer>(
     ...(body && { body }),
     signal: withTimeout(signal, timeoutMs),
   });
-  if (status !== 200) throw new ClusterError(CODES.get(status) ?? "UNAVAILABLE", textOf(value));
+  if (status >= 300) throw new ClusterError(CODES.get(status) ?? "UNAVAILABLE", textOf(value));
   return value as Answer;
 }
