@@ -6,7 +6,7 @@ import { LogPublisher } from "../../../agent/features/logs/log-loop.ts";
 import type { ManagerAddr } from "../../../agent/membership/lifecycle.ts";
 import { fetchRoot } from "../../../agent/node/adapters/ca-client.ts";
 import { FakeRuntime } from "../../../agent/runtime/fake/fake-runtime.ts";
-import type { LogChunk } from "../../../agent/runtime/runtime.ts";
+import type { LogChunk, Observed, RunnableTask } from "../../../agent/runtime/runtime.ts";
 import { AgentSession } from "../../../agent/session/agent-session-loop.ts";
 import { ManagerChannels } from "../../../agent/session/grpc-driver.ts";
 import type { ManagerConnection } from "../../../agent/session/manager-connection.ts";
@@ -174,20 +174,38 @@ async function* endlessLog(signal: AbortSignal): AsyncIterable<LogChunk> {
   }
 }
 
-/** Counts and acknowledges. Each real agent keeps its rows on a machine of its own. */
-const networks = {
+/**
+ * Counts and acknowledges the rows, which each real agent keeps on a machine of its own. As there,
+ * a task waits until its host is on the task's networks.
+ */
+class NetworkedRuntime extends FakeRuntime {
+  readonly #networks = new Set<string>();
+  readonly #waiting: (() => void)[] = [];
+
   receive(state: skep.v1.NetworkState, acknowledge: (ack: object) => void): void {
     for (const rows of Object.values(state)) if (Array.isArray(rows)) networkRows += rows.length;
-    if (!state.more) acknowledge({ version: state.version });
-  },
-  reset(): void {},
-};
+    for (const id of state.removedNetworks) this.#networks.delete(id);
+    for (const { id } of state.networks) this.#networks.add(id);
+    if (state.more) return;
+    acknowledge({ version: state.version });
+    for (const wake of this.#waiting.splice(0)) wake();
+  }
+
+  reset(): void {}
+
+  override async prepare(runnable: RunnableTask, signal: AbortSignal): Promise<Observed> {
+    while (!runnable.task.networks.every(({ networkId }) => this.#networks.has(networkId))) {
+      await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    }
+    return super.prepare(runnable, signal);
+  }
+}
 
 async function startAgent(
   { nodeId, hostname, identity }: Member,
   tls: NonNullable<NodeDescription["tls"]>,
 ): Promise<void> {
-  const runtime = new FakeRuntime({ clock, rng, hostname });
+  const runtime = new NetworkedRuntime({ clock, rng, hostname });
   const description: NodeDescription = {
     ...(await runtime.describe()),
     tls,
@@ -226,7 +244,7 @@ async function startAgent(
     },
     standBy: channels.standBy,
     worker,
-    networks,
+    networks: runtime,
     logs: new LogPublisher({
       ...{ nodeId, clock, logger },
       runtime: { logs: (_task, _request, reading) => endlessLog(reading) },

@@ -123,6 +123,8 @@ export async function startTasks(
   if (cluster.hasNetworks) {
     const each = (cluster.count("networkRows") / burstMs.length).toFixed(0);
     cluster.turn.print(`rows of networks that agents have got, for each task: ${each}`);
+    const { Peers } = await cluster.leader.api.call("/networks/ingress");
+    cluster.turn.print(`hosts on the ingress network: ${Peers.length}`);
   }
   cluster.turn.print(`create to RUNNING, all at once:   ${spread(burstMs)}`);
   cluster.turn.print(`a single service among them:      ${spread(amongMs)}`);
