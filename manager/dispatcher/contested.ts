@@ -7,7 +7,7 @@ import { parseWireguardKey } from "../../shared/domain/network/values.ts";
 import type { Node, NodeDescription } from "../../shared/domain/objects.ts";
 import type { NodeAddresses } from "../ca/node-address.ts";
 import type { ReadTx } from "../store/types.ts";
-import { isInside, subnetsOf } from "./data-addresses.ts";
+import { around, subnetsOf } from "./data-addresses.ts";
 
 export interface Claimed {
   readonly description: NodeDescription;
@@ -42,8 +42,9 @@ export function settle(
     reasons.push(`wireguard_public_key: it is a key of node ${keyOwner.id}`);
   }
   const address = dataAddressOf({ status: addresses });
+  const hasAddress = around(address);
   for (const network of tx.all("network")) {
-    if (!isInside(address, subnetsOf(network))) continue;
+    if (!subnetsOf(network).some(hasAddress)) continue;
     const name = network.spec.Name ?? network.id;
     reasons.push(`advertise_addr: ${address} is within network ${name}: no node sends there`);
   }

@@ -4,20 +4,32 @@
  */
 import { dataAddressOf, lacksAddress } from "../../shared/domain/data-address.ts";
 import type { Network, Node } from "../../shared/domain/objects.ts";
+import { cached } from "../../shared/util/cached.ts";
 import type { NetworkId, NodeId } from "../../shared/util/ids.ts";
-import { contains, type IpNetwork, parseCidr, parseIp } from "../../shared/util/ip.ts";
+import { type IpNumber, lastOf, networkOf, parseCidr, parseIp } from "../../shared/util/ip.ts";
 
-export function subnetsOf(network: Network | undefined): readonly IpNetwork[] {
-  return (network?.ipam?.pools ?? []).flatMap(({ subnet }) => parseCidr(subnet) ?? []);
+type Subnet = readonly [first: IpNumber, last: IpNumber];
+
+/** A new leader checks every node against every network. */
+const SUBNETS = new WeakMap<Network, readonly Subnet[]>();
+
+export function subnetsOf(network: Network): readonly Subnet[] {
+  return cached(SUBNETS, network, () =>
+    (network.ipam?.pools ?? [])
+      .flatMap(({ subnet }) => parseCidr(subnet) ?? [])
+      .map((subnet): Subnet => [networkOf(subnet), lastOf(subnet)]),
+  );
 }
 
-export function isInside(address: string, subnets: readonly IpNetwork[]): boolean {
+/** Returns a test for subnets that contain the address. */
+export function around(address: string): (subnet: Subnet) => boolean {
   const ip = parseIp(address);
-  return ip !== undefined && subnets.some((subnet) => contains(subnet, ip));
+  return ([first, last]) =>
+    ip?.width === first.width && first.bits <= ip.bits && ip.bits <= last.bits;
 }
 
 export class DataAddresses {
-  readonly #subnets = new Map<NetworkId, readonly IpNetwork[]>();
+  readonly #subnets = new Map<NetworkId, readonly Subnet[]>();
   readonly inside: Set<NodeId> = new Set();
 
   /** @returns the nodes whose address became usable or unusable */
@@ -26,7 +38,7 @@ export class DataAddresses {
     network: Network | undefined,
     nodes: Iterable<Node>,
   ): readonly NodeId[] {
-    const subnets = subnetsOf(network);
+    const subnets = network === undefined ? [] : subnetsOf(network);
     const before = this.#subnets.get(id) ?? [];
     if (subnets.length === before.length) return [];
     if (subnets.length === 0) this.#subnets.delete(id);
@@ -34,7 +46,7 @@ export class DataAddresses {
     const touched = [...before, ...subnets];
     const changed: NodeId[] = [];
     for (const node of nodes) {
-      if (isInside(dataAddressOf(node), touched) && this.putNode(node)) changed.push(node.id);
+      if (touched.some(around(dataAddressOf(node))) && this.putNode(node)) changed.push(node.id);
     }
     return changed;
   }
@@ -42,7 +54,8 @@ export class DataAddresses {
   /** @returns whether the address became usable or unusable */
   putNode(node: Node): boolean {
     const was = this.inside.has(node.id);
-    const is = isInside(dataAddressOf(node), [...this.#subnets.values()].flat());
+    const hasAddress = around(dataAddressOf(node));
+    const is = [...this.#subnets.values()].some((subnets) => subnets.some(hasAddress));
     if (is) this.inside.add(node.id);
     else this.inside.delete(node.id);
     return was !== is;

@@ -27,12 +27,12 @@ const MAPPED_HIGH_BITS = 0xffffn;
 function parseIpv4(text: string): IpNumber | undefined {
   const parts = text.split(".");
   if (parts.length !== 4) return undefined;
-  let bits = 0n;
+  let bits = 0;
   for (const part of parts) {
     if (!DECIMAL_BYTE.test(part) || Number(part) > 255) return undefined;
-    bits = (bits << 8n) | BigInt(part);
+    bits = bits * 256 + Number(part);
   }
-  return { bits, width: 32 };
+  return { bits: BigInt(bits), width: 32 };
 }
 
 function parseGroups(text: string): bigint[] | undefined {
