@@ -52,7 +52,9 @@ export class AllocatorView {
   readonly ports: PortBook = new PortBook();
   readonly networkHosts: NetworkHosts = new NetworkHosts();
   readonly waitingServices: RetryQueue<ServiceId> = new RetryQueue();
-  readonly waitingTasks: RetryQueue<TaskId> = new RetryQueue();
+  readonly waitingTasks: RetryQueue<TaskId> = new RetryQueue(
+    (id) => this.newTasks.get(id)?.serviceId ?? "",
+  );
   /** These tasks wait until another holder leaves their fixed address. */
   readonly awaitingHolder: Set<TaskId> = new Set();
   readonly waitingHosts: RetryQueue<string> = new RetryQueue();

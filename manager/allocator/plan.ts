@@ -16,6 +16,7 @@ import { servedSpec } from "../../shared/domain/served-spec.ts";
 import { isNetworkAttachment } from "../../shared/domain/task-networks.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
+import { SMALL_WRITE } from "../store/types.ts";
 import { PENDING_MESSAGE, portsForTask } from "./allocation.ts";
 import type { AllocatorView } from "./allocator-view.ts";
 import { fixedOn, whyHeld } from "./fixed-address-plan.ts";
@@ -65,10 +66,15 @@ export function planAllocations(view: AllocatorView, now: Instant, limit: number
     (networkHost) => planNetworkHost(view, networkHost, now, actions),
     mayGoOn,
   );
-  view.waitingTasks.tryAll((id) => {
-    const task = view.newTasks.get(id);
-    return task === undefined ? undefined : planTask(view, task, now, actions);
-  }, mayGoOn);
+  view.waitingTasks.tryAll(
+    (id) => {
+      const task = view.newTasks.get(id);
+      return task === undefined ? undefined : planTask(view, task, now, actions);
+    },
+    mayGoOn,
+    // The tasks of the smallest services overtake a backlog.
+    view.waitingTasks.untried > limit ? SMALL_WRITE : 0,
+  );
   const idleSince = Math.min(...[...view.idle.values()].map(firstOf));
   return { actions, wakeAt: Number.isFinite(idleSince) ? idleSince + LINGER_MS : null };
 }

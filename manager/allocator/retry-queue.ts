@@ -2,20 +2,30 @@
  * A FIFO retry queue per scarce resource (an address, a port). Releasing a resource wakes as many
  * waiters as it can satisfy.
  */
+import { SetMap } from "../../shared/util/set-map.ts";
 
 export type Resource = string;
 /** What is missing; undefined after success. */
 export type Outcome = Resource | undefined;
 
 export class RetryQueue<Key> {
-  readonly #fresh: Set<Key> = new Set();
+  /** The keys that have not been tried yet, with their groups. */
+  readonly #fresh: Map<Key, string> = new Map();
+  readonly #groups: SetMap<string, Key> = new SetMap();
   readonly #queues: Map<Resource, Set<Key>> = new Map();
   readonly #missing: Map<Key, Resource> = new Map();
   readonly #freed: Set<Resource> = new Set();
+  readonly #groupOf: (key: Key) => string;
+
+  constructor(groupOf: (key: Key) => string = () => "") {
+    this.#groupOf = groupOf;
+  }
 
   enter(key: Key): void {
     this.leave(key);
-    this.#fresh.add(key);
+    const group = this.#groupOf(key);
+    this.#fresh.set(key, group);
+    this.#groups.add(group, key);
   }
 
   mark(key: Key, waits: boolean): void {
@@ -24,6 +34,7 @@ export class RetryQueue<Key> {
   }
 
   leave(key: Key): void {
+    this.#groups.remove(this.#fresh.get(key) ?? "", key);
     this.#fresh.delete(key);
     const resource = this.#missing.get(key);
     if (resource === undefined) return;
@@ -41,19 +52,27 @@ export class RetryQueue<Key> {
     return this.#fresh.size > 0 || this.#freed.size > 0;
   }
 
-  get size(): number {
-    return this.#fresh.size + this.#missing.size;
+  get untried(): number {
+    return this.#fresh.size;
   }
 
-  tryAll(attempt: (key: Key) => Outcome, mayGoOn: () => boolean): void {
+  /** @param overtaking so many untried keys of the smallest groups come before the other untried ones */
+  tryAll(attempt: (key: Key) => Outcome, mayGoOn: () => boolean, overtaking = 0): void {
     for (const resource of [...this.#freed]) {
       if (!this.#tryQueue(resource, attempt, mayGoOn)) return;
       this.#freed.delete(resource);
     }
-    for (const key of [...this.#fresh]) {
+    for (const key of [...this.#smallest(overtaking), ...this.#fresh.keys()]) {
       if (!mayGoOn()) return;
-      this.#settle(key, attempt(key));
+      if (this.#fresh.has(key)) this.#settle(key, attempt(key));
     }
+  }
+
+  #smallest(count: number): readonly Key[] {
+    if (count === 0) return [];
+    const small = [...this.#groups.values()].filter(({ size }) => size <= count);
+    const first = small.sort((a, b) => a.size - b.size).slice(0, count);
+    return first.flatMap((keys) => [...keys]).slice(0, count);
   }
 
   #tryQueue(resource: Resource, attempt: (key: Key) => Outcome, mayGoOn: () => boolean): boolean {

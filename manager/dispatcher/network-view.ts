@@ -19,6 +19,7 @@ import { isEdge } from "../../shared/features/sites/edge-nodes.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { isSame } from "../../shared/util/is-same.ts";
+import { SetMap } from "../../shared/util/set-map.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { AdmittedEdges } from "./admitted-edges.ts";
 import { Confirmation } from "./confirmation.ts";
@@ -42,7 +43,6 @@ import {
 } from "./network-wire.ts";
 import type { NetworkAck } from "./parse-message.ts";
 import { ServingTasks } from "./serving-tasks.ts";
-import { SetMap } from "./set-map.ts";
 import { SharedAddresses } from "./shared-addresses.ts";
 
 const NONE: readonly never[] = [];

@@ -8,8 +8,8 @@ import { lacksAddress } from "../../shared/domain/data-address.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import type { ServiceId, TaskId } from "../../shared/util/ids.ts";
+import { SetMap } from "../../shared/util/set-map.ts";
 import { isLeaving } from "./network-wire.ts";
-import { SetMap } from "./set-map.ts";
 
 const NONE: readonly never[] = [];
 

@@ -6,8 +6,8 @@
 import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import type { NetworkAttachment, Node, Task } from "../../shared/domain/objects.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
+import { SetMap } from "../../shared/util/set-map.ts";
 import { isUnwanted } from "./network-wire.ts";
-import { SetMap } from "./set-map.ts";
 
 export class SharedAddresses {
   readonly #tasks: ReadonlyMap<TaskId, Task>;

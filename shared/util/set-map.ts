@@ -6,6 +6,10 @@ export class SetMap<K, V> {
     return this.#sets.get(key) ?? [];
   }
 
+  values(): Iterable<ReadonlySet<V>> {
+    return this.#sets.values();
+  }
+
   /** Without a value: whether the key has any. */
   has(key: K, value?: V): boolean {
     return value === undefined ? this.#sets.has(key) : this.#sets.get(key)?.has(value) === true;
