@@ -194,7 +194,9 @@ class NetworkedRuntime extends FakeRuntime {
   reset(): void {}
 
   override async prepare(runnable: RunnableTask, signal: AbortSignal): Promise<Observed> {
-    while (!runnable.task.networks.every(({ networkId }) => this.#networks.has(networkId))) {
+    // Without `--networks` no rows come.
+    const needed = HAS_NETWORKS ? runnable.task.networks : [];
+    while (!needed.every(({ networkId }) => this.#networks.has(networkId))) {
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
     }
     return super.prepare(runnable, signal);
