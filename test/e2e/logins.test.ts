@@ -146,14 +146,15 @@ describe.skipIf(unavailable("docker"))("logins", LONG, () => {
   });
 
   test("a stream outlasts a new right, and ends with a lost one and with its login", async () => {
-    const old = await logIn("rita", "--role", "read", "--stack", "shop");
+    // The stream must have begun with the right that it loses: skepd may never see a short-lived one.
+    const old = await logIn("rita", "--role", "read", "--stack", "shop", "--stack", "wiki");
     expect((await docker("skep-rita", "exec", "shop_web.1", "true")).stderr).toMatch(/role read/);
     const follow = () => stream("skep-rita", "logs", "-f", "shop_web.1");
     const before = await follow();
     await access("update", "rita", "--stack", "blog");
     await logIn("other", "--role", "read", "--stack", "*");
     expect(before.hasEnded()).toBe(false);
-    await access("update", "rita", "--stack-rm", "blog");
+    await access("update", "rita", "--stack-rm", "wiki");
     await before.end();
     const after = await follow();
     await access("rm", "rita");
