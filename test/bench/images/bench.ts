@@ -19,7 +19,7 @@ import { type HostCost, watchCost } from "./cost.ts";
 const SIDES = ["skep", "registry"] as const;
 type Side = (typeof SIDES)[number];
 
-const AIM = 1;
+const AIM = 0.9;
 
 interface Bench {
   readonly hosts: Hosts;
