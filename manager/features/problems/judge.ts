@@ -52,7 +52,7 @@ import { TaskTally } from "./service-tasks.ts";
 import { withSilentMounts } from "./silent-mounts.ts";
 import { siteRuleFindings } from "./site-rules.ts";
 import { stalledMoveFindings } from "./stalled-moves.ts";
-import type { Verdicts } from "./verdicts.ts";
+import type { Standing, Verdicts } from "./verdicts.ts";
 
 /** What the store does not know. */
 export interface Observations {
@@ -71,6 +71,8 @@ const SURVEY_MS = 5_000;
 const MAX_WITNESSES = 100;
 const MAX_INHERITED = 100;
 const STREAKS_A_SERVICE = 5;
+/** A few milliseconds of work. */
+const REPLICAS_PER_TURN = 1_000;
 
 export class Judge {
   readonly #tally: TaskTally;
@@ -79,6 +81,8 @@ export class Judge {
   readonly #surveyPatience = new Patience();
   /** Holds the nodes with a disk that is nearly full. */
   readonly #disks: Map<NodeId, readonly NodeDisk[]>;
+  /** What `countAhead` has counted for the next pass. Tasks may have changed since. */
+  readonly #counted = new Map<ServiceId, Standing>();
   #ledger: Ledger;
   #survey: { readonly atMs: Instant; readonly findings: readonly Finding[] } | undefined;
   #isSettled = false;
@@ -102,6 +106,7 @@ export class Judge {
 
   apply(tx: ReadTx, change: Change): void {
     this.#tally.apply(tx, change);
+    if (change.table === "service") this.#counted.delete((change.after ?? change.before).id);
     if (change.table === "clusterBackup") this.#survey = undefined;
     if (change.table === "volumeBackup" || change.table === "volumeCopy") this.#survey = undefined;
     if (change.table === "node" && change.kind === "remove") this.#disks.delete(change.before.id);
@@ -110,6 +115,25 @@ export class Judge {
   noteDisks(nodeId: NodeId, disks: readonly NodeDisk[]): void {
     if (disks.some(isNearlyFull)) this.#disks.set(nodeId, disks);
     else this.#disks.delete(nodeId);
+  }
+
+  /**
+   * Counts the tasks of some changed services for the next pass. In a burst, the pass would
+   * otherwise stop the manager until it has counted them all.
+   *
+   * @returns true if more services are left
+   */
+  countAhead(tx: ReadTx): boolean {
+    let replicas = 0;
+    for (const id of this.#tally.suspects) {
+      const service = tx.get("service", id);
+      if (service === undefined || this.#counted.has(id) || this.#verdicts.isCounted(id)) continue;
+      if (replicas >= REPLICAS_PER_TURN) return true;
+      const standing = this.#verdicts.standingOf(tx, service);
+      this.#counted.set(id, standing);
+      replicas += standing.replicas.wanted;
+    }
+    return false;
   }
 
   pass(tx: ReadTx, seen: Observations): Ledger {
@@ -193,11 +217,13 @@ export class Judge {
       );
       const { name } = serviceSubject(service);
       const about = { service, name, word: shellWord(name), tasks: tally.of(id), tally };
-      const standing = this.#verdicts.standingOf(tx, service);
+      const outdated = this.#verdicts.isCounted(id) ? undefined : this.#counted.get(id);
+      const standing = outdated ?? this.#verdicts.standingOf(tx, service);
       const verdict = checkService({ ...scene, ...about, ...standing, verdicts: this.#verdicts });
-      if (verdict === undefined) tally.suspects.delete(id);
-      else verdicts.push(verdict);
+      if (verdict !== undefined) verdicts.push(verdict);
+      else if (outdated === undefined) tally.suspects.delete(id);
     }
+    this.#counted.clear();
     return verdicts;
   }
 

@@ -13,6 +13,7 @@ import {
   QUORUM_LOST,
 } from "../../../shared/features/problems/problem.ts";
 import { runOf } from "../../../shared/features/run/label.ts";
+import { sleep } from "../../../shared/node/sleep.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
@@ -224,13 +225,25 @@ export class ProblemsLoop implements ProblemKeeper {
     }
   }
 
-  #judge(): number {
+  async #judge(): Promise<number> {
     const { store, consensus, views, clock } = this.#ports;
-    this.#isSettled = false;
-    if (!this.#hasLedger || this.#signal.aborted) return 0;
+    if (!this.#hasLedger || this.#signal.aborted) {
+      this.#isSettled = false;
+      return 0;
+    }
     this.#judging ??= this.#startJudging();
-    const { judge, outputs } = this.#judging;
-    const now = clock.now();
+    const { judge, outputs, over } = this.#judging;
+    let now = clock.now();
+    let workMs = 0;
+    while (store.view((tx) => judge.countAhead(tx))) {
+      workMs += clock.now() - now;
+      await sleep(clock, 0, over.signal);
+      if (over.signal.aborted) {
+        this.#isSettled = false;
+        return 0;
+      }
+      now = clock.now();
+    }
     const { members } = consensus.status();
     const validityOf = this.#validities.reader();
     const { silentEngines } = this;
@@ -238,7 +251,7 @@ export class ProblemsLoop implements ProblemKeeper {
     this.#take(store.view((tx) => judge.pass(tx, seen)));
     outputs.want(judge.witnesses);
     this.#isSettled = judge.isSettled;
-    return clock.now() - now;
+    return workMs + clock.now() - now;
   }
 
   #startJudging(): Judging {

@@ -48,6 +48,11 @@ export class Verdicts {
     return this.#awaited.has(nameKey(spec.Name ?? ""));
   }
 
+  /** True if nothing has changed since the service's tasks were last counted. */
+  isCounted(id: ServiceId): boolean {
+    return this.#standings.has(id);
+  }
+
   standingOf(tx: ReadTx, service: Service): Standing {
     return cached(this.#standings, service.id, () => {
       const own = serviceFacts(service, this.isAwaited(tx, service));

@@ -2,6 +2,7 @@
 
 import { Judge } from "../../../manager/features/problems/judge.ts";
 import { EMPTY_LEDGER } from "../../../manager/features/problems/ledger.ts";
+import { Verdicts } from "../../../manager/features/problems/verdicts.ts";
 import { clusterForTest } from "../../../manager/gateway/testing/gateway.ts";
 import { storeForTest } from "../../../manager/store/testing.ts";
 import { updateInParts } from "../../../manager/store/update-in-parts.ts";
@@ -54,8 +55,9 @@ async function measureAll({ nodes, tasks, services }: Settings): Promise<void> {
     tx.create("task", task(`t${at}`, `s${Math.floor(at / replicas)}`, place));
   });
 
+  const verdicts = new Verdicts();
   let judge: Judge;
-  const loadMs = timed(() => store.view((tx) => (judge = new Judge(tx, EMPTY_LEDGER))));
+  const loadMs = timed(() => store.view((tx) => (judge = new Judge(tx, EMPTY_LEDGER, verdicts))));
   console.log(`a new leader reads ${services * replicas} tasks: ${loadMs.toFixed(0)} ms`);
 
   let [changes, applyMs] = [0, 0];
@@ -64,13 +66,16 @@ async function measureAll({ nodes, tasks, services }: Settings): Promise<void> {
     (batch) => {
       changes += batch.changes.length;
       applyMs += timed(() => {
-        for (const change of batch.changes) store.view((tx) => judge.apply(tx, change));
+        for (const change of batch.changes) {
+          verdicts.apply(change);
+          store.view((tx) => judge.apply(tx, change));
+        }
       });
     },
   );
 
   async function measure(what: string, passes: number, between = async (_at: number) => {}) {
-    const times: number[] = [];
+    const turns: number[] = [];
     let ledger = EMPTY_LEDGER;
     for (const at of range(passes)) {
       await between(at);
@@ -82,13 +87,18 @@ async function measureAll({ nodes, tasks, services }: Settings): Promise<void> {
         outputs: new Map(),
         silentEngines: new Set(),
       };
-      times.push(
+      for (let hasMore = true; hasMore; ) {
+        turns.push(timed(() => (hasMore = store.view((tx) => judge.countAhead(tx)))));
+      }
+      turns.push(
         timed(() => (ledger = store.view((tx) => judge.pass(tx, { ...seen, validityOf() {} })))),
       );
     }
-    const mean = (times.reduce((sum, ms) => sum + ms) / passes).toFixed(2);
+    const mean = (turns.reduce((sum, ms) => sum + ms) / passes).toFixed(2);
     const list = `${ledger.open.length} problems, ${JSON.stringify(ledger).length} bytes`;
-    console.log(`${what}: ${mean} ms a pass, at most ${Math.max(...times).toFixed(0)}; ${list}`);
+    console.log(
+      `${what}: ${mean} ms a pass, its longest turn ${Math.max(...turns).toFixed(0)}; ${list}`,
+    );
   }
 
   await measure("the first pass", 1);
