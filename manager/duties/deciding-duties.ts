@@ -17,7 +17,7 @@ export interface DecidingOptions extends DutyPorts, MemoryOption {
 /** Returns the scheduler, for its metrics. */
 export function startDeciding(options: DecidingOptions, signal: AbortSignal): SchedulerLoop {
   const scheduler = new SchedulerLoop(options);
-  const orchestrator = new OrchestratorLoop({ ...options, refuges: () => scheduler.refuges() });
+  const orchestrator = new OrchestratorLoop({ ...options, scheduler });
   startTaskLimit(options, (shares) => orchestrator.hold(shares), signal);
   orchestrator.start(signal);
   new AllocatorLoop(options).start(signal);

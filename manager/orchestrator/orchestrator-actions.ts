@@ -4,6 +4,7 @@
  */
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { DesiredState } from "../../shared/domain/task-state.ts";
+import type { WithNode } from "../scheduler/new-tasks.ts";
 import type { Change, ReadTx, WriteTx } from "../store/types.ts";
 
 export interface ActionGroup {
@@ -17,20 +18,38 @@ function same(stored: Versioned, decidedOn: Versioned): boolean {
   return stored?.meta.versionIndex === decidedOn?.meta.versionIndex;
 }
 
+/** Empty if the groups do anything else, which may change where the tasks belong. */
+export function onlyNewTasks(groups: readonly ActionGroup[]): readonly Task[] {
+  const tasks: Task[] = [];
+  for (const { changes } of groups) {
+    for (const change of changes) {
+      if (change.table !== "task" || change.kind !== "create") return [];
+      tasks.push(change.after);
+    }
+  }
+  return tasks;
+}
+
 /** Returns false for an outdated group. */
-export function executeGroup(tx: WriteTx, { service, changes }: ActionGroup): boolean {
+export function executeGroup(
+  tx: WriteTx,
+  { service, changes }: ActionGroup,
+  withNode: WithNode,
+): boolean {
   if (service !== undefined && !same(tx.get("service", service.id), service)) return false;
   const isFresh = (change: Change): boolean => {
     const { id } = change.kind === "create" ? change.after : change.before;
     return same(tx.get(change.table, id), change.before);
   };
   if (!changes.every(isFresh)) return false;
-  for (const change of changes) execute(tx, change);
+  for (const change of changes) execute(tx, change, withNode);
   return true;
 }
 
-function execute(tx: WriteTx, change: Change): void {
-  if (change.kind === "create") tx.create(change.table, change.after);
+function execute(tx: WriteTx, change: Change, withNode: WithNode): void {
+  if (change.table === "task" && change.kind === "create") {
+    tx.create("task", withNode(tx, change.after));
+  } else if (change.kind === "create") tx.create(change.table, change.after);
   else if (change.kind === "remove") tx.remove(change.table, change.before.id);
   else if (change.table === "service") tx.update("service", withSpecSince(tx, change.after));
   else tx.update(change.table, change.after);

@@ -7,12 +7,13 @@ import type { Task } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
+import type { NewTaskPlacer, WithNode } from "../scheduler/new-tasks.ts";
 import type { Refuges } from "../scheduler/refuges.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { CHANGES_A_WRITE, type ReadTx, SMALL_WRITE } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";
 import { planEnforcement, specToKeep, withoutPlacement } from "./enforcer.ts";
-import { type ActionGroup, executeGroup } from "./orchestrator-actions.ts";
+import { type ActionGroup, executeGroup, onlyNewTasks } from "./orchestrator-actions.ts";
 import { OrchestratorView } from "./orchestrator-view.ts";
 import { reconcileService } from "./reconcile.ts";
 import { NEW_TASKS_A_WRITE } from "./replicated.ts";
@@ -25,11 +26,12 @@ const TASKS_A_ROUND = 5_000;
 const GROUPS_A_WRITE = 2 * CHANGES_A_WRITE;
 /** If a timer is later than this, the clock was set forward or the process was suspended. */
 const MAX_LATE_MS = 20_000;
+const AS_PLANNED: WithNode = (_tx, task) => task;
 
 export interface OrchestratorLoopOptions extends DutyOptions {
   readonly rng: Rng;
-  /** Asks the scheduler. Without it, no task leaves a sick node. */
-  readonly refuges?: () => Refuges;
+  /** Without it, every task is created without a node, and none leaves a sick node. */
+  readonly scheduler?: NewTaskPlacer & { refuges(): Refuges };
 }
 
 interface Round {
@@ -171,7 +173,7 @@ export class OrchestratorLoop {
         return isRoomComing;
       },
       hasRefuge: (task) => {
-        this.#refuges ??= this.#options.refuges?.();
+        this.#refuges ??= this.#options.scheduler?.refuges();
         return this.#refuges?.admit(task) === true;
       },
       maxSlots: this.#shares.get(id),
@@ -185,8 +187,16 @@ export class OrchestratorLoop {
   }
 
   async #write(groups: readonly ActionGroup[], signal: AbortSignal): Promise<void> {
-    const { store } = this.#options;
-    const written = await updateInParts(store, groups, signal, executeGroup, GROUPS_A_WRITE);
+    const { store, scheduler } = this.#options;
+    const write = (withNode: WithNode): Promise<readonly boolean[]> =>
+      updateInParts(
+        store,
+        groups,
+        signal,
+        (tx, group) => executeGroup(tx, group, withNode),
+        GROUPS_A_WRITE,
+      );
+    const written = await (scheduler?.placeNew(onlyNewTasks(groups), write) ?? write(AS_PLANNED));
     for (const [at, group] of groups.entries()) if (!written[at]) this.#touchAgain(group);
   }
 

@@ -9,7 +9,10 @@ import type { Plan } from "./context.ts";
 import { removals } from "./orchestrator-actions.ts";
 import type { Slot } from "./service-view.ts";
 
-/** More would lengthen the leader's pauses, and fewer would slow a large service. */
+/**
+ * Fewer than a write's usual changes, since it also places them. More would lengthen the leader's
+ * pauses, and fewer would slow a large service.
+ */
 export const NEW_TASKS_A_WRITE = 150;
 /** Per plan; the next one does the rest. Many, because each plan sorts all slots. */
 const MAX_REMOVALS = 4_000;

@@ -132,7 +132,7 @@ export class Placer {
   }
 
   #place(group: PendingGroup, limit: number, now: Instant, orSick: boolean): GroupResult {
-    const result = this.#placeInFreeRoom(group, limit, now, orSick);
+    const result = this.placeInFreeRoom(group, limit, now, orSick);
     if (!result.exhausted || !this.#view.startsFirst(group.service.id)) return result;
     const placements = [...result.placements];
     for (const { task } of [...group.tasks.values()]) {
@@ -172,7 +172,7 @@ export class Placer {
     return claims.length === 0 ? placement : { ...placement, claims };
   }
 
-  #placeInFreeRoom(group: PendingGroup, limit: number, now: Instant, orSick: boolean): GroupResult {
+  placeInFreeRoom(group: PendingGroup, limit: number, now: Instant, orSick: boolean): GroupResult {
     if (group.service.waitsFor !== undefined) return { placements: [], exhausted: true };
     const requirements = this.#view.requirementsOfGroup(group);
     // Tried again when the spec arrives.

@@ -12,6 +12,7 @@ import { CHANGES_A_WRITE, type ReadTx, SMALL_WRITE, type WriteTx } from "../stor
 import { updateInParts } from "../store/update-in-parts.ts";
 import { commitClaims } from "../volumes/claim.ts";
 import { isHeldByMove } from "../volumes/moving.ts";
+import { decideNew, type NewTaskPlacer, type WithNode, withNodeOf } from "./new-tasks.ts";
 import { type Decision, explanation, Placer } from "./placer.ts";
 import type { PendingGroup } from "./records.ts";
 import { Refuges } from "./refuges.ts";
@@ -62,7 +63,7 @@ function commitOne(tx: WriteTx, decision: Decision): boolean {
   return task !== undefined;
 }
 
-export class SchedulerLoop {
+export class SchedulerLoop implements NewTaskPlacer {
   readonly #options: DutyOptions;
   #view = new SchedulerView();
   #placer = new Placer(this.#view);
@@ -111,6 +112,27 @@ export class SchedulerLoop {
   /** The answers hold for one write. */
   refuges(): Refuges {
     return new Refuges(this.#view);
+  }
+
+  async placeNew<R>(tasks: readonly Task[], write: (withNode: WithNode) => Promise<R>): Promise<R> {
+    const { store, clock } = this.#options;
+    const placements = decideNew(this.#view, this.#placer, tasks, clock.now());
+    try {
+      return await write(withNodeOf(placements));
+    } finally {
+      store.view((tx) => {
+        for (const { before } of placements) this.#settleNew(before, tx.get("task", before.id));
+      });
+    }
+  }
+
+  #settleNew({ id }: Task, stored: Task | undefined): void {
+    if (stored?.nodeId) this.#placed++;
+    else this.#conflicts++;
+    // The view has heard of a stored task.
+    if (stored !== undefined) return;
+    this.#view.removeTask(id);
+    this.#wake();
   }
 
   #load(tx: ReadTx): void {

@@ -1,5 +1,5 @@
 /**
- * Chooses the closures of the next entry. A small service needs four writes in a row,
+ * Chooses the closures of the next entry. A small service needs three or more writes in a row,
  * and each would wait for an entry full of a large service's changes. So after a large entry, the
  * closures that overtake get entries of their own, which are quick to write and to apply.
  */

@@ -65,7 +65,7 @@ async function busyLeader() {
     },
   );
   const scheduler = new SchedulerLoop(options);
-  new OrchestratorLoop(options).start(lead.signal);
+  new OrchestratorLoop({ ...options, scheduler }).start(lead.signal);
   scheduler.start(lead.signal);
   await clock.advance(4 * COMMIT_MS + 1);
   const states = (name: string): readonly string[] =>
@@ -73,13 +73,13 @@ async function busyLeader() {
   return { clock, create, entries, state, states };
 }
 
-test("a small service runs after four writes and the one that was under way", async () => {
+test("a small service runs after three writes and the one that was under way", async () => {
   const { clock, create, entries, states } = await busyLeader();
   const before = entries.length;
   void create("small", 2);
-  await clock.advance(5 * COMMIT_MS);
+  await clock.advance(4 * COMMIT_MS);
   expect(states("small")).toEqual(["running", "running"]);
-  expect(entries.slice(before + 1, before + 4).map(({ length }) => length)).toEqual([2, 2, 2]);
+  expect(entries.slice(before + 1, before + 3).map(({ length }) => length)).toEqual([2, 2]);
   expect(states("large").length).toBeLessThan(LARGE);
   await clock.advance(1_000);
   expect(states("large")).toEqual(Array(LARGE).fill("running"));
