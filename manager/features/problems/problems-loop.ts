@@ -233,6 +233,8 @@ export class ProblemsLoop implements ProblemKeeper {
     }
     this.#judging ??= this.#startJudging();
     const { judge, outputs, over } = this.#judging;
+    // A new judge may count for a while, and the inherited ledger is not current meanwhile.
+    this.#isSettled &&= judge.isSettled;
     let now = clock.now();
     let workMs = 0;
     while (store.view((tx) => judge.countAhead(tx))) {
