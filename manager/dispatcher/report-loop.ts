@@ -13,6 +13,7 @@ import type { Logger } from "../../shared/util/logger.ts";
 import type { AddressClaim } from "../ca/node-address.ts";
 import type { Change, Store, WriteTx } from "../store/types.ts";
 import { updateEach } from "../store/update-each.ts";
+import { WritePace } from "../store/write-pace.ts";
 import {
   applyNodeUpdate,
   type NodeUpdate,
@@ -55,10 +56,12 @@ export class ReportLoop {
   readonly #overtaker: Reconciler;
   readonly #nodeWriter: Reconciler;
   readonly #orphanWriter: Reconciler;
+  readonly #nodePace: WritePace;
 
   constructor(options: ReportOptions, lead: AbortSignal) {
     this.#options = options;
     this.#lead = lead;
+    this.#nodePace = new WritePace(options.clock);
     this.#statusWriter = this.#writer(STATUSES, () => this.#writeStatuses());
     this.#overtaker = this.#writer(STATUSES, () => this.#overtake(), false);
     this.#nodeWriter = this.#writer(NODES, () => this.#writeNodes());
@@ -180,6 +183,7 @@ export class ReportLoop {
 
   async #writeNodes(): Promise<void> {
     while (this.#nodes.size > 0 && !this.#lead.aborted) {
+      await this.#nodePace.turn();
       const taken = this.#nodes.take();
       const contested = new Map<NodeId, string>();
       const now = this.#options.clock.now();
