@@ -54,7 +54,7 @@ export const FORKY: DebianRelease = {
     ...["docker-cli", "docker-buildx", "docker-compose"],
     ...["podman", "crun", "netavark", "aardvark-dns"],
     ...["bind9-dnsutils", "dnsmasq-base", "etcd-client", "etcd-server", "socat", "ufw"],
-    ...["acl", "attr", "nghttp2-client", "xz-utils"],
+    ...["acl", "attr", "binutils", "nghttp2-client", "xz-utils"],
   ],
   works: ENGINE_WORKS,
 };
