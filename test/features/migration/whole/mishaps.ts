@@ -46,7 +46,7 @@ async function failInSkep({ witness, migrator }: Scene): Promise<void> {
     if (line.includes("starting notes_keeper in Skep")) second ??= migrator.fails("back", "--yes");
   });
   assert.equal(code, 1);
-  assert.match(output, /notes did not move, and runs in the Swarm: .*exit \(7\)/);
+  assert.match(output, /notes did not move, and runs in the Swarm: .*exited with code 7/);
   assert.match(output, /notes_keeper \| not here/);
   assert.match((await second) ?? "", /another `skep migrate` is running/);
   await host.runOk("rm", ONLY_ON);
