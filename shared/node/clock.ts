@@ -9,8 +9,12 @@ const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 export const systemClock: Clock = {
   now: () => Date.now(),
   after(delayMs, fire) {
-    const bounded = Math.min(Math.max(0, delayMs), MAX_TIMEOUT_MS);
-    const handle = setTimeout(fire, bounded);
+    // setTimeout waits a millisecond at least, and a task's status passes several such waits.
+    if (delayMs <= 0) {
+      const handle = setImmediate(fire);
+      return { cancel: () => clearImmediate(handle) };
+    }
+    const handle = setTimeout(fire, Math.min(delayMs, MAX_TIMEOUT_MS));
     return { cancel: () => clearTimeout(handle) };
   },
 };
