@@ -45,7 +45,7 @@ export function planTrial(scope: TrialScope): CommandText {
 }
 
 /** Further elements would show nothing new, and cost skepd's start a tenth of a second. */
-function shortened(set: NftSet): NftSet {
+function shortened({ parts: _, ...set }: NftSet): NftSet {
   return { ...set, elements: new Map([...set.elements].slice(0, 3)) };
 }
 

@@ -297,6 +297,18 @@ test("a service's thousand ports need as many maps and chains as two", () => {
   expect(sizeFor(1_000)).toBe(sizeFor(2));
 });
 
+test("a port that two services claim stays in the map when one of them goes", () => {
+  const first = topology([port("tcp", 8079), port("tcp")], [member(5)]);
+  const both = {
+    ...first,
+    services: [...first.services, { ...service([port("tcp")]), id: "u" }],
+    members: [...first.members, member(6, { serviceId: "u" })],
+  };
+  const before = plan(both);
+  const script = diffTable(before.table, plan(first, before).table);
+  expect(script).toMatch(/add element inet skep ports \{.* tcp \. 8080 : goto p_tcp_8079_etc/);
+});
+
 test("each port has its own backends once a process is among them", () => {
   const ports = [port("tcp"), { ...port("tcp", 8081), targetPort: 81 }];
   const hostPorts = ports.map((one) => ({ ...one, publishedPort: 30_000 + one.targetPort }));

@@ -15,18 +15,21 @@ import { MARK_FORWARDED, MARK_MASQUERADED, TABLE } from "../names.ts";
 import { Balancer, type BalancerSlots, slotMap, zoneOf } from "../nft/balancer.ts";
 import { FAMILIES, type Family, familyOf, WORDS } from "../nft/families.ts";
 import {
+  type Elements,
   emptyTable,
   type NftChain,
   type NftSet,
   type NftTable,
   named,
   nftMap,
+  nftMapInParts,
   nftSet,
 } from "../nft/nft-table.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
 import type { PublishedPort, Topology, TopologyMember, TopologyService } from "../topology.ts";
 import {
   asGroups,
+  cachedByObject,
   type ListedPorts,
   layoutOf,
   listPorts,
@@ -72,7 +75,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
   const ingress = overlays.find((overlay) => overlay.ingress);
   const balancer = new Balancer(before.slots, desired.salt);
   const ready = topology.members.filter((one) => one.ready && one.networkId === ingress?.id);
-  const open = openPorts(desired, ready, balancer);
+  const open = openPorts(desired, listed, ready, balancer);
   const returns = planReturnRoutes(ingress, topology, networkHost);
   const neighbours = planNeighbours(ingress, topology);
   const admission = planAdmission(ingress, topology, networkHost);
@@ -122,16 +125,21 @@ interface OpenPorts extends ServedPorts {
 
 function openPorts(
   { topology, taken }: DesiredMesh,
+  listed: ListedPorts,
   ready: readonly TopologyMember[],
   balancer: Balancer,
 ): readonly OpenPorts[] {
   const backends = groupBy(ready, ({ serviceId }) => serviceId);
+  // INVARIANT: a port is in one group, even if two services claim it. The maps' parts need that.
+  const isFree = (port: MeshPort): boolean =>
+    !taken.has(port.name) && listed.ports.get(port.name) === port;
+  const claims = topology.services.flatMap(publishedBy).reduce((sum, one) => sum + one.length, 0);
+  const areAllFree = taken.size === 0 && claims === listed.ports.size;
   return topology.services.flatMap((service) => {
     const at = addressOf(service);
     const members = backends.get(service.id) ?? [];
-    const isFree = ({ name }: MeshPort): boolean => !taken.has(name);
     const free = publishedBy(service).flatMap((group) =>
-      taken.size === 0 || group.every(isFree) ? [group] : asGroups(group.filter(isFree)),
+      areAllFree || group.every(isFree) ? [group] : asGroups(group.filter(isFree)),
     );
     return groupsOf(free, members).flatMap((ports) => {
       // A label that is no address publishes nowhere rather than everywhere.
@@ -164,8 +172,7 @@ function planGroup(
 ): Pick<OpenPorts, "name" | "rules" | "toTargets" | "zones"> {
   const [port] = ports;
   const isShared = ports.length > 1;
-  const suffixes = cmd`${isShared ? cmd`_etc` : cmd``}${suffixOf(port.address)}`;
-  const name = cmd`${port.protocol}_${port.publishedPort}${suffixes}`;
+  const name = nameOf(ports);
   const { unshifted, targets: elements } = layoutOf(ports);
   const portMap = cmd`type inet_service : inet_service`;
   if (isShared) balancer.sets.set(cmd`t_${name}`, { kind: "map", type: portMap, elements });
@@ -203,17 +210,25 @@ function planGroup(
   return { name, rules, toTargets, zones };
 }
 
-/** Yields the key of each listed port, with the jump to its group's chain. */
-function* jumps(
-  groups: readonly OpenPorts[],
+function nameOf({ 0: port, length }: PortGroup): CommandText {
+  const suffixes = cmd`${length > 1 ? cmd`_etc` : cmd``}${suffixOf(port.address)}`;
+  return cmd`${port.protocol}_${port.publishedPort}${suffixes}`;
+}
+
+/** Maps the key of each listed port to the jump to its group's chain. */
+function jumps(
   chain: CommandText,
   keyOf: (port: MeshPort) => CommandText,
-): Iterable<readonly [CommandText, CommandText]> {
-  for (const group of groups) {
-    const jump = cmd`goto ${chain}_${group.name}`;
-    for (const port of layoutOf(group.ports).listed) yield [keyOf(port), jump];
-  }
+): (group: OpenPorts) => Elements {
+  const ofPorts = cachedByObject((ports: PortGroup) => {
+    const jump = cmd`goto ${chain}_${nameOf(ports)}`;
+    return new Map(layoutOf(ports).listed.map((port) => [keyOf(port), jump]));
+  });
+  return ({ ports }) => ofPorts(ports);
 }
+
+const jumpsToPorts = jumps(cmd`p`, ({ key }) => key);
+const jumpsToZones = jumps(cmd`z`, ({ publishedPort }) => cmd`${publishedPort}`);
 
 /** Long ranges and bound ports take a rule each instead of an element for each port. */
 function rangeChains(groups: readonly OpenPorts[]): ReadonlyMap<CommandText, NftChain> {
@@ -259,18 +274,12 @@ function hostSets(
   const anywhere = groups.filter(({ at }) => at === "");
   const zoned = groups.filter(({ zones }) => zones.length > 0);
   return named({
-    ports: nftMap(
-      cmd`type inet_proto . inet_service : verdict`,
-      jumps(anywhere, cmd`p`, ({ key }) => key),
-    ),
+    ports: nftMapInParts(cmd`type inet_proto . inet_service : verdict`, anywhere.map(jumpsToPorts)),
     ports_v4: portsAt("v4"),
     ports_v6: portsAt("v6"),
     own_v4: gatewaysOf("v4"),
     own_v6: gatewaysOf("v6"),
-    zones: nftMap(
-      cmd`type inet_service : verdict`,
-      jumps(zoned, cmd`z`, ({ publishedPort }) => cmd`${publishedPort}`),
-    ),
+    zones: nftMapInParts(cmd`type inet_service : verdict`, zoned.map(jumpsToZones)),
     peers: nftMap(cmd`type ether_addr : mark`, marks),
   });
 }

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { raw } from "../../../../test/lib/network-values.ts";
-import { diffTable, emptyTable, type NftTable, renderTable } from "./nft-table.ts";
+import { diffTable, emptyTable, type NftTable, nftMapInParts, renderTable } from "./nft-table.ts";
 
 const M = raw("m");
 const table = (
@@ -77,6 +77,20 @@ test("the diff of two tables turns the first into the second", () => {
     fc.property(arbitrary, arbitrary, (before, after) => {
       expect(play(before, diffTable(before, after))).toEqual(shape(after));
     }),
+  );
+});
+
+test("a map in parts has the diff of a whole map, and reads no part that stays", () => {
+  const part = (key, value) => new Map([[raw(key), raw(value)]]);
+  const inParts = (...parts) => ({
+    ...emptyTable(raw("inet t")),
+    sets: new Map([[M, nftMapInParts(raw("type a : verdict"), parts)]]),
+  });
+  const unread = new Proxy(new Map(), { get: () => expect.unreachable("the part stays") });
+  const before = inParts(unread, part("1", "drop"), part("2", "drop"), part("3", "drop"));
+  const after = inParts(part("1", "drop"), part("2", "accept"), unread, part("4", "drop"));
+  expect(diffTable(before, after)).toBe(
+    "delete element inet t m { 2, 3 }\nadd element inet t m { 2 : accept, 4 : drop }\n",
   );
 });
 

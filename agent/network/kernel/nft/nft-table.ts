@@ -10,11 +10,15 @@ import {
   joined,
 } from "../commands/command-text.ts";
 
+export type Elements = ReadonlyMap<CommandText, CommandText>;
+
 export interface NftSet {
   /** The type is written as nft declares it, such as `type ipv4_addr : verdict`. */
   readonly type: CommandText;
   readonly kind: "set" | "map";
-  readonly elements: ReadonlyMap<CommandText, CommandText>;
+  readonly elements: Elements;
+  /** The same elements, in parts that have no key in common. A diff skips the parts that stay. */
+  readonly parts?: readonly Elements[];
   /** Returns all keys under which a script writes an element. By default it writes only `key`. */
   readonly spellings?: (key: CommandText) => readonly CommandText[];
 }
@@ -39,6 +43,16 @@ type Element = readonly [key: CommandText, value: CommandText];
 /** @param type such as `type ipv4_addr : verdict` */
 export const nftMap = (type: CommandText, elements: Iterable<Element>): NftSet => ({
   ...{ kind: "map", type, elements: new Map(elements) },
+});
+
+/** For a large map that changes little. The caller keeps the objects of unchanged parts. */
+export const nftMapInParts = (type: CommandText, parts: readonly Elements[]): NftSet => ({
+  kind: "map",
+  type,
+  parts,
+  get elements(): Elements {
+    return merged(parts);
+  },
 });
 
 export const nftSet = (type: CommandText, elements: readonly CommandPart[]): NftSet => ({
@@ -151,10 +165,10 @@ function diffElements(
   table: CommandText,
   key: CommandText,
   before: NftSet | undefined,
-  { elements, kind, spellings = (key) => [key] }: NftSet,
+  after: NftSet,
 ): readonly CommandText[] {
-  const old = before?.elements ?? new Map<CommandText, CommandText>();
-  if (old === elements) return [];
+  const { kind, spellings = (key) => [key] } = after;
+  const [old, elements] = [unshared(before, after), unshared(after, before)];
   const gone = differing(old, elements).flatMap(([one]) => spellings(one));
   const added = differing(elements, old);
   const lines: CommandText[] = [];
@@ -168,8 +182,21 @@ function diffElements(
   return lines;
 }
 
+const partsOf = (set: NftSet | undefined): readonly Elements[] =>
+  set === undefined ? [] : (set.parts ?? [set.elements]);
+
+/** Returns the elements of those parts of `set` that `other` does not have too. */
+function unshared(set: NftSet | undefined, other: NftSet | undefined): Elements {
+  const shared = new Set(partsOf(other));
+  return merged(partsOf(set).filter((part) => !shared.has(part)));
+}
+
+function merged(parts: readonly Elements[]): Elements {
+  return parts.length === 1 && parts[0] ? parts[0] : new Map(parts.flatMap((part) => [...part]));
+}
+
 /** Returns the elements that `other` lacks, or has with another value. */
-function differing(elements: NftSet["elements"], other: NftSet["elements"]): readonly Element[] {
+function differing(elements: Elements, other: Elements): readonly Element[] {
   const found: Element[] = [];
   elements.forEach((value, key) => {
     if (other.get(key) !== value) found.push([key, value]);
