@@ -71,6 +71,7 @@ function rules(command: () => Promise<string>): void {
   const tell = async (
     tasks: Tasks,
     { shared = ["ingress", "front"], ports = NO_PORTS, closed = true } = {},
+    only?: Machine,
   ): Promise<void> => {
     const machines = [first, second, third];
     const nodes = machines.map(
@@ -80,6 +81,7 @@ function rules(command: () => Promise<string>): void {
     );
     for (const [at, machine] of machines.entries()) {
       const node = nodes[at];
+      if (only !== undefined && machine !== only) continue;
       await machine.apply(stateFor(node, nodes, tasks, shared, ports, closed));
     }
     await first.virtual(asker, "front");
@@ -282,6 +284,41 @@ function rules(command: () => Promise<string>): void {
           expect(await works(), restart).toBe(true);
         }
       });
+    });
+  });
+
+  describe("a connection that begins while the nodes close its port", () => {
+    const remote: Tasks = new Map([[12, "n2"]]);
+    const open = (port: number, target: number) => ({ ports: new Map([[port, target]]) });
+    /** The task's node closes the port first, and drops the SYN that the entry node sends on. */
+    const connectTooLate = async (from: Station, address: string, port: number) => {
+      const works = hold(from, address, port, port + 10_000);
+      const entries = () => first.station.runOk("cat", "/proc/net/nf_conntrack");
+      const unanswered = new RegExp(`SYN_SENT .* dport=${port} .*UNREPLIED`);
+      await expect.poll(entries, { timeout: 10_000 }).toMatch(unanswered);
+      return works;
+    };
+    afterAll(() => tell(TASKS));
+
+    test.each([
+      ["from a client", 9100, () => client, () => first.station.address],
+      ["by IPv6", 9101, () => client, () => first.station.address6],
+      ["from the node itself", 9102, () => first.station, () => first.station.address],
+    ])("reaches the program that has the port next: %s", async (_, port, from, address) => {
+      await tell(remote, open(port, ECHO_PORT));
+      await serve(first.station, port, sandbox.folder, "echo");
+      await tell(remote, {}, second);
+      const works = await connectTooLate(from(), address(), port);
+      await tell(remote, {}, first);
+      expect(await works()).toBe(true);
+    });
+
+    test("reaches the port's new target in the same task", async () => {
+      await tell(remote, open(9103, ECHO_PORT + 1));
+      await tell(remote, open(9103, ECHO_PORT), second);
+      const works = await connectTooLate(client, first.station.address, 9103);
+      await tell(remote, open(9103, ECHO_PORT), first);
+      expect(await works()).toBe(true);
     });
   });
 

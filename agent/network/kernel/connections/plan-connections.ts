@@ -3,7 +3,7 @@
  * conntrack entries, which the kernel by default forgets after a minute in a half-closed state, and
  * after five minutes with a full window.
  *
- * INVARIANT: the table is never replaced, only its rules are. Deleting the timeout object would
+ * INVARIANT: the table is never replaced, only its rules are. Deleting a timeout object would
  * take connections' timeouts away.
  */
 import { type CommandText, cmd, joined } from "../commands/command-text.ts";
@@ -17,6 +17,12 @@ export const IDLE_SECONDS = 435_600;
  * fifteen. More time would only keep an entry for each peer that vanished.
  */
 export const UNACKNOWLEDGED_SECONDS = 1_200;
+/**
+ * The mesh forgets a SYN that no task answers, so that the client's next SYN meets the current
+ * rules. Otherwise each repetition would follow the first one, also to a port that the task's node
+ * has closed meanwhile. The time must cover a round trip between two nodes, but not to the client.
+ */
+const UNANSWERED_SECONDS = 2;
 
 /**
  * Sets the timeout of each TCP state. The kernel also uses `retrans` for a full window. Because
@@ -34,16 +40,20 @@ const POLICY = joined(
 );
 const LAST = cmd`meta l4proto tcp ct timeout set "lasting"`;
 
+function addTimeouts(name: CommandText, policy: CommandText): CommandText {
+  return cmd`add ct timeout ${CONNECTIONS_TABLE} ${name} { protocol tcp; policy = { ${policy} }; }`;
+}
+
 /** Returns a script that creates or updates the table, and is safe to run repeatedly. */
 function scriptOf(
-  sets: readonly CommandText[],
+  declarations: readonly CommandText[],
   chains: ReadonlyMap<CommandText, NftChain>,
 ): CommandText {
   const table = CONNECTIONS_TABLE;
   const lines = [
     cmd`add table ${table}`,
-    cmd`add ct timeout ${table} lasting { protocol tcp; policy = { ${POLICY} }; }`,
-    ...sets.map((set) => cmd`add set ${table} ${set}`),
+    addTimeouts(cmd`lasting`, POLICY),
+    ...declarations,
     ...[...chains].flatMap(([name, { hook, rules }]) => [
       cmd`add chain ${table} ${name}${hook === undefined ? cmd`` : cmd` { ${hook} }`}`,
       cmd`flush chain ${table} ${name}`,
@@ -73,6 +83,7 @@ export const BE_LIBERAL = "/proc/sys/net/netfilter/nf_conntrack_tcp_be_liberal";
 
 const FORWARDED = cmd`ct mark and ${MARK_MASK} == ${MARK_FORWARDED}`;
 const PUBLISHED = cmd`ct status dnat meta l4proto tcp add @published { ct original proto-dst }`;
+const BALANCED = cmd`${FORWARDED} meta l4proto tcp ct timeout set "balanced" accept`;
 
 /**
  * Skep leaves the host's conntrack settings alone, so this table drops our invalid packets before
@@ -80,9 +91,12 @@ const PUBLISHED = cmd`ct status dnat meta l4proto tcp add @published { ct origin
  * up those in host mode.
  */
 export const HOST_CONNECTIONS: CommandText = scriptOf(
-  [cmd`published { type inet_service; flags dynamic; }`],
+  [
+    cmd`add set ${CONNECTIONS_TABLE} published { type inet_service; flags dynamic; }`,
+    addTimeouts(cmd`balanced`, cmd`${POLICY}, syn_sent: ${UNANSWERED_SECONDS}`),
+  ],
   named({
-    ours: { rules: [PUBLISHED, LAST] },
+    ours: { rules: [PUBLISHED, BALANCED, LAST] },
     begun: baseChain(NEW_LEAVING, [
       cmd`oifname "skb*" goto ours`,
       cmd`${FORWARDED} goto ours`,
