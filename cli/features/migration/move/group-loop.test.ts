@@ -57,6 +57,26 @@ async function killedAfter(world, writes, run) {
   return isKilled;
 }
 
+test("a failed move shows the log of a service that runs again for a moment", async () => {
+  const world = shop();
+  world.fails = (cluster, name) => cluster === "skep" && name === "db";
+  // Only the look after the decision to go back follows another one at once.
+  let lookedAt = "";
+  const look = async () => {
+    const at = `${world.ports.now()} ${world.writesLeft}`;
+    if (at === lookedAt) {
+      world.fails = () => false;
+      world.tick(10);
+      expect(world.running("skep").db).toBe(1);
+    }
+    lookedAt = at;
+    return structuredClone(world.look());
+  };
+  world.writesLeft = 1_000;
+  expect(await moveGroup({ ...world.ports, look }, TIMEOUT_MS)).toMatchObject({ kind: "returned" });
+  expect(world.said).toContain("db | its last words");
+});
+
 test("a group moves, goes back and moves again with the same volumes", async () => {
   const world = shop();
   for (const to of ["skep", "swarm", "skep"]) {

@@ -38,7 +38,12 @@ export async function moveGroup(
   timeoutMs: number,
   isForced = false,
 ): Promise<MoveOutcome> {
-  const reason = await drive(ports, "skep", timeoutMs, isForced);
+  let decidedOn: Facts | undefined;
+  const look = async (): Promise<Facts> => {
+    decidedOn = await ports.look();
+    return decidedOn;
+  };
+  const reason = await drive({ ...ports, look }, "skep", timeoutMs, isForced);
   if (reason === undefined) return { kind: "moved" };
   // A run that has not begun turns nothing round, also not an earlier run's way back.
   const facts = await ports.look().catch(() => undefined);
@@ -46,8 +51,9 @@ export async function moveGroup(
     return { kind: "refused", reason };
   }
   ports.say(`going back, because ${reason}`);
-  // The way back removes Skep's containers with their logs.
-  for (const { name, container } of facts === undefined ? [] : unhealthyOf(facts)) {
+  // The way back removes Skep's containers with their logs. The newer facts may show a service that
+  // keeps crashing as healthy, between two crashes.
+  for (const { name, container } of decidedOn === undefined ? [] : unhealthyOf(decidedOn)) {
     for (const line of await ports.logOf(container)) ports.say(`${name} | ${line}`);
   }
   const after = await drive(ports, "swarm", timeoutMs, true);
