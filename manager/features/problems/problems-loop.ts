@@ -190,6 +190,8 @@ export class ProblemsLoop implements ProblemKeeper {
       this.#goLeaderless(now);
       return 0;
     }
+    // What is left of the list is as old as the loss, and the leader's answer may take seconds.
+    if (this.#quorumLost !== undefined) this.#isSettled = false;
     this.#quorumLost = undefined;
     if (consensus.leadership() !== undefined) return this.#judge();
     const isCopied = leader.raftId !== raftId && (await this.#copyLeader());
@@ -257,8 +259,11 @@ export class ProblemsLoop implements ProblemKeeper {
   }
 
   #startJudging(): Judging {
-    const { store, logger } = this.#ports;
+    const { store, consensus, logger } = this.#ports;
     const over = new AbortController();
+    // The nodes' reports end with the term, also if this manager leads again by the next pass.
+    const lead = consensus.leadership()?.signal;
+    lead?.addEventListener("abort", () => this.#stopJudging(), { signal: over.signal });
     const inherited = this.#ledger.open.map(({ problem }) => problem);
     const outputs = new TaskOutputs(this.#ports, inherited, over.signal);
     const apply = (tx: ReadTx, changes: readonly Change[]): void => {
