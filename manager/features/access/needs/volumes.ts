@@ -4,6 +4,7 @@ import type { Mount, ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { EXTERNAL } from "../../../../shared/domain/volume-identity.ts";
 import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
 import { parseCopyName } from "../../../../shared/features/volume-copies/copy-names.ts";
+import { cached } from "../../../../shared/util/cached.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { coverOf, mayBeSame, patternOf, recordOfVolume } from "../../../store/volume-patterns.ts";
@@ -45,7 +46,10 @@ export function hadOptions(tx: ReadTx, name: string): boolean {
   return [...records, ...homes].some(({ id }) => mayBeSame(id, name));
 }
 
-/** Returns every name of a volume that a record or a kept spec has. */
+/**
+ * Returns every name of a volume that a record has or a kept spec may mount. The specs in effect
+ * are not enough: an earlier one has left its data on the nodes, and a rollback mounts that again.
+ */
 export function knownVolumes(tx: ReadTx): ReadonlySet<string> {
   const specs = [
     ...[...tx.all("service")].flatMap(({ spec, previousSpec = {} }) => [spec, previousSpec]),
@@ -54,9 +58,10 @@ export function knownVolumes(tx: ReadTx): ReadonlySet<string> {
   ];
   const moved = [...tx.all("volumeMove")].flatMap(({ volumes }) => volumes);
   const awaited = theCluster(tx)?.awaitedVolumes ?? [];
-  const named = [...specs.flatMap(volumesOf), ...moved, ...awaited, ...tx.all("lastingVolume")];
+  const named = [...moved, ...awaited, ...tx.all("lastingVolume")];
   const byId = [...tx.all("ownedVolume"), ...tx.all("volumeHome"), ...tx.all("volumeBackup")];
   return new Set([
+    ...specs.flatMap((spec) => reachedVolumes(tx, spec)),
     ...named.map(({ name }) => name),
     ...byId.map(({ id }) => id),
     ...[...tx.all("volumeCopy"), ...tx.all("backupRepository")].map(({ volume }) => volume),
@@ -68,15 +73,15 @@ export function isOwnVolume({ tx, isOwn }: Pick<Scene, "tx" | "isOwn">, name: st
   return record !== undefined && isOwn(record.owner);
 }
 
+/** A scene judges one spec. The only names that are added meanwhile are its own claims. */
+const TAKEN = new WeakMap<Scene, readonly string[]>();
+
 /** Nobody can guess an engine's name of an anonymous volume, so that one needs no prefix. */
 export function isClaimable(scene: Scene, { name, mount }: NamedVolume): boolean {
   const { tx, stack } = scene;
   const isAdopted = isEngineName(name) && isLasting(mount);
   if (!isAdopted && !isNameOfStack(tx, stack, name)) return false;
   if (parseCopyName(name.replaceAll("#", "1")) !== undefined) return false;
-  const reached = [...tx.all("service")].flatMap(({ spec, previousSpec = {} }) =>
-    [spec, previousSpec].flatMap((one) => reachedVolumes(tx, one)),
-  );
-  const taken = [...knownVolumes(tx), ...reached];
+  const taken = cached(TAKEN, scene, () => [...knownVolumes(tx)]);
   return taken.every((one) => !mayBeSame(one, name) || isOwnVolume(scene, one));
 }

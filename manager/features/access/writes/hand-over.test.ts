@@ -105,6 +105,15 @@ describe("a volume", () => {
     await ok(jane.create(mounting("web", volume(free))));
   });
 
+  test.each([1, 2])("stays an admin's %i updates after its template was dropped", async (count) => {
+    const { admin, jane } = await teamsForTest();
+    await ok(admin.create(ofAdmin("shop_cache_{{.Node.Hostname}}")));
+    for (let at = 0; at < count; at++) await ok(admin.update(ofAdmin(`billing_data${at}`)));
+    expect(await denied(jane.create(mounting("web", volume("shop_cache_a"))))).toContain(
+      "--volume",
+    );
+  });
+
   test("that begins with a host name is that of each present node", async () => {
     const { admin, jane, login } = await teamsForTest();
     await ok(admin.create(ofAdmin("{{.Node.Hostname}}_data")));

@@ -106,7 +106,7 @@ function giveVolumes(
   const leftovers = takesLeftovers ? [...knownVolumes(tx)] : [];
   const found = [
     ...own.map(({ name }) => name),
-    ...leftovers.filter((name) => isNameOfStack(tx, stack, name) && !name.includes("/")),
+    ...leftovers.filter((name) => isNameOfStack(tx, stack, name) && !/[/*]/.test(name)),
   ].filter(isFree);
   // A template's volumes have one record.
   const chosen = named.map((name) => {
