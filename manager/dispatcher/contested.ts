@@ -7,7 +7,7 @@ import { parseWireguardKey } from "../../shared/domain/network/values.ts";
 import type { Node, NodeDescription } from "../../shared/domain/objects.ts";
 import type { NodeAddresses } from "../ca/node-address.ts";
 import type { ReadTx } from "../store/types.ts";
-import { around, subnetsOf } from "./data-addresses.ts";
+import { networksAround } from "./data-addresses.ts";
 
 export interface Claimed {
   readonly description: NodeDescription;
@@ -42,9 +42,7 @@ export function settle(
     reasons.push(`wireguard_public_key: it is a key of node ${keyOwner.id}`);
   }
   const address = dataAddressOf({ status: addresses });
-  const hasAddress = around(address);
-  for (const network of tx.all("network")) {
-    if (!subnetsOf(network).some(hasAddress)) continue;
+  for (const network of networksAround(address, tx.all("network"))) {
     const name = network.spec.Name ?? network.id;
     reasons.push(`advertise_addr: ${address} is within network ${name}: no node sends there`);
   }

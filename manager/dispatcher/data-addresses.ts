@@ -13,7 +13,7 @@ type Subnet = readonly [first: IpNumber, last: IpNumber];
 /** A new leader checks every node against every network. */
 const SUBNETS = new WeakMap<Network, readonly Subnet[]>();
 
-export function subnetsOf(network: Network): readonly Subnet[] {
+function subnetsOf(network: Network): readonly Subnet[] {
   return cached(SUBNETS, network, () =>
     (network.ipam?.pools ?? [])
       .flatMap(({ subnet }) => parseCidr(subnet) ?? [])
@@ -21,15 +21,16 @@ export function subnetsOf(network: Network): readonly Subnet[] {
   );
 }
 
-/** Returns a test for subnets that contain the address. */
-export function around(address: string): (subnet: Subnet) => boolean {
+/** Returns the networks that have the address in a subnet. */
+export function networksAround(address: string, networks: Iterable<Network>): readonly Network[] {
   const ip = parseIp(address);
-  return ([first, last]) =>
+  const hasAddress = ([first, last]: Subnet): boolean =>
     ip?.width === first.width && first.bits <= ip.bits && ip.bits <= last.bits;
+  return [...networks].filter((network) => subnetsOf(network).some(hasAddress));
 }
 
 export class DataAddresses {
-  readonly #subnets = new Map<NetworkId, readonly Subnet[]>();
+  readonly #networks = new Map<NetworkId, Network>();
   readonly inside: Set<NodeId> = new Set();
 
   /** @returns the nodes whose address became usable or unusable */
@@ -38,15 +39,15 @@ export class DataAddresses {
     network: Network | undefined,
     nodes: Iterable<Node>,
   ): readonly NodeId[] {
-    const subnets = network === undefined ? [] : subnetsOf(network);
-    const before = this.#subnets.get(id) ?? [];
-    if (subnets.length === before.length) return [];
-    if (subnets.length === 0) this.#subnets.delete(id);
-    else this.#subnets.set(id, subnets);
-    const touched = [...before, ...subnets];
+    const before = this.#networks.get(id);
+    if ((before && subnetsOf(before).length) === (network && subnetsOf(network).length)) return [];
+    if (network === undefined) this.#networks.delete(id);
+    else this.#networks.set(id, network);
+    const touched = [before, network].filter((one) => one !== undefined);
     const changed: NodeId[] = [];
     for (const node of nodes) {
-      if (touched.some(around(dataAddressOf(node))) && this.putNode(node)) changed.push(node.id);
+      const isTouched = networksAround(dataAddressOf(node), touched).length > 0;
+      if (isTouched && this.putNode(node)) changed.push(node.id);
     }
     return changed;
   }
@@ -54,8 +55,7 @@ export class DataAddresses {
   /** @returns whether the address became usable or unusable */
   putNode(node: Node): boolean {
     const was = this.inside.has(node.id);
-    const hasAddress = around(dataAddressOf(node));
-    const is = [...this.#subnets.values()].some((subnets) => subnets.some(hasAddress));
+    const is = networksAround(dataAddressOf(node), this.#networks.values()).length > 0;
     if (is) this.inside.add(node.id);
     else this.inside.delete(node.id);
     return was !== is;
