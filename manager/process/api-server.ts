@@ -43,7 +43,7 @@ export async function serveApis(
     now: () => base.clock.now(),
   };
   port.serve(createGrpcServer(base, services, ports));
-  const router = createRouter(ports, base.start.namesCallers);
+  const router = createRouter(ports, base.start.requiresCaller);
   await serveHttp(base, services, ports, router);
   await serveWriteChannel(base, ports, router);
 }

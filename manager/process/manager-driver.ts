@@ -175,7 +175,7 @@ class Manager implements RunningManager {
       stateDir: start.stateDir,
       socket: liveSocketOf(start.apiSocket),
       historyBytes: start.historyBytes ?? 0,
-      requiresCaller: start.namesCallers === true,
+      requiresCaller: start.requiresCaller === true,
     });
     this.#live = live;
     this.#closers.push(() => live.close());

@@ -31,10 +31,10 @@ export interface ManagerStart {
   /** Serves the Docker API's swarm routes to skepd. */
   readonly apiSocket: string;
   /**
-   * True if skepd names a caller in each request (api-caller.ts). A skepd of 0.3.0 does not, has no
+   * True if each request must name its caller (api-caller.ts). A skepd of 0.3.0 names none, has no
    * logins, and starts a newer manager if its files were upgraded while it ran.
    */
-  readonly namesCallers?: boolean;
+  readonly requiresCaller?: boolean;
   /** host:port for control traffic. */
   readonly listenAddr: string;
   /** host:port for other nodes. */
