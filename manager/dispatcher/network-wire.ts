@@ -3,7 +3,7 @@
  * receiver and are added per network host.
  */
 
-import { skep } from "../../proto/messages.ts";
+import type { skep } from "../../proto/messages.ts";
 import { isEncrypted } from "../../shared/domain/encrypted.ts";
 import { encodeNetworkAttachment, encodePort } from "../../shared/domain/gen/objects.ts";
 import { NETWORK_LABELS } from "../../shared/domain/network/labels.ts";
@@ -82,24 +82,6 @@ export function memberRow(
     hostAddr: onHost ? dataAddr : "",
     hostPorts: onHost ? (task.status.ports ?? NONE).map(encodePort) : [],
   };
-}
-
-const ENCODED = new WeakMap<MemberRow, MemberRow>();
-
-/**
- * Encodes each member once for all hosts of its network. protobufjs copies a message's unknown
- * fields as they are, so the result has the same bytes on the wire, but no readable members.
- */
-export function withEncodedMembers(
-  state: skep.v1.NetworkState.$Properties,
-): skep.v1.NetworkState.$Properties {
-  const members = (state.members ?? NONE).map((row) =>
-    cached(ENCODED, row, () => ({
-      // A copy, because a view would keep the encoder's whole buffer.
-      $unknowns: [new Uint8Array(skep.v1.NetworkMember.encode(row).finish(true))],
-    })),
-  );
-  return { ...state, members };
 }
 
 /** Includes the ingress network for published ports and for routes. */

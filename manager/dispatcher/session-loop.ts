@@ -12,7 +12,6 @@ import type { TopicLink } from "../topics/topic-link.ts";
 import { type AgentView, sameView } from "./agent-view.ts";
 import { AssignmentSet, type AssignmentSource } from "./assignment-set.ts";
 import type { NetworkCursor, NetworkRows } from "./network-cursor.ts";
-import { withEncodedMembers } from "./network-wire.ts";
 
 export type AgentStream = MessageStream<
   skep.v1.AgentMessage.$Properties,
@@ -197,7 +196,7 @@ export class DispatcherSession {
     // Before the tasks that need them.
     const { networks } = this;
     const networkState = networks?.next(() => source.networkRows(networks.networkHost), source.now);
-    if (networkState !== undefined) return { networkState: withEncodedMembers(networkState) };
+    if (networkState !== undefined) return { networkState };
     if (this.#unackedSets < MAX_UNACKED_SETS && source.takeTurn(this)) {
       const assignments = this.assignments.next(source);
       if (assignments !== undefined) {

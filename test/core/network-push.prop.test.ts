@@ -13,7 +13,6 @@ import {
 import { parseUpdate } from "../../agent/network/parse-rows.ts";
 import type { NetworkCursor, NetworkState } from "../../manager/dispatcher/network-cursor.ts";
 import { NetworkView } from "../../manager/dispatcher/network-view.ts";
-import { withEncodedMembers } from "../../manager/dispatcher/network-wire.ts";
 import type { Change } from "../../manager/store/types.ts";
 import { skep } from "../../proto/messages.ts";
 import type { Task } from "../../shared/domain/objects.ts";
@@ -62,8 +61,7 @@ class Agent {
     const { cursor } = this;
     const message = cursor?.next(() => view.rowsOf(cursor.networkHost), 0);
     if (message === undefined) return false;
-    const wire = skep.v1.NetworkState.encode(withEncodedMembers(message)).finish();
-    expect(Buffer.compare(wire, skep.v1.NetworkState.encode(message).finish())).toBe(0);
+    const wire = skep.v1.NetworkState.encode(message).finish();
     this.#parts.push(skep.v1.NetworkState.decode(wire));
     if (message.more === true) return true;
     const change = this.model.apply(this.#checked());
