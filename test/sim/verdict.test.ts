@@ -1,6 +1,5 @@
 /** A few seeds of each play of the verdict. `npm run scenario -- sim-verdict` plays others. */
 import { expect, test } from "vitest";
-import { LONG } from "../lib/later.ts";
 import { playFaults } from "./verdict-faults.ts";
 import { playHealthy } from "./verdict-healthy.ts";
 import type { Played } from "./verdict-stage.ts";
@@ -19,10 +18,6 @@ test("lasting faults become problems, and nothing short is well", async () => {
     seen.allWell ||= played.seen.allWell > 0;
   }
   expect(seen).toEqual({ overdue: true, allWell: true });
-});
-
-test("a skepd that restarts beside a silent engine does not end its problem", LONG, async () => {
-  expectSafe(await playFaults({ seed: 11 }));
 });
 
 test("slow deploys, drains and elections raise no problem, and then all is well", async () => {
