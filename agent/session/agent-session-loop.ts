@@ -262,8 +262,18 @@ export class AgentSession {
   #learn(stream: SessionStream, view: skep.v1.ClusterView.$Properties): void {
     if (view.heartbeatPeriodMs) stream.setPeriod(view.heartbeatPeriodMs);
     this.#learnManagers(view.managers ?? []);
+    this.#resolveLeader(view.managers ?? []);
     this.#options.worker.setLogDefaults(decodeLogDefaults(view));
     this.#options.membership.learn(decodeClusterUpdate(view));
+  }
+
+  /**
+   * The address of a join may be a balancer's, whose next connection goes to another manager. With
+   * one manager that address stays, because this node may reach no other.
+   */
+  #resolveLeader(peers: readonly skep.v1.ManagerPeer.$Properties[]): void {
+    if (peers.length < 2 || this.#managerAddrs().includes(this.#addr)) return;
+    this.#addr = peers.find(({ leader }) => leader)?.addr || this.#addr;
   }
 
   #learnManagers(peers: readonly skep.v1.ManagerPeer.$Properties[]): void {
