@@ -36,8 +36,28 @@ describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
     const command = [BUSYBOX_IMAGE, "sh", "-c", ASKING];
     await hosts.first.dockerOk("service", "create", "--no-resolve-image", ...asker, ...command);
     await eventually("the asker resolves", READY_MS, async () => (await lookups()).includes("0"));
+    await holdConnection();
   }, 600_000);
   afterAll(() => hosts?.stop());
+
+  /** A task keeps one connection to a virtual address of the ingress network, and logs its echoes. */
+  async function holdConnection(): Promise<void> {
+    const create = (name: string, host: Host, port: string, script: string): Promise<string> => {
+      const flags = [`--name=${name}`, `--constraint=node.hostname==${host.name}`, "-p", port];
+      const quickly = ["--quiet", "--no-resolve-image", "--update-monitor=500ms"];
+      const command = [BUSYBOX_IMAGE, "sh", "-c", script];
+      return hosts.first.dockerOk("service", "create", ...quickly, ...flags, ...command);
+    };
+    // The server accepts only one connection, so the client's retries can't hide a cut.
+    await create("echo", hosts.first, "8007:7", "nc -l -p 7 -e cat; exec sleep 3600");
+    const format = "--format={{(index .Endpoint.VirtualIPs 0).Addr}}";
+    const [address] = (await hosts.first.dockerOk("service", "inspect", format, "echo")).split("/");
+    const talk = `while sleep 0.2; do echo x; done | nc ${address} 7 2> /dev/null`;
+    await create("holder", hosts.node(3), "8008:8", `while true; do ${talk}; done`);
+    await eventually("the connection is open", READY_MS, async () => (await echoes()) > 1);
+  }
+
+  const echoes = async (): Promise<number> => (await logOf("holder")).length;
 
   /** Waits until skepd is ready, as `systemctl restart` does. */
   async function restart(host: Host, program: string): Promise<void> {
@@ -60,12 +80,14 @@ describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
   const containers = async (): Promise<readonly string[]> =>
     await Promise.all(hosts.nodes.map((host) => host.engine("ps", "--no-trunc", "-q")));
 
-  /** The exit status of each lookup so far. */
-  async function lookups(): Promise<readonly string[]> {
+  async function logOf(service: string): Promise<readonly string[]> {
     const worker = hosts.node(3);
-    const asker = await worker.engine("ps", "--quiet", "--filter", "name=asker");
-    return (await worker.engine("logs", asker)).split("\n");
+    const container = await worker.engine("ps", "--quiet", "--filter", `name=${service}`);
+    return (await worker.engine("logs", container)).split("\n");
   }
+
+  /** The exit status of each lookup so far. */
+  const lookups = (): Promise<readonly string[]> => logOf("asker");
 
   /** Writes at each manager; returns the names of the configs that were acknowledged. */
   async function writeSteadily(over: () => boolean): Promise<readonly string[]> {
@@ -85,9 +107,9 @@ describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
   }
 
   test.each([
-    { name: `from ${RELEASE} to this build`, to: () => SKEPD },
-    { name: `and back to ${RELEASE}`, to: () => release },
-  ])("$name", async ({ to }) => {
+    { name: `from ${RELEASE} to this build`, to: () => SKEPD, isClosed: true },
+    { name: `and back to ${RELEASE}`, to: () => release, isClosed: false },
+  ])("$name", async ({ to, isClosed }) => {
     const before = await containers();
     const asked = (await lookups()).length;
     const urls = hosts.nodes.map(({ address }) => `http://${address}:8000/`);
@@ -103,6 +125,16 @@ describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
     );
     expect(written.length).toBeGreaterThan(10);
     expect(written.filter((name) => !kept.has(name))).toEqual([]);
+    await eventually("the holder's table follows the ingress network", READY_MS, async () => {
+      const worker = hosts.node(3);
+      const holder = await worker.engine("ps", "--quiet", "--filter", "name=holder");
+      const pid = await worker.engine("inspect", "--format", "{{.State.Pid}}", holder);
+      const list = ["nft", "list", "set", "inet", "skep", "all_v4"];
+      const virtual = await worker.runOk("nsenter", `--net=/proc/${pid}/ns/net`, ...list);
+      return virtual.includes("elements") !== isClosed;
+    });
+    const echoed = await echoes();
+    await eventually("the connection goes on", READY_MS, async () => (await echoes()) > echoed + 3);
     expect(await containers()).toEqual(before);
     const { length } = await lookups();
     await eventually("names resolve", READY_MS, async () =>

@@ -58,7 +58,8 @@ function trialTables(topology: Topology): readonly NftTable[] {
     NO_MESH,
   );
   const networkIds = new Set(["front"]);
-  const { table: virtual } = planVirtual({ topology, networkIds, salt: HERE }, NO_VIRTUAL);
+  const closed = overlays.find(({ ingress }) => ingress);
+  const { table: virtual } = planVirtual({ topology, networkIds, closed, salt: HERE }, NO_VIRTUAL);
   const asking = resolverChains(resolverOf(overlays, networkIds));
   // These rules need devices that exist.
   const device = cmd`lo`;

@@ -5,7 +5,7 @@ import type { Station } from "../../lib/hosts/lan.ts";
 import type { Sandbox } from "../../lib/hosts/sandbox.ts";
 import { LONG } from "../../lib/later.ts";
 import { ips } from "../../lib/network-values.ts";
-import { ASKER, type Ports, ROUTED, type Tasks, WEB_ON_INGRESS } from "./cluster.ts";
+import { ASKER, type Ports, ROUTED, type Tasks, WEB, WEB_ON_INGRESS } from "./cluster.ts";
 import { Container, type Machine } from "./machine.ts";
 import { ask, hold, serve, whileRule } from "./traffic.ts";
 
@@ -92,6 +92,56 @@ export function closedIngress(world: () => IngressWorld): void {
     await tell({ ports: new Map([[9000, PRIVATE]]) });
     onTestFinished(() => tell());
     expect(await namesAt(tasks[0], "tcp", PUBLISHED, 6)).toEqual([6, 3]);
+  });
+
+  test("a task sees the client of a virtual address, unless it has reached itself", async () => {
+    const { asker, tasks, edge, tell } = world();
+    // This turns on the hairpin mode of the tasks' ports.
+    await edge.verify();
+    await tell();
+    const clientsAt = async (from: Station, protocol: "tcp" | "udp", address: string) => {
+      const answers = await ask(from, protocol, address, PUBLISHED, 6);
+      expect(answers).toHaveLength(6);
+      return new Set(answers.map(({ client }) => client));
+    };
+    for (const protocol of ["tcp", "udp"] as const) {
+      expect(await clientsAt(asker, protocol, WEB_ON_INGRESS)).toEqual(new Set([v4(ASKER)]));
+    }
+    expect(await clientsAt(tasks[0], "tcp", WEB_ON_INGRESS)).toEqual(new Set([v4(11), v4(1)]));
+    // A published port shows a client of this network as its node.
+    expect(await ask(asker, "tcp", v4(1), WEB.port, 1)).toMatchObject([{ client: v4(1) }]);
+  });
+
+  test("connections to a virtual address outlast the closing, and a restart", async () => {
+    const { asker, tell, host, edge } = world();
+    const ports = new Map([[7007, ECHO]]);
+    onTestFinished(() => tell());
+    await tell({ closed: false, ports });
+    // Each of the three tasks gets one connection, and the last one is direct.
+    const targets = [WEB_ON_INGRESS, WEB_ON_INGRESS, WEB_ON_INGRESS, v4(12)];
+    const held = targets.map((address, at) => hold(asker, address, ECHO, 24_000 + at));
+    const working = () => Promise.all(held.map((works) => works()));
+    expect(await working()).not.toContain(false);
+    for (const _ of ["upgrade", "restart"]) {
+      for (const machine of [edge, host]) machine.forgetTables();
+      await tell({ ports });
+      held.push(hold(asker, WEB_ON_INGRESS, ECHO, 24_000 + held.length));
+      expect(await working()).toEqual(held.map(() => true));
+    }
+  });
+
+  test("a task learns that an idle client from before the closing has gone", async () => {
+    const { asker, tasks, tell } = world();
+    const options = { tasks: new Map([[12, "n2"]]), ports: new Map([[7007, ECHO]]) };
+    onTestFinished(() => tell());
+    await tell({ ...options, closed: false });
+    const works = hold(asker, WEB_ON_INGRESS, ECHO, 24_100);
+    expect(await works()).toBe(true);
+    const open = () => tasks[1].runOk("ss", "-Htn", "state", "established", "dport = :24100");
+    expect(await open()).toContain(":24100");
+    await tell(options);
+    works.close();
+    await expect.poll(open).toBe("");
   });
 
   test("a virtual address without a task refuses at once", async () => {

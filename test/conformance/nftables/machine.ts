@@ -133,10 +133,12 @@ export class Machine {
     }
   }
 
-  async virtual(container: Container, networkId: string): Promise<void> {
+  async virtual(container: Container): Promise<void> {
     const topology = this.#topology;
     if (topology === undefined) throw new Error("nothing is in force");
-    const desired = { topology, networkIds: new Set([networkId]), salt: container.name };
+    const open = this.#plans.filter(({ closed }) => !closed).map(({ networkId }) => networkId);
+    const closed = this.#plans.find((one) => one.closed);
+    const desired = { topology, networkIds: new Set(open), closed, salt: container.name };
     const signal = AbortSignal.timeout(BOUND_MS);
     const { refusal, restore } = await keepConnections(this.#enter(container), STRICT, signal);
     if (refusal !== undefined) throw new Error(refusal);

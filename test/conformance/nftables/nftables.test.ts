@@ -84,7 +84,7 @@ function rules(command: () => Promise<string>): void {
       if (only !== undefined && machine !== only) continue;
       await machine.apply(stateFor(node, nodes, tasks, shared, ports, closed));
     }
-    await first.virtual(asker, "front");
+    await first.virtual(asker);
   };
 
   beforeAll(async () => {

@@ -82,16 +82,18 @@ export function hold(
   address: string,
   port: number,
   sourcePort: number,
-): () => Promise<boolean> {
+): (() => Promise<boolean>) & { close(): void } {
   const child = start(who, PIPE, address, port, sourcePort);
-  onTestFinished(() => void child.kill());
-  return () => {
+  const close = (): void => void child.kill();
+  onTestFinished(close);
+  const works = (): Promise<boolean> => {
     child.stdin.write("?");
     return once(child.stdout, "data", { signal: AbortSignal.timeout(ECHO_MS) }).then(
       () => true,
       () => false,
     );
   };
+  return Object.assign(works, { close });
 }
 
 /** @param sourcePort of datagrams; any by default */

@@ -15,13 +15,25 @@ import { IDLE_SECONDS } from "./plan-connections.ts";
 
 const SECOND_ZONE = 65_535;
 const MAX_PORT = 65_535;
+const AGAIN = cmd`again`;
 
-function forFlows(
+/** Returns a rule for each family, from a TCP packet's key and the `flowSets` of that name. */
+export function forFlows(
   rule: (flow: CommandText, set: CommandText) => CommandText,
+  name: CommandText = AGAIN,
 ): readonly CommandText[] {
   return eachFamily(({ nft, suffix }) =>
-    rule(cmd`${nft} saddr . tcp sport . ${nft} daddr . tcp dport`, cmd`@again_${suffix}`),
+    rule(cmd`${nft} saddr . tcp sport . ${nft} daddr . tcp dport`, cmd`@${name}_${suffix}`),
   );
+}
+
+/** Declares a set of TCP connections for each family. The rules fill these sets. */
+export function flowSets(name: CommandText): readonly (readonly [CommandText, NftSet])[] {
+  return FAMILIES.map((family) => {
+    const { type, suffix } = WORDS[family];
+    const flow = cmd`${type} . inet_service . ${type} . inet_service`;
+    return [cmd`${name}_${suffix}`, learningSet(flow, IDLE_SECONDS)];
+  });
 }
 
 /** These rules must run before all others that set a zone, because a packet keeps its first. */
@@ -53,17 +65,12 @@ export function renewalChains(
 
 export function renewalSets(ready: readonly TopologyMember[]): ReadonlyMap<CommandText, NftSet> {
   const all = ready.flatMap(({ hostAddr, addresses }) => (hostAddr === "" ? addresses : hostAddr));
-  return new Map(
-    FAMILIES.flatMap((family) => {
-      const { type, suffix } = WORDS[family];
-      const flow = cmd`${type} . inet_service . ${type} . inet_service`;
-      const tasks = all.filter((address) => familyOf(address) === family);
-      return [
-        [cmd`ready_${suffix}`, nftSet(cmd`type ${type}`, tasks)],
-        [cmd`again_${suffix}`, learningSet(flow, IDLE_SECONDS)],
-      ] as const;
-    }),
-  );
+  const sets = FAMILIES.map((family) => {
+    const { type, suffix } = WORDS[family];
+    const tasks = all.filter((address) => familyOf(address) === family);
+    return [cmd`ready_${suffix}`, nftSet(cmd`type ${type}`, tasks)] as const;
+  });
+  return new Map([...sets, ...flowSets(AGAIN)]);
 }
 
 const LISTS = FAMILIES.map((family) => `nft list set ${TABLE} again_${family}`).join(" && ");

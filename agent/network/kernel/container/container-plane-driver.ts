@@ -322,7 +322,8 @@ export class ContainerPlane {
     const asked = askedServers(await this.#engine.nameServersOf(pid, signal), overlays);
     const resolver = resolverOf(overlays, overlayIds);
     const networks = balancedNetworks(topology, networkIds);
-    const own = JSON.stringify([salt, checksItself, places, resolver, asked]);
+    const closed = overlays.find((one) => one.closed === true && overlayIds.has(one.id));
+    const own = JSON.stringify([salt, checksItself, places, resolver, asked, closed?.subnets]);
     const inputs = [own, ...networks.map(({ text }) => text)];
     if (before !== null && isDeepStrictEqual(inputs, container.inputs)) return;
     const ready = networks.flatMap(({ members }) => members);
@@ -331,7 +332,7 @@ export class ContainerPlane {
       services: [...new Set(networks.flatMap(({ services }) => services))],
     };
     const plan = planVirtual(
-      { topology: balanced, networkIds: new Set(networks.map(({ id }) => id)), salt },
+      { topology: balanced, networkIds: new Set(networks.map(({ id }) => id)), closed, salt },
       container.plan,
     );
     const asking = resolverChains(resolver, asked);

@@ -9,6 +9,8 @@ import type { IpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
 import {
   CHECK_STALE,
+  flowSets,
+  forFlows,
   renewalChains,
   renewalSets,
   STALE_PRIORITY,
@@ -27,6 +29,7 @@ import {
   nftMap,
   nftSet,
 } from "../nft/nft-table.ts";
+import type { OverlayPlan } from "../overlay/plan-overlay.ts";
 import { byId, type Topology, type TopologyMember, type TopologyService } from "../topology.ts";
 
 export interface VirtualPlan {
@@ -37,6 +40,8 @@ export interface VirtualPlan {
 export interface DesiredVirtualIps {
   readonly topology: Pick<Topology, "members" | "services">;
   readonly networkIds: ReadonlySet<string>;
+  /** The closed ingress network, if the container is on it. The host balances that network. */
+  readonly closed?: Pick<OverlayPlan, "subnets"> | undefined;
   /** The salt differs between containers, so that they do not all start with the same backend. */
   readonly salt: string;
 }
@@ -44,7 +49,7 @@ export interface DesiredVirtualIps {
 export const NO_VIRTUAL: VirtualPlan = { table: emptyTable(TABLE), slots: new Map() };
 
 export function planVirtual(
-  { topology, networkIds, salt }: DesiredVirtualIps,
+  { topology, networkIds, closed, salt }: DesiredVirtualIps,
   before: VirtualPlan,
 ): VirtualPlan {
   const balancer = new Balancer(before.slots, salt);
@@ -65,8 +70,13 @@ export function planVirtual(
   return {
     table: {
       name: TABLE,
-      sets: new Map([...balancer.sets, ...sets, ...renewalSets(ready)]),
-      chains: new Map([...chains, ...RENEWAL, ...CHAINS]),
+      sets: new Map([
+        ...balancer.sets,
+        ...sets,
+        ...renewalSets(ready),
+        ...(closed ? flowSets(OLDER) : []),
+      ]),
+      chains: new Map([...chains, ...RENEWAL, ...CHAINS, ...(closed ? olderChains(closed) : [])]),
     },
     slots: balancer.slots,
   };
@@ -157,11 +167,54 @@ const RENEWAL = renewalChains((family) => {
   return cmd`${nft} daddr @all_${suffix}`;
 });
 
+const zonesChain = (...more: readonly CommandText[]): NftChain =>
+  baseChain(cmd`filter hook output priority -300`, [
+    ...eachFamily(({ nft, suffix }) => cmd`${nft} daddr @all_${suffix} goto zoning`),
+    ...more,
+  ]);
+
+const staleChain = (...more: readonly CommandText[]): NftChain =>
+  baseChain(cmd`filter hook output priority ${STALE_PRIORITY}`, [CHECK_STALE, ...more]);
+
+const OLDER = cmd`older`;
+
+/**
+ * Keeps the connections that this container balanced before the ingress network was closed, as by
+ * an upgrade from 0.3.0. Their entries are in TCP_ZONE, but the table no longer lists their virtual
+ * addresses, and the network's direct connections are in zone 0. So the rules drop the first packet
+ * that finds no entry, and give its repetition and the rest of its connection TCP_ZONE.
+ */
+function olderChains({
+  subnets,
+}: Pick<OverlayPlan, "subnets">): ReadonlyMap<CommandText, NftChain> {
+  const toNetwork = (rule: CommandText): readonly CommandText[] =>
+    subnets.map(({ subnet }) => cmd`${WORDS[familyOf(subnet)].nft} daddr ${subnet} ${rule}`);
+  const inOldZone = cmd`ct original zone set ${TCP_ZONE}`;
+  return named({
+    zones: zonesChain(...toNetwork(cmd`goto older`)),
+    older: {
+      rules: [
+        ...ZONE_RENEWED,
+        ...forFlows((flow, set) => cmd`tcp flags & syn == syn delete ${set} { ${flow} }`, OLDER),
+        ...forFlows(
+          (flow, set) => cmd`${flow} ${set} update ${set} { ${flow} } ${inOldZone}`,
+          OLDER,
+        ),
+      ],
+    },
+    // A FIN without an entry is invalid, and data without one is new.
+    stale: staleChain(...toNetwork(cmd`ct state invalid,new tcp flags & syn == 0 goto midstream`)),
+    midstream: {
+      rules: [
+        cmd`ct status confirmed accept`,
+        ...forFlows((flow, set) => cmd`${flow} != ${set} add ${set} { ${flow} } drop`, OLDER),
+      ],
+    },
+  });
+}
+
 const CHAINS: ReadonlyMap<CommandText, NftChain> = named({
-  zones: baseChain(
-    cmd`filter hook output priority -300`,
-    eachFamily(({ nft, suffix }) => cmd`${nft} daddr @all_${suffix} goto zoning`),
-  ),
+  zones: zonesChain(),
   zoning: {
     rules: [
       ...ZONE_RENEWED,
@@ -174,7 +227,7 @@ const CHAINS: ReadonlyMap<CommandText, NftChain> = named({
       ),
     ],
   },
-  stale: baseChain(cmd`filter hook output priority ${STALE_PRIORITY}`, [CHECK_STALE]),
+  stale: staleChain(),
   // This chain runs before the engine's, which is at -100.
   balance: baseChain(
     cmd`nat hook output priority -110`,

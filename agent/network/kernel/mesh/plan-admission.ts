@@ -63,6 +63,9 @@ export function planAdmission(
     const tasks = served.flatMap(({ name, addresses }) =>
       fitting(addresses).map((address) => [cmd`${address}`, cmd`jump ${name}`] as const),
     );
+    const selves = served.flatMap(({ addresses }) =>
+      fitting(addresses).map((address) => cmd`${address} . ${address}`),
+    );
     const senders = edges.flatMap(({ addresses }) =>
       fitting(addresses).map((address) => cmd`${macOf(addresses)} . ${address}`),
     );
@@ -72,6 +75,8 @@ export function planAdmission(
     return [
       [cmd`tasks_${suffix}`, nftMap(cmd`type ${type} : verdict`, [...tasks, ...refused])],
       [cmd`edges_${suffix}`, nftSet(cmd`type ether_addr . ${type}`, senders)],
+      // nft can't compare a packet's source with its destination: see plan-ingress-virtual.ts.
+      [cmd`selves_${suffix}`, nftSet(cmd`type ${type} . ${type}`, selves)],
       [cmd`remote_${suffix}`, nftSet(cmd`type ${type}`, remote)],
     ] as const;
   });

@@ -23,7 +23,7 @@ import {
   ENTRY_ZONE_CHAINS,
   ZONE_ENTERING,
 } from "./plan-entry-zones.ts";
-import { lookUpVirtual } from "./plan-ingress-virtual.ts";
+import { keepClient, lookUpVirtual } from "./plan-ingress-virtual.ts";
 
 /** Says which of the table's maps have elements. The rules skip the others. */
 export interface UsedMaps {
@@ -117,7 +117,7 @@ function natHooks(
     asked_here: baseChain(cmd`nat hook output priority -110`, lookups),
     // This chain runs before the engine's masquerading, which is at 100.
     leaving: baseChain(cmd`nat hook postrouting priority 90`, [
-      ...(ingress ? published : []),
+      ...(ingress ? [...keepClient(ingress), ...published] : []),
       cmd`oifname "skb*" return`,
       ...overlays.flatMap(egress),
     ]),

@@ -37,6 +37,22 @@ export function lookUpVirtual(
   );
 }
 
+/**
+ * Rules for the postrouting hook, which let a task see its client's address. The client is on this
+ * host's bridge, so conntrack rewrites the replies there. Only a task that has reached itself
+ * needs masquerading.
+ */
+export function keepClient({ closed, bridge, subnets }: OverlayPlan): readonly CommandText[] {
+  if (closed !== true) return [];
+  return subnets.map(({ subnet }) => {
+    const { nft, suffix } = WORDS[familyOf(subnet)];
+    const asked = cmd`ct original ${nft} daddr`;
+    const toVirtual = cmd`${asked} ${subnet} ${asked} != @own_${suffix}`;
+    const toOther = cmd`${nft} saddr . ${nft} daddr != @selves_${suffix}`;
+    return cmd`${nft} saddr ${subnet} oifname "${bridge}" ${toVirtual} ${toOther} return`;
+  });
+}
+
 const targetsOf = cachedByObject(
   (ports: PortGroup) =>
     cmd`${ports[0].protocol} dport ${setOf(ports.map(({ targetPort }) => targetPort))}`,
