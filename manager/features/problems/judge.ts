@@ -34,7 +34,7 @@ import { floatingAddressFindings } from "./floating-addresses.ts";
 import { diskFindings } from "./full-disks.ts";
 import { type Ledger, record } from "./ledger.ts";
 import { localBackupFindings } from "./local-backups.ts";
-import { lostNodeFindings } from "./lost-nodes.ts";
+import { lostNodeFindings, untilNodeIsListed } from "./lost-nodes.ts";
 import { edgeFindings, engineFindings, versionFindings } from "./node-checks.ts";
 import { Patience } from "./patience.ts";
 import { unreachableFindings } from "./quorum.ts";
@@ -52,6 +52,7 @@ import { TaskTally } from "./service-tasks.ts";
 import { withSilentMounts } from "./silent-mounts.ts";
 import { siteRuleFindings } from "./site-rules.ts";
 import { stalledMoveFindings } from "./stalled-moves.ts";
+import type { Trouble } from "./trouble.ts";
 import type { Standing, Verdicts } from "./verdicts.ts";
 
 /** What the store does not know. */
@@ -83,6 +84,7 @@ export class Judge {
   readonly #disks: Map<NodeId, readonly NodeDisk[]>;
   /** What `countAhead` has counted for the next pass. Tasks may have changed since. */
   readonly #counted = new Map<ServiceId, Standing>();
+  #lastTroubles: ReadonlyMap<ServiceId, Trouble> = new Map();
   #ledger: Ledger;
   #survey: { readonly atMs: Instant; readonly findings: readonly Finding[] } | undefined;
   #isSettled = false;
@@ -143,6 +145,7 @@ export class Judge {
     this.#tally.followNodes(tx);
     const verdicts = this.#checkServices(scene);
     const troubled = verdicts.filter(isTroubled);
+    this.#lastTroubles = new Map(troubled.map(({ service, trouble }) => [service.id, trouble]));
     const findings = [
       ...withSilentMounts(scene, serviceFindings(scene, verdicts)),
       ...lostNodeFindings(scene, this.#tally.down.keys(), verdicts, members),
@@ -220,7 +223,8 @@ export class Judge {
       const outdated = this.#verdicts.isCounted(id) ? undefined : this.#counted.get(id);
       const standing = outdated ?? this.#verdicts.standingOf(tx, service);
       const verdict = checkService({ ...scene, ...about, ...standing, verdicts: this.#verdicts });
-      if (verdict !== undefined) verdicts.push(verdict);
+      const last = this.#lastTroubles.get(id);
+      if (verdict !== undefined) verdicts.push(untilNodeIsListed(scene, verdict, last));
       else if (outdated === undefined) tally.suspects.delete(id);
     }
     this.#counted.clear();

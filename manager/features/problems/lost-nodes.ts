@@ -22,6 +22,7 @@ import { marginOf } from "./quorum.ts";
 import { isOldManager, willStop } from "./second-cluster.ts";
 import type { CheckedService } from "./service-check.ts";
 import { waitersOf, waitOf } from "./service-findings.ts";
+import type { Trouble } from "./trouble.ts";
 import { namesOf, sentence } from "./wording.ts";
 
 /** A short break of the network heals by itself. */
@@ -49,7 +50,7 @@ export function lostNodeFindings(
   const lost = [...down]
     .flatMap((id) => scene.tx.get("node", id) ?? [])
     .filter(isMissed)
-    .filter((node) => scene.hasLasted("lost-node", node.id, DOWN_MS))
+    .filter((node) => isListed(scene, node.id))
     .sort((a, b) => downMs(a) - downMs(b) || (a.id < b.id ? -1 : 1));
   const groups: Node[][] = [];
   for (const node of lost) {
@@ -72,6 +73,24 @@ export function lostNodeFindings(
     const waiters = waitersOf(short, verdicts).filter((one) => !hit.has(one));
     return withWaiters(findingOf(scene, nodes, [...hit], members), waiters);
   });
+}
+
+function isListed(scene: Scene, id: NodeId): boolean {
+  return scene.hasLasted("lost-node", id, DOWN_MS);
+}
+
+/**
+ * Keeps a service's last trouble until the problem of its lost node names the service. The checks
+ * pass over a task as soon as its node is down, which is some seconds earlier.
+ */
+export function untilNodeIsListed(
+  scene: Scene,
+  checked: CheckedService,
+  last: Trouble | undefined,
+): CheckedService {
+  const { trouble, lostTo } = checked;
+  if (last === undefined || trouble !== undefined || lostTo.size === 0) return checked;
+  return [...lostTo].some((id) => isListed(scene, id)) ? checked : { ...checked, trouble: last };
 }
 
 function withWaiters(finding: Finding, waiters: readonly CheckedService[]): Finding {

@@ -270,6 +270,45 @@ test("tasks that wait for one dead mount are one problem within seconds", async 
   ]);
 });
 
+describe("a service's problem when its node goes down", () => {
+  async function troubled(message?: string) {
+    const { cluster, machine } = await withMachine();
+    machine.prepare = ({ onProgress }) => {
+      if (message !== undefined) onProgress(message);
+      return never();
+    };
+    await cluster.create("web", on("d"));
+    await cluster.run(130);
+    await cluster.setState("d", "down");
+    return cluster;
+  }
+  const kindsOf = (cluster) =>
+    cluster.problems("a").flatMap(({ kind, services }) => services.map(() => kind));
+
+  test.each([
+    ["missing-replicas", undefined],
+    ["waiting-volume", silentPathText("/mnt/nas")],
+  ])("stays listed as %s until the node's problem names the service", async (kind, message) => {
+    const cluster = await troubled(message);
+    const seen = new Set();
+    for (let second = 0; second < 15; second++) {
+      await cluster.run(1);
+      seen.add(kindsOf(cluster).join());
+    }
+    expect([...seen]).toEqual([kind, `lost-node,${kind}`, "lost-node"]);
+  });
+
+  test("ends if the node is back at once, and the count starts again", async () => {
+    const cluster = await troubled();
+    await cluster.run(4);
+    await cluster.setState("d", "ready");
+    await cluster.run(110);
+    expect(cluster.news).toEqual([STALLED, STALLED.replace("+", "-")]);
+    await cluster.run(20);
+    expect(kindsOf(cluster)).toEqual(["missing-replicas"]);
+  });
+});
+
 describe("a volume that is gone", () => {
   async function lost() {
     const cluster = await ProblemCluster.withManagers();
