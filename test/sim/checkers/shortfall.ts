@@ -75,7 +75,8 @@ function nodesOf(tx: Tx, service: Service, slots: ReadonlyMap<string, unknown>):
 
 /** True if no task of the slot needs to run, because one has exited with 0. */
 function isDone(tx: Tx, service: Service, tasks: readonly Task[]): boolean {
-  if (!tasks.some(({ status }) => status.state === "complete")) return false;
+  const completed = tasks.filter(({ status }) => status.state === "complete");
+  if (completed.length === 0) return false;
   const spec = servedSpec(service);
   const { Condition = "any", Delay = 0 } = spec.TaskTemplate?.RestartPolicy ?? {};
   const isServer =
@@ -85,7 +86,13 @@ function isDone(tx: Tx, service: Service, tasks: readonly Task[]): boolean {
   const isOneOff =
     Condition !== "any" && ((isInStack(spec) && !isServer) || isAwaited(tx, service));
   const isPeriodic = Condition === "any" && Delay > REST_NS && !isServer;
-  const next = tasks.filter((task) => isWanted(task) && !isTerminal(task.status.state));
+  // A task on a lost node stays wanted for a while beside the replacement that has done its work.
+  const isReplaced = ({ nodeId, meta }: Task): boolean =>
+    tx.get("node", nodeId)?.status.state === "down" &&
+    completed.some((done) => done.meta.createdMs > meta.createdMs);
+  const next = tasks.filter(
+    (task) => isWanted(task) && !isTerminal(task.status.state) && !isReplaced(task),
+  );
   if (isJob(service) || isOneOff) return next.length === 0;
   return isPeriodic && next.every(({ desiredState }) => desiredState === "ready");
 }

@@ -44,6 +44,17 @@ describe("what is called well", () => {
     expect(checkWell(stateOf(tasks, spec), told(false))).toBeUndefined();
   });
 
+  test.each([
+    ["has replaced the one on a lost node", "lost", 1, undefined],
+    ["came before the one on a lost node", "lost", 3, WELL_IS_TRUE],
+    ["stands beside one that still starts", "n2", 1, WELL_IS_TRUE],
+  ])("is judged for a job whose completed task %s", (_, nodeId, createdMs, promise) => {
+    const at = (one, createdMs) => ({ ...one, meta: { ...one.meta, createdMs } });
+    const tasks = [at(on(0, "starting", nodeId), createdMs), at(on(0, "complete"), 2)];
+    const state = stateOf(tasks, { Mode: { ReplicatedJob: {} } });
+    expect(checkWell(state, told(true))?.promise).toBe(promise);
+  });
+
   test("is rejected 30 s after a container's end, whatever the store says", () => {
     const [state, witness] = [stateOf([on(1, "running"), on(2, "running")]), new VerdictWitness()];
     witness.sawReady(["running2"], 10_000);
