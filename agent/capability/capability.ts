@@ -64,9 +64,9 @@ export interface CapabilityNode {
   >;
   readonly session: Pick<
     AgentSession,
-    "connected" | "leaderAddr" | "onConnected" | "sendUsage" | "topics"
+    "connected" | "leaderAddr" | "advertisedLeaderAddr" | "onConnected" | "sendUsage" | "topics"
   >;
-  readonly streams: Pick<TaskStreamClient, "toImages" | "toTransfer">;
+  readonly streams: Pick<TaskStreamClient, "toImages" | "toTransfer" | "reaches">;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;

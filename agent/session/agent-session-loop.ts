@@ -56,6 +56,7 @@ export class AgentSession {
   /** The manager of the current stream has answered with this instead of a welcome. */
   #redirect: skep.v1.Redirect.$Properties | undefined;
   #addr = "";
+  #advertisedAddr: string | undefined;
   #lastSession = "";
   #heartbeatSeq = 0;
   /** This grows with the heartbeat timeout, since a large cluster's new leader has many handshakes. */
@@ -105,6 +106,11 @@ export class AgentSession {
   /** The address of the manager that has welcomed this node. Undefined without a session. */
   get leaderAddr(): string | undefined {
     return this.connected ? this.#addr : undefined;
+  }
+
+  /** The address that the leader advertises. It may differ from `leaderAddr` after a join. */
+  get advertisedLeaderAddr(): string | undefined {
+    return this.connected ? this.#advertisedAddr : undefined;
   }
 
   onConnected(listener: (connected: boolean) => void): { close(): void } {
@@ -262,18 +268,9 @@ export class AgentSession {
   #learn(stream: SessionStream, view: skep.v1.ClusterView.$Properties): void {
     if (view.heartbeatPeriodMs) stream.setPeriod(view.heartbeatPeriodMs);
     this.#learnManagers(view.managers ?? []);
-    this.#resolveLeader(view.managers ?? []);
+    this.#advertisedAddr = view.managers?.find(({ leader }) => leader)?.addr || undefined;
     this.#options.worker.setLogDefaults(decodeLogDefaults(view));
     this.#options.membership.learn(decodeClusterUpdate(view));
-  }
-
-  /**
-   * The address of a join may be a balancer's, whose next connection goes to another manager. With
-   * one manager that address stays, because this node may reach no other.
-   */
-  #resolveLeader(peers: readonly skep.v1.ManagerPeer.$Properties[]): void {
-    if (peers.length < 2 || this.#managerAddrs().includes(this.#addr)) return;
-    this.#addr = peers.find(({ leader }) => leader)?.addr || this.#addr;
   }
 
   #learnManagers(peers: readonly skep.v1.ManagerPeer.$Properties[]): void {

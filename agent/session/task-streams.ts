@@ -46,6 +46,7 @@ type Purpose = skep.v1.ConnectRequest.$Properties;
 
 /** A terminal needs several calls in a row. */
 const IDLE_MS = 10_000;
+const REACH_TIMEOUT_MS = 1_000;
 const WINDOW_BYTES = 4 << 20;
 
 export class TaskStreamClient {
@@ -77,6 +78,17 @@ export class TaskStreamClient {
   /** The manager joins this stream with that of the transfer's other node, and may wait for it. */
   toTransfer(address: string, transferId: string, signal: AbortSignal): Promise<Duplex> {
     return this.#connect(address, { transferId }, signal);
+  }
+
+  /** True if a manager answers at the address soon. A stream would wait minutes for a silent one. */
+  async reaches(address: string): Promise<boolean> {
+    this.#life.signal.throwIfAborted();
+    const line = this.#lineTo(address, address);
+    try {
+      return await line.channel.connect(REACH_TIMEOUT_MS);
+    } finally {
+      this.#release(address, line);
+    }
   }
 
   /** @param signal breaks the stream, also when it is open */

@@ -141,7 +141,8 @@ export async function openServices(base: ManagerBase): Promise<ManagerServices> 
     rng,
     serveImages,
     handOver: base.handOver,
-    transferEnds: (transferId) => store.view((tx) => transferEnds(tx, transferId)),
+    // At a follower, a stream would wait for a partner that has called the leader.
+    transferEnds: (id) => dispatcher.leading && store.view((tx) => transferEnds(tx, id)),
   });
   const logs = new LogBroker({
     ...common,
