@@ -21,6 +21,10 @@ function subnetsOf(network: Network): readonly Subnet[] {
   );
 }
 
+function subnetCount(network: Network | undefined): number {
+  return network === undefined ? 0 : subnetsOf(network).length;
+}
+
 /** Returns the networks that have the address in a subnet. */
 export function networksAround(address: string, networks: Iterable<Network>): readonly Network[] {
   const ip = parseIp(address);
@@ -40,7 +44,8 @@ export class DataAddresses {
     nodes: Iterable<Node>,
   ): readonly NodeId[] {
     const before = this.#networks.get(id);
-    if ((before && subnetsOf(before).length) === (network && subnetsOf(network).length)) return [];
+    // A network gets its subnets once, and they never change.
+    if (subnetCount(before) === subnetCount(network)) return [];
     if (network === undefined) this.#networks.delete(id);
     else this.#networks.set(id, network);
     const touched = [before, network].filter((one) => one !== undefined);
