@@ -76,7 +76,13 @@ export function planVirtual(
         ...renewalSets(ready),
         ...(closed ? flowSets(OLDER) : []),
       ]),
-      chains: new Map([...chains, ...RENEWAL, ...CHAINS, ...(closed ? olderChains(closed) : [])]),
+      chains: new Map([
+        ...chains,
+        ...RENEWAL,
+        ...zoneHooks(closed),
+        ...CHAINS,
+        ...(closed ? OLDER_CHAINS : []),
+      ]),
     },
     slots: balancer.slots,
   };
@@ -167,16 +173,26 @@ const RENEWAL = renewalChains((family) => {
   return cmd`${nft} daddr @all_${suffix}`;
 });
 
-const zonesChain = (...more: readonly CommandText[]): NftChain =>
-  baseChain(cmd`filter hook output priority -300`, [
-    ...eachFamily(({ nft, suffix }) => cmd`${nft} daddr @all_${suffix} goto zoning`),
-    ...more,
-  ]);
-
-const staleChain = (...more: readonly CommandText[]): NftChain =>
-  baseChain(cmd`filter hook output priority ${STALE_PRIORITY}`, [CHECK_STALE, ...more]);
+/** The hooks that put a connection into its conntrack zone. */
+function zoneHooks(closed: DesiredVirtualIps["closed"]): ReadonlyMap<CommandText, NftChain> {
+  const subnets = closed?.subnets ?? [];
+  const toClosed = (rule: CommandText): readonly CommandText[] =>
+    subnets.map(({ subnet }) => cmd`${WORDS[familyOf(subnet)].nft} daddr ${subnet} ${rule}`);
+  return named({
+    zones: baseChain(cmd`filter hook output priority -300`, [
+      ...eachFamily(({ nft, suffix }) => cmd`${nft} daddr @all_${suffix} goto zoning`),
+      ...toClosed(cmd`goto older`),
+    ]),
+    stale: baseChain(cmd`filter hook output priority ${STALE_PRIORITY}`, [
+      CHECK_STALE,
+      // A FIN without an entry is invalid, and data without one is new.
+      ...toClosed(cmd`ct state invalid,new tcp flags & syn == 0 goto midstream`),
+    ]),
+  });
+}
 
 const OLDER = cmd`older`;
+const IN_TCP_ZONE = cmd`ct original zone set ${TCP_ZONE}`;
 
 /**
  * Keeps the connections that this container balanced before the ingress network was closed, as by
@@ -184,50 +200,38 @@ const OLDER = cmd`older`;
  * addresses, and the network's direct connections are in zone 0. So the rules drop the first packet
  * that finds no entry, and give its repetition and the rest of its connection TCP_ZONE.
  */
-function olderChains({
-  subnets,
-}: Pick<OverlayPlan, "subnets">): ReadonlyMap<CommandText, NftChain> {
-  const toNetwork = (rule: CommandText): readonly CommandText[] =>
-    subnets.map(({ subnet }) => cmd`${WORDS[familyOf(subnet)].nft} daddr ${subnet} ${rule}`);
-  const inOldZone = cmd`ct original zone set ${TCP_ZONE}`;
-  return named({
-    zones: zonesChain(...toNetwork(cmd`goto older`)),
-    older: {
-      rules: [
-        ...ZONE_RENEWED,
-        ...forFlows((flow, set) => cmd`tcp flags & syn == syn delete ${set} { ${flow} }`, OLDER),
-        ...forFlows(
-          (flow, set) => cmd`${flow} ${set} update ${set} { ${flow} } ${inOldZone}`,
-          OLDER,
-        ),
-      ],
-    },
-    // A FIN without an entry is invalid, and data without one is new.
-    stale: staleChain(...toNetwork(cmd`ct state invalid,new tcp flags & syn == 0 goto midstream`)),
-    midstream: {
-      rules: [
-        cmd`ct status confirmed accept`,
-        ...forFlows((flow, set) => cmd`${flow} != ${set} add ${set} { ${flow} } drop`, OLDER),
-      ],
-    },
-  });
-}
+const OLDER_CHAINS: ReadonlyMap<CommandText, NftChain> = named({
+  older: {
+    rules: [
+      ...ZONE_RENEWED,
+      ...forFlows((flow, set) => cmd`tcp flags & syn == syn delete ${set} { ${flow} }`, OLDER),
+      ...forFlows(
+        (flow, set) => cmd`${flow} ${set} update ${set} { ${flow} } ${IN_TCP_ZONE}`,
+        OLDER,
+      ),
+    ],
+  },
+  midstream: {
+    rules: [
+      cmd`ct status confirmed accept`,
+      ...forFlows((flow, set) => cmd`${flow} != ${set} add ${set} { ${flow} } drop`, OLDER),
+    ],
+  },
+});
 
 const CHAINS: ReadonlyMap<CommandText, NftChain> = named({
-  zones: zonesChain(),
   zoning: {
     rules: [
       ...ZONE_RENEWED,
       // A container may connect before this table exists. Its retry a second later is in another
       // zone, so it gets a new conntrack entry and reaches a task.
-      cmd`meta l4proto tcp ct original zone set ${TCP_ZONE}`,
+      cmd`meta l4proto tcp ${IN_TCP_ZONE}`,
       ...eachFamily(
         ({ nft, suffix }) =>
           cmd`meta l4proto udp ct original zone set ${nft} daddr map @zones_${suffix}`,
       ),
     ],
   },
-  stale: staleChain(),
   // This chain runs before the engine's, which is at -100.
   balance: baseChain(
     cmd`nat hook output priority -110`,
