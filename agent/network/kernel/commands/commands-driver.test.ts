@@ -36,3 +36,9 @@ test("nft reads the script from its input, and its refusal is the error", async 
   const refused = commands.nft(cmd`bad`, signal);
   await expect(refused).rejects.toThrow(`nft -f -: ${pids[1]}: bad`);
 });
+
+test("lets only nft use huge pages", async () => {
+  const commands = new NetCommands(["sh", "-c", 'echo "$GLIBC_TUNABLES"']);
+  expect(await commands.must("nft", [], signal)).toContain("glibc.malloc.hugetlb=1");
+  expect(await commands.must("ip", [], signal)).not.toContain("hugetlb");
+});

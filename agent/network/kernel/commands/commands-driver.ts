@@ -18,6 +18,17 @@ const ENV: NodeJS.ProcessEnv = {
   PATH: `${process.env["PATH"] ?? ""}:/usr/sbin:/sbin`,
 };
 
+/**
+ * nft fills half a megabyte for each table of the namespace before it reads its script, and on a
+ * host those page faults take half of its time. These settings let glibc 2.35 and later use huge
+ * pages for that, where the kernel offers them. skepd's own settings come last, so they prevail.
+ */
+const HUGE_PAGES = "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=8388608";
+const NFT_ENV: NodeJS.ProcessEnv = {
+  ...ENV,
+  GLIBC_TUNABLES: [HUGE_PAGES, ENV["GLIBC_TUNABLES"]].filter(Boolean).join(":"),
+};
+
 type Input = CommandText | WireguardKey | "";
 
 export interface NetCommandsOptions {
@@ -132,9 +143,10 @@ export class NetCommands {
   ): Promise<CommandOutcome> {
     signal.throwIfAborted();
     const { nft = "nft", boundMs: limitMs = BOUND_MS, onStart } = this.#options;
-    const words = [...this.enter, command === "nft" ? nft : command, ...args];
+    const [program, env] = command === "nft" ? [nft, NFT_ENV] : [command, ENV];
+    const words = [...this.enter, program, ...args];
     try {
-      const outcome = await runProgram(words, { input, env: ENV, limitMs, onStart });
+      const outcome = await runProgram(words, { input, env, limitMs, onStart });
       return { ...outcome, stderr: outcome.stderr.slice(0, MAX_ERROR_LENGTH) };
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "ENOENT")
