@@ -49,6 +49,9 @@ const IDLE_MS = 10_000;
 const REACH_TIMEOUT_MS = 1_000;
 const WINDOW_BYTES = 4 << 20;
 
+/** With a manager of 0.3.0, a volume's data would delay a terminal on the same connection. */
+const volumesKey = (address: string): string => `${address} volumes`;
+
 export class TaskStreamClient {
   readonly #options: TaskStreamClientOptions;
   readonly #lines = new Map<string, Line>();
@@ -80,14 +83,15 @@ export class TaskStreamClient {
     return this.#connect(address, { transferId }, signal);
   }
 
-  /** True if a manager answers at the address soon. A stream would wait minutes for a silent one. */
+  /** True if a manager answers at the address soon. `toTransfer` would wait minutes for a silent one. */
   async reaches(address: string): Promise<boolean> {
     this.#life.signal.throwIfAborted();
-    const line = this.#lineTo(address, address);
+    const key = volumesKey(address);
+    const line = this.#lineTo(address, key);
     try {
       return await line.channel.connect(REACH_TIMEOUT_MS);
     } finally {
-      this.#release(address, line);
+      this.#release(key, line);
     }
   }
 
@@ -99,8 +103,7 @@ export class TaskStreamClient {
     const onAbort = (): void => breakOff(asClusterError(signal?.reason));
     const forget = (): void => signal?.removeEventListener("abort", onAbort);
     signal?.addEventListener("abort", onAbort);
-    // With a manager of 0.3.0, a volume's data would delay a terminal on the same connection.
-    const key = purpose.transferId ? `${address} volumes` : address;
+    const key = purpose.transferId ? volumesKey(address) : address;
     const line = this.#lineTo(address, key);
     try {
       let stream: Duplex | undefined;

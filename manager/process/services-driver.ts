@@ -141,8 +141,8 @@ export async function openServices(base: ManagerBase): Promise<ManagerServices> 
     rng,
     serveImages,
     handOver: base.handOver,
-    // At a follower, a stream would wait for a partner that has called the leader.
-    transferEnds: (id) => dispatcher.leading && store.view((tx) => transferEnds(tx, id)),
+    transferEnds: (transferId) => store.view((tx) => transferEnds(tx, transferId)),
+    isFollower: () => dispatcher.leading === undefined,
   });
   const logs = new LogBroker({
     ...common,

@@ -34,6 +34,7 @@ export interface TaskStreamsOptions {
   readonly serveImages: (nodeId: NodeId) => RequestListener;
   readonly handOver: HandOver;
   readonly transferEnds: TransferEnds;
+  readonly isFollower?: () => boolean;
 }
 
 export interface StreamTarget {
@@ -102,6 +103,12 @@ export class TaskStreams {
 
   #connect(purpose: Purpose, call: ConnectCall, caller: Caller, tickets: Tickets): void {
     this.#expected(purpose, caller);
+    // The stream would wait here for a partner that has called the leader.
+    if (purpose.transferId && this.#options.isFollower?.()) {
+      const message =
+        "a follower has answered: this node must reach the leader's advertised address";
+      throw new ClusterError("UNAVAILABLE", message);
+    }
     const late = new ClusterError("DEADLINE_EXCEEDED", "the stream's connection did not come");
     const timer = setTimeout(() => call.fail(late), OPEN_TIMEOUT_MS);
     call.onClose(() => clearTimeout(timer));

@@ -33,7 +33,7 @@ async function identityOf(nodeId: string, role: string): Promise<TlsIdentity> {
 }
 
 /** Workers a and b are the ends of every transfer. Both echo what they get on a task's stream. */
-async function start({ isOldManager = false } = {}) {
+async function start({ isOldManager = false, isFollower = false } = {}) {
   const removed = new Set<string>();
   const facts = {
     clusterId: () => "c",
@@ -53,6 +53,7 @@ async function start({ isOldManager = false } = {}) {
     serveImages: () => () => {},
     handOver,
     transferEnds: () => ({ source: "a", target: "b" }),
+    isFollower: () => isFollower,
   });
   streams.register(
     isOldManager ? { stream: server.stream.bind(server), serverStream: () => {} } : server,
@@ -169,6 +170,14 @@ describe("the manager refuses", () => {
     expect(await text(await nodes.c.toImages(addr, signal))).toBe("images for c");
     remove("b");
     await expect(nodes.b.toImages(addr, signal)).rejects.toThrow("node b was removed");
+  });
+
+  test("a move at a follower, unless both nodes run 0.3.0", async () => {
+    const { move, oldTransfer } = await start({ isFollower: true });
+    await expect(move()).rejects.toThrow("must reach the leader's advertised address");
+    const [a, b] = ["a", "b"].map(oldTransfer);
+    b.pipe(b);
+    expect(await isEchoed(a)).toBe(true);
   });
 
   test("a ticket that is wrong, and one that was used", async () => {

@@ -1,18 +1,27 @@
 /** A worker joins several managers at an address that none advertises. Its tasks are processes. */
 import { once } from "node:events";
-import { type AddressInfo, connect, createServer } from "node:net";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { CONTROL_PORT } from "../../cli/local/plan.ts";
 import { addressFlags, formSwarm, TestCluster, type TestNode } from "../lib/cluster.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
 const WAIT_MS = 40_000;
 
-/** Passes each connection to the manager that `choose` returns. `close` refuses new connections. */
-async function startBalancer(choose: () => TestNode, host = "127.0.0.1") {
-  const server = createServer((near) => {
-    const far = connect(CONTROL_PORT, choose().plan.address);
+/** `close` refuses new connections, and keeps the others. */
+async function listen(serve: (socket: Socket) => void, host = "127.0.0.1") {
+  const server = createServer(serve);
+  const close = () => void server.close();
+  onTestFinished(close);
+  await once(server.listen(0, host), "listening");
+  return { address: `${host}:${(server.address() as AddressInfo).port}`, close };
+}
+
+/** Passes each connection to the address that `choose` returns. */
+function startBalancer(choose: () => string, host?: string) {
+  return listen((near) => {
+    const [farHost, port] = choose().split(":");
+    const far = connect(Number(port), farHost);
     for (const [one, other] of [
       [near, far],
       [far, near],
@@ -20,11 +29,7 @@ async function startBalancer(choose: () => TestNode, host = "127.0.0.1") {
       const cut = (): void => void other.destroy();
       one.on("error", cut).on("close", cut).pipe(other);
     }
-  });
-  const close = () => void server.close();
-  onTestFinished(close);
-  await once(server.listen(0, host), "listening");
-  return { address: `${host}:${(server.address() as AddressInfo).port}`, close };
+  }, host);
 }
 
 async function startNodes(workers: number) {
@@ -56,43 +61,32 @@ async function startDatabase(leader: TestNode, ...flags: string[]) {
   };
 }
 
-describe.skipIf(unavailable("docker", "rsync"))(
-  "a worker takes a volume in its first session",
-  () => {
-    test.each([
-      ["call", ["follower", "leader"]],
-      ["connection", ["leader", "follower"]],
-    ])("if a balancer sends the stream's %s to a follower", async (_, [first, second]) => {
-      const [leader, follower, worker] = await startNodes(1);
-      await formSwarm([leader, follower]);
-      const moveTo = await startDatabase(leader);
+describe.skipIf(unavailable("docker", "rsync"))("a new worker takes a volume", () => {
+  test("if the balancer of its join then chooses a manager that is silent", async () => {
+    const [leader, follower, worker] = await startNodes(1);
+    await formSwarm([leader, follower]);
+    const moveTo = await startDatabase(leader);
 
-      // A follower would redirect the session to the leader's own address.
-      let turns = [leader];
-      const balancer = await startBalancer(() => (turns.length > 1 ? turns.shift() : turns[0]));
-      await join(worker, "worker", leader, balancer.address);
-      turns = [first, second].map((name) => ({ leader, follower })[name]);
-      await moveTo(worker);
-    });
+    // A follower would redirect the session to the leader's own address.
+    let chosen = leader.controlAddr;
+    const balancer = await startBalancer(() => chosen);
+    await join(worker, "worker", leader, balancer.address);
+    chosen = (await listen((socket) => socket.on("error", () => {}).resume())).address;
+    await moveTo(worker);
+  });
 
-    test("if it reaches the leader only at the address of its join", async () => {
-      const [leader, follower, source, target] = await startNodes(2);
-      const advertised = await startBalancer(() => leader, leader.plan.address);
-      const addresses = [
-        "--advertise-addr",
-        advertised.address,
-        "--listen-addr",
-        leader.controlAddr,
-      ];
-      await leader.dockerOk("swarm", "init", ...addresses);
-      await join(follower, "manager", leader, advertised.address);
-      advertised.close();
+  test("if it reaches the leader only at the address of its join", async () => {
+    const [leader, follower, source, target] = await startNodes(2);
+    const advertised = await startBalancer(() => leader.controlAddr, leader.plan.address);
+    const addresses = ["--advertise-addr", advertised.address, "--listen-addr", leader.controlAddr];
+    await leader.dockerOk("swarm", "init", ...addresses);
+    await join(follower, "manager", leader, advertised.address);
+    advertised.close();
 
-      const forwarded = await startBalancer(() => leader);
-      await join(source, "worker", leader, forwarded.address);
-      const moveTo = await startDatabase(leader, "--constraint=node.role==worker");
-      await join(target, "worker", leader, forwarded.address);
-      await moveTo(target);
-    });
-  },
-);
+    const forwarded = await startBalancer(() => leader.controlAddr);
+    await join(source, "worker", leader, forwarded.address);
+    const moveTo = await startDatabase(leader, "--constraint=node.role==worker");
+    await join(target, "worker", leader, forwarded.address);
+    await moveTo(target);
+  });
+});

@@ -1,5 +1,4 @@
 /** Opens streams to a transfer's other node. Both nodes call the leader, which pairs them. */
-import type { Duplex } from "node:stream";
 import { abortWith } from "../../../shared/node/abort-with.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
@@ -18,16 +17,12 @@ export async function openPeerStream(
   const watch = session.onConnected(() => end.abort(new Error("the leader has changed")));
   end.signal.addEventListener("abort", watch.close);
   abortWith(end, [signal]);
-  const open = (address: string): Promise<Duplex> =>
-    streams.toTransfer(address, transferId, end.signal);
   try {
-    const stream = await open(leaderAddr).catch(async (error: unknown) => {
-      // The address of a join may be a balancer's, whose next connection goes to a follower. It
-      // still comes first, because it may also be the only one that this node can reach.
-      if (!advertised || advertised === leaderAddr || end.signal.aborted) throw error;
-      if (!(await streams.reaches(advertised))) throw error;
-      return open(advertised);
-    });
+    // The address of a join may be a balancer's, whose next connection goes to another manager.
+    // It may also be the only address that this node can reach.
+    const isDirect = advertised && advertised !== leaderAddr && (await streams.reaches(advertised));
+    const address = isDirect ? advertised : leaderAddr;
+    const stream = await streams.toTransfer(address, transferId, end.signal);
     stream.once("close", () => end.abort());
     return { stream, paired: watch.close };
   } catch (error) {
