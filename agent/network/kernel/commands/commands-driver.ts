@@ -21,7 +21,8 @@ const ENV: NodeJS.ProcessEnv = {
 /**
  * nft fills half a megabyte for each table of the namespace before it reads its script, and on a
  * host those page faults take half of its time. These settings let glibc 2.35 and later use huge
- * pages for that, where the kernel offers them. skepd's own settings come last, so they prevail.
+ * pages for that, where the kernel offers them. If the kernel must compact memory first, a run is
+ * no faster. A GLIBC_TUNABLES in skepd's environment comes last, so it prevails.
  */
 const HUGE_PAGES = "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=8388608";
 const NFT_ENV: NodeJS.ProcessEnv = {
