@@ -55,6 +55,7 @@ test("a node that breaks off at once ends the client's connection, not the manag
     },
     rng: seededRng(1),
     serveImages: () => () => {},
+    isFollower: () => false,
   });
   streams.register(server as unknown as GrpcServer);
   const target = { taskId: "t1" as TaskId, nodeId: "n1" as NodeId };

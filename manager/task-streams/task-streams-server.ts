@@ -34,7 +34,8 @@ export interface TaskStreamsOptions {
   readonly serveImages: (nodeId: NodeId) => RequestListener;
   readonly handOver: HandOver;
   readonly transferEnds: TransferEnds;
-  readonly isFollower?: () => boolean;
+  /** Only the leader pairs the streams of a transfer. */
+  readonly isFollower: () => boolean;
 }
 
 export interface StreamTarget {
@@ -104,7 +105,7 @@ export class TaskStreams {
   #connect(purpose: Purpose, call: ConnectCall, caller: Caller, tickets: Tickets): void {
     this.#expected(purpose, caller);
     // The stream would wait here for a partner that has called the leader.
-    if (purpose.transferId && this.#options.isFollower?.()) {
+    if (purpose.transferId && this.#options.isFollower()) {
       const message =
         "a follower has answered: this node must reach the leader's advertised address";
       throw new ClusterError("UNAVAILABLE", message);

@@ -119,6 +119,7 @@ export class NodePair {
       serveImages: () => () => {},
       handOver: skepdStreams().handOver,
       transferEnds: () => ({ source: "source" as NodeId, target: "target" as NodeId }),
+      isFollower: () => false,
     }).register(server);
     const address = `127.0.0.1:${await server.listen("127.0.0.1:0")}`;
     const folder = mkdtempSync(join(parent, "skep-transfer-"));
