@@ -15,12 +15,13 @@ import type { Rng } from "../../shared/util/rng.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Change, ChangeBatch, ReadTx, Store } from "../store/types.ts";
 import { TopicHub } from "../topics/topic-hub.ts";
-import { ClusterViews, redirectTo, type ViewOptions } from "./agent-view.ts";
+import { ClusterViews, type ViewOptions } from "./agent-view.ts";
 import { DispatchWindow } from "./dispatch-window.ts";
 import { Incoming, type IncomingOptions } from "./incoming-loop.ts";
 import { NetworkView } from "./network-view.ts";
 import { NodeWatch, SWEEP_MS } from "./node-watch-driver.ts";
 import { Outgoing } from "./outgoing-loop.ts";
+import { redirectToNextLeader } from "./redirect-loop.ts";
 import { ReportLoop } from "./report-loop.ts";
 import {
   type AgentStream,
@@ -423,12 +424,9 @@ export class LeaderLoop {
   #stop(): void {
     this.#outgoing.close();
     for (const timer of this.#timers) timer.cancel();
-    const redirect = redirectTo(this.#options.consensus, "this manager no longer leads");
-    for (const session of [...this.#sessions.values()]) {
-      this.#drop(session);
-      session.redirect(redirect);
-    }
-    for (const session of this.#stopping.values()) session.redirect(redirect);
+    const sessions = [...this.#sessions.values()];
+    for (const session of sessions) this.#drop(session);
+    redirectToNextLeader(this.#options, [...sessions, ...this.#stopping.values()]);
   }
 }
 

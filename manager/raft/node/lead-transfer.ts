@@ -7,7 +7,10 @@ import type { MembershipDriver } from "./loop-membership.ts";
 
 const POLL_MS = 10;
 
-/** Resolves when this manager does not lead. Rejects after `forMs`, or if no other can lead. */
+/**
+ * Resolves when this manager follows another, so that it can tell its agents where to go. After
+ * `forMs` it is enough that it does not lead. Rejects if it still does, or if no other can lead.
+ */
 export async function transferLead(
   loop: LoopContext,
   members: MembershipDriver,
@@ -23,10 +26,11 @@ export async function transferLead(
   const { node, clock, signal } = loop;
   loop.act(() => node.transferLeader(successor));
   const deadlineMs = clock.now() + forMs;
-  while (isLeader(loop)) {
-    if (signal.aborted || clock.now() >= deadlineMs) {
-      throw new ClusterError("DEADLINE_EXCEEDED", "the leadership transfer timed out");
-    }
+  const follows = (): boolean => !isLeader(loop) && node.basicStatus().lead !== 0;
+  while (!follows() && !signal.aborted && clock.now() < deadlineMs) {
     await sleep(clock, POLL_MS, signal);
+  }
+  if (isLeader(loop)) {
+    throw new ClusterError("DEADLINE_EXCEEDED", "the leadership transfer timed out");
   }
 }

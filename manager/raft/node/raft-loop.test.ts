@@ -180,9 +180,12 @@ describe("three managers", () => {
   test("the leader hands over leadership on request and when it stops", async () => {
     const cluster = await clusterOf(3);
     const first = await cluster.leader();
-    await cluster.clock.settle(first.consensus.transferLeadership(), 2000, "the transfer");
+    const transfer = first.consensus.transferLeadership();
+    const successor = transfer.then(() => first.consensus.status().leader?.raftId);
+    await cluster.clock.settle(transfer, 2000, "the transfer");
     const second = await cluster.leader();
     expect(second).not.toBe(first);
+    expect(await successor).toBe(second.consensus.raftId);
     const since = cluster.clock.now();
     await cluster.clock.settle(second.consensus.stop(), 4000, "the stop");
     await cluster.leader();
