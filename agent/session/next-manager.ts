@@ -24,37 +24,37 @@ const MAX_FREE_REDIRECTS = 3;
 
 export class ManagerChoice {
   readonly #rng: Rng;
-  #managers: readonly string[];
-  #at: number;
+  #managers: readonly string[] = [];
+  /** If this manager fails, the others come first, also when their list has changed. */
+  #last = "";
   #hint: string | undefined;
   #redirects = 0;
   #failures = 0;
   #isEager = false;
 
   constructor(managers: readonly string[], rng: Rng) {
-    this.#managers = managers;
     this.#rng = rng;
-    // Spreads agents over the managers.
-    this.#at = managers.length > 0 ? rng.below(managers.length) : 0;
+    this.know(managers);
   }
 
   /** Ignores an empty list. */
   know(managers: readonly string[]): void {
-    if (managers.length > 0) this.#managers = managers;
+    if (managers.length > 0) this.#managers = [...new Set(managers)];
   }
 
   next(): Attempt | undefined {
     if (this.#hint !== undefined) {
       const addr = this.#hint;
       this.#hint = undefined;
-      // If this manager fails, the others come first.
-      if (this.#managers.includes(addr)) this.#at = this.#managers.indexOf(addr) + 1;
+      if (this.#managers.includes(addr)) this.#last = addr;
       return { addr, delayMs: this.#redirects > MAX_FREE_REDIRECTS ? this.#pause() : 0 };
     }
-    const addr = this.#managers[this.#at % Math.max(1, this.#managers.length)];
-    if (addr === undefined) return undefined;
-    this.#at++;
-    return { addr, delayMs: this.#pause() };
+    const { length } = this.#managers;
+    if (length === 0) return undefined;
+    const at = this.#managers.indexOf(this.#last);
+    // Agents that start are spread over the managers.
+    this.#last = this.#managers[at < 0 ? this.#rng.below(length) : (at + 1) % length] ?? "";
+    return { addr: this.#last, delayMs: this.#pause() };
   }
 
   /** Whether the agent had a session in a cluster that notices a gap within seconds. */

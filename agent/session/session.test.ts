@@ -55,6 +55,17 @@ describe("choosing a manager", () => {
     expect(choice.next()?.addr).not.toBe(first?.addr);
   });
 
+  test.each([[["b:1", "a:1", "c:1"]], [["a:1", "b:1", "c:1"]], [["b:1", "a:1", "b:1", "c:1"]]])(
+    "tries the manager of its join last, once it has learned of %j",
+    (learned) => {
+      const choice = new ManagerChoice(["a:1"], seededRng(1));
+      choice.next();
+      choice.know(learned);
+      const [first, second, third] = [1, 2, 3].map(() => choice.next()?.addr);
+      expect([[first, second].sort(), third]).toEqual([["b:1", "c:1"], "a:1"]);
+    },
+  );
+
   test("resets the backoff after a long session", () => {
     const choice = new ManagerChoice(managers, seededRng(1));
     for (let i = 0; i < 20; i++) choice.failed();
