@@ -247,6 +247,20 @@ test("a flood from one address closes only that address's connections", async ()
   await dial(listener.port, await certify("w1"));
 });
 
+test("begins a handshake in each turn of an event loop whose turns are long", async () => {
+  const { listener, connections } = await open();
+  const never = new Int32Array(new SharedArrayBuffer(4));
+  const dialed = Promise.all(Array.from({ length: 10 }, () => dial(listener.port)));
+  let turns = 0;
+  while (connections.length < 10) {
+    Atomics.wait(never, 0, 0, 30);
+    await new Promise((resolve) => setImmediate(resolve));
+    turns++;
+  }
+  await dialed;
+  expect(turns).toBeLessThan(30);
+});
+
 test("an error names the address that is already in use", async () => {
   const { listener } = await open();
   const taken = open({ port: listener.port });

@@ -62,6 +62,8 @@ export interface TlsListenerOptions {
 const LIMITS: QueueLimits = { connections: 2_000, handshakes: 1_000 };
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 const TURNS_BETWEEN = 8;
+/** A busy leader has few turns a second, and the agents that have lost it must still get back. */
+const MAX_BETWEEN_MS = 25;
 /** A cluster reconnects all at once. */
 const BACKLOG = 4_096;
 const OUT_OF_DATE: ReadonlySet<string> = new Set(["CERT_HAS_EXPIRED", "CERT_NOT_YET_VALID"]);
@@ -201,15 +203,10 @@ export class TlsListener {
     const next = this.#queue.next();
     next?.end?.end();
     if (next !== undefined) this.#tls.emit("connection", next.begin.release());
-    this.#afterTurns(TURNS_BETWEEN, () => {
+    afterTurns(TURNS_BETWEEN, performance.now() + MAX_BETWEEN_MS, () => {
       this.#scheduled = false;
       this.#schedule();
     });
-  }
-
-  #afterTurns(turns: number, run: () => void): void {
-    if (turns === 0) run();
-    else setImmediate(() => this.#afterTurns(turns - 1, run));
   }
 
   #onSecure(socket: TLSSocket): void {
@@ -252,6 +249,14 @@ export class TlsListener {
     if (onRefused === undefined) socket.destroy();
     else onRefused(connection, why);
   }
+}
+
+/** Waits for one turn at least, and for no further one after `untilMs`. */
+function afterTurns(turns: number, untilMs: number, run: () => void): void {
+  setImmediate(() => {
+    if (turns === 1 || performance.now() >= untilMs) run();
+    else afterTurns(turns - 1, untilMs, run);
+  });
 }
 
 function contextOf({ rootPem, pair }: TlsKeys): SecureContextOptions {
