@@ -92,8 +92,13 @@ async function createSingles(
 ): Promise<readonly CreatedService[]> {
   const done = until.then(() => true);
   const requests: Promise<CreatedService>[] = [];
-  do requests.push(cluster.createSingle(`single-${requests.length}`));
-  while (!(await Promise.race([done, pause(SINGLE_EVERY_MS, false)])));
+  try {
+    do requests.push(cluster.createSingle(`single-${requests.length}`));
+    while (!(await Promise.race([done, pause(SINGLE_EVERY_MS, false)])));
+  } finally {
+    // Otherwise the cluster's end would break them, and their errors would hide the cause.
+    await Promise.allSettled(requests);
+  }
   return Promise.all(requests);
 }
 
