@@ -1,12 +1,14 @@
 /** Operators change settings, locks and addresses, and recover lost quorums. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { readCertificate } from "../../shared/node/pki.ts";
 import { addressFlags, runCommand, TestCluster, type TestNode, wipe } from "../lib/cluster.ts";
 import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
+import { dialAs, stolenIdentity } from "../security/attacker.ts";
+import { heardBy, poseAsAgent } from "../security/posing-agent.ts";
 
 interface RaftStatus {
   readonly Role: string;
@@ -148,6 +150,21 @@ describe.skipIf(unavailable("docker"))("operations", () => {
     await leader.dockerOk("swarm", "update", "--dispatcher-heartbeat", "5s");
     await worker.start();
     await eventually("the worker is back", 30_000, is("Ready"));
+  });
+
+  test("a leader that stops tells its agents which manager leads now", async () => {
+    const [leader, worker] = [await cluster.leader(), cluster.named("worker-1")];
+    await worker.stop();
+    const channel = dialAs(await stolenIdentity(worker), leader.controlAddr);
+    onTestFinished(() => {
+      channel.close();
+      return worker.start();
+    });
+    const agent = poseAsAgent(channel, { hostname: worker.name });
+    await heardBy(agent, "the welcome", ({ welcome }) => welcome);
+    await leader.stop();
+    const redirect = await heardBy(agent, "the redirect", ({ redirect }) => redirect);
+    expect(redirect.leader?.addr).toBe((await cluster.leader()).controlAddr);
   });
 
   test("demoting the leader fails no write through another manager", async () => {
