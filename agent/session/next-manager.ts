@@ -19,7 +19,10 @@ const EAGER_FAILURES = 200;
 const EAGER_PERIOD_MS = 1_000;
 /** Spreads the agents that have lost their leader. */
 const JITTER_MS = 20;
-/** Managers that disagree about the leader could redirect an agent forever. */
+/**
+ * Managers that disagree about the leader could redirect an agent forever, and a new leader names
+ * itself until it is ready.
+ */
 const MAX_FREE_REDIRECTS = 3;
 
 export class ManagerChoice {
@@ -47,7 +50,8 @@ export class ManagerChoice {
       const addr = this.#hint;
       this.#hint = undefined;
       if (this.#managers.includes(addr)) this.#last = addr;
-      return { addr, delayMs: this.#redirects > MAX_FREE_REDIRECTS ? this.#pause() : 0 };
+      if (this.#redirects <= MAX_FREE_REDIRECTS) return { addr, delayMs: 0 };
+      return { addr, delayMs: Math.max(this.#pause(), JITTER_MS * (1 + this.#rng.fraction())) };
     }
     const { length } = this.#managers;
     if (length === 0) return undefined;

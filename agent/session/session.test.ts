@@ -33,11 +33,9 @@ describe("choosing a manager", () => {
     }
   });
 
-  test("follows redirects immediately, but slows down in a redirect loop", () => {
+  test.each([0, 3])("follows redirects at once, but slows down in a loop: %i failures", (count) => {
     const choice = new ManagerChoice(managers, seededRng(1));
-    choice.failed();
-    choice.failed();
-    choice.failed();
+    for (let i = 0; i < count; i++) choice.failed();
     const delays = Array.from({ length: 5 }, () => {
       choice.redirected("x:1");
       const attempt = choice.next();
