@@ -6,6 +6,7 @@ import { redirectToNextLeader } from "./redirect-loop.ts";
 /** Its term has just ended, and its status does not say so yet. */
 class OldLeader extends WatchedConsensus {
   #leader = "old";
+  #term = 1;
 
   status() {
     const members = ["old", "new", "other"].map((name) => ({
@@ -13,10 +14,11 @@ class OldLeader extends WatchedConsensus {
       addr: `${name}:2377`,
       leader: name === this.#leader,
     }));
-    return { members, leader: members.find(({ leader }) => leader) };
+    return { term: this.#term, members, leader: members.find(({ leader }) => leader) };
   }
 
-  learn(leader) {
+  learn(leader, term = 2) {
+    this.#term = term;
     this.#leader = leader;
     this.announceStatus();
   }
@@ -43,7 +45,13 @@ test("sends each agent to the next leader as soon as it is known, and once", asy
   expect(sent).toHaveLength(2);
 });
 
-test("lets the agents search when this manager learns of no leader", async () => {
+test("lets the agents search at once when this manager has lost its quorum", () => {
+  const { consensus, sent } = endTerm();
+  consensus.learn("", 1);
+  expect(sent).toEqual(Array(2).fill([undefined, 3]));
+});
+
+test("lets the agents search when an election gives no leader soon", async () => {
   const { consensus, clock, sent } = endTerm();
   consensus.learn("");
   await clock.advance(500);

@@ -4,7 +4,7 @@ import type { Consensus } from "../raft/consensus.ts";
 import { redirectTo } from "./agent-view.ts";
 import type { DispatcherSession } from "./session-loop.ts";
 
-/** A handover takes a few round trips. A manager that is cut off never learns who leads. */
+/** A handover takes a few round trips. */
 const ELECTION_MS = 500;
 
 /**
@@ -23,7 +23,9 @@ export function redirectToNextLeader(
     for (const session of sessions) session.redirect(redirect);
   };
   const timer = clock.after(ELECTION_MS, send);
-  const watch = consensus.onStatus(({ leader }) => {
-    if (leader !== undefined) send();
+  const { term: ownTerm } = consensus.status();
+  const watch = consensus.onStatus(({ leader, term }) => {
+    // Without a new term this manager has lost its quorum, and would not hear of an election.
+    if (leader !== undefined || term === ownTerm) send();
   });
 }

@@ -8,8 +8,8 @@ import type { MembershipDriver } from "./loop-membership.ts";
 const POLL_MS = 10;
 
 /**
- * Resolves when this manager follows another, so that it can tell its agents where to go. After
- * `forMs` it is enough that it does not lead. Rejects if it still does, or if no other can lead.
+ * A leader waits up to `forMs` until it follows another, so that it can tell its agents where to
+ * go. Rejects if it still leads then, or if no other can lead.
  */
 export async function transferLead(
   loop: LoopContext,
