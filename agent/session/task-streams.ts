@@ -39,6 +39,8 @@ interface Line {
   calls: number;
   /** The manager runs 0.3.0, which takes a stream's bytes only in messages. */
   isOld: boolean;
+  /** `reaches` has waited in vain. The channel goes on trying, and nobody waits again. */
+  isSilent: boolean;
   idle: Timer | undefined;
 }
 
@@ -89,7 +91,8 @@ export class TaskStreamClient {
     const key = volumesKey(address);
     const line = this.#lineTo(address, key);
     try {
-      return await line.channel.connect(REACH_TIMEOUT_MS);
+      line.isSilent = !(await line.channel.connect(line.isSilent ? 0 : REACH_TIMEOUT_MS));
+      return !line.isSilent;
     } finally {
       this.#release(key, line);
     }
@@ -147,6 +150,7 @@ export class TaskStreamClient {
       }),
       calls: 0,
       isOld: false,
+      isSilent: false,
       idle: undefined,
     };
     this.#lines.set(key, line);

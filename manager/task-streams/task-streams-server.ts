@@ -34,7 +34,7 @@ export interface TaskStreamsOptions {
   readonly serveImages: (nodeId: NodeId) => RequestListener;
   readonly handOver: HandOver;
   readonly transferEnds: TransferEnds;
-  /** Only the leader pairs the streams of a transfer. */
+  /** A follower refuses the streams of a transfer, except those of a node of 0.3.0. */
   readonly isFollower: () => boolean;
 }
 

@@ -1,7 +1,7 @@
 /** Nodes' streams through a manager and its skepd, over real connections, in one process. */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { connect } from "node:net";
+import { connect, createServer } from "node:net";
 import type { Duplex } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -172,7 +172,7 @@ describe("the manager refuses", () => {
     await expect(nodes.b.toImages(addr, signal)).rejects.toThrow("node b was removed");
   });
 
-  test("a move at a follower, unless both nodes run 0.3.0", async () => {
+  test("a move at a follower, except for nodes of 0.3.0", async () => {
     const { move, oldTransfer } = await start({ isFollower: true });
     await expect(move()).rejects.toThrow("must reach the leader's advertised address");
     const [a, b] = ["a", "b"].map(oldTransfer);
@@ -223,4 +223,24 @@ test("a node that gives up waiting for its partner leaves nothing behind", async
   end.abort(new Error("the leader has changed"));
   await expect(waiting).rejects.toThrow("the leader has changed");
   await expect.poll(() => streams.counts.open).toBe(0);
+});
+
+test("a node waits only once for a silent address, and notices when it answers", async () => {
+  const { nodes, port } = await start();
+  const held = [];
+  const gate = createServer((socket) => held.push(socket.on("error", () => {})));
+  await once(gate.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => {
+    gate.close();
+    for (const socket of held) socket.destroy();
+  });
+  const address = `127.0.0.1:${gate.address().port}`;
+  expect(await nodes.a.reaches(address)).toBe(false);
+  const answers = ["b", "a"].map(async (name) => [name, await nodes[name].reaches(address)]);
+  expect(await Promise.race(answers)).toEqual(["a", false]);
+  await Promise.all(answers);
+  for (const socket of held) {
+    socket.pipe(connect(port, "127.0.0.1").on("error", () => {})).pipe(socket);
+  }
+  await expect.poll(() => nodes.a.reaches(address)).toBe(true);
 });
