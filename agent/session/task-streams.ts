@@ -39,7 +39,7 @@ interface Line {
   calls: number;
   /** The manager runs 0.3.0, which takes a stream's bytes only in messages. */
   isOld: boolean;
-  /** `reaches` has waited in vain. The channel goes on trying, and nobody waits again. */
+  /** `reaches` has waited in vain. The channel goes on trying, so only a new line waits again. */
   isSilent: boolean;
   idle: Timer | undefined;
 }
