@@ -6,7 +6,7 @@ import type { Shape } from "../util/document.ts";
 import type { Node } from "./objects.ts";
 
 /** The level of this build. */
-export const FEATURE_LEVEL = 4;
+export const FEATURE_LEVEL = 5;
 /** The level of 0.2.0, and of every node that reports none. */
 export const BASE_LEVEL = 2;
 
@@ -14,6 +14,7 @@ export const BASE_LEVEL = 2;
 const RELEASES = [
   { major: 0, minor: 3, level: 3 },
   { major: 0, minor: 4, level: 4 },
+  { major: 0, minor: 5, level: 5 },
 ] as const;
 
 /** A kind, a field or a label that came after the base level. */

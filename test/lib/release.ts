@@ -11,6 +11,7 @@ const COMMITS = {
   "0.1.0": "8257067f78ad36d713cdb038d92557a67d3e412e",
   "0.2.0": "93f5690d1b68f35c40a037babb4f3956427445f6",
   "0.3.0": "8393299572149f066ae5c04a0b203aad0acf0de8",
+  "0.4.0": "b4083ef7d671447d1fb68f30dc9442d84dd5a2dc",
 } as const;
 
 export type Release = keyof typeof COMMITS;
