@@ -43,7 +43,7 @@ export function guardWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: Write
   if (rights === undefined) {
     return write(tx.count("ownedStack") === 0 ? tx : guarded(tx, undefined, images));
   }
-  const { isCheck = false, seen = new Map() } =
+  const { isCheck = false, documents } =
     asked.name === "deploy-stack" ? parseDeploy(argumentsOf(asked, object({}))) : {};
   // `skep up` asks for a check before it builds its images.
   const mayRun = (image: string): boolean => isCheck || images.includes(image);
@@ -52,7 +52,8 @@ export function guardWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: Write
     rights,
     mayRun,
     isCheck,
-    seen,
+    written: documents?.service ?? [],
+    isAdoption: asked.name === "keep-volumes",
     originals: new Map(),
     claimed: new Set(),
   };

@@ -2,7 +2,6 @@
 import type { Service } from "../../../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
-import type { SeenVolumes } from "../../../../shared/domain/stack.ts";
 import { grantOption } from "../../../../shared/features/access/grants.ts";
 import { show } from "../../../../shared/util/document.ts";
 import type { WriteTx } from "../../../store/types.ts";
@@ -19,8 +18,10 @@ export interface Guard {
   readonly mayRun: (image: string) => boolean;
   /** A deploy's check stores nothing, and its images have no digests yet. */
   readonly isCheck: boolean;
-  /** What skepd has found in the containers of a deploy's services, by the service's name. */
-  readonly seen: ReadonlyMap<string, SeenVolumes>;
+  /** A deploy's services as the client has written them. Empty for any other request. */
+  readonly written: readonly { readonly Name?: string }[];
+  /** True for the request in which a client names the anonymous volumes of a task. */
+  readonly isAdoption: boolean;
   /** The services as they were before this write, which may store one several times. */
   readonly originals: Map<string, Service | undefined>;
   /** The volumes that had no record before this write. */

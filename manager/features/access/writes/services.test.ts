@@ -1,7 +1,10 @@
 import { describe, expect, test } from "vitest";
+import { firstNameOf } from "../../../../shared/domain/image-volumes.ts";
 import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
 import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
+import { inFirstSlot, usualNameOf } from "../../../volumes/lasting-mounts.ts";
 import { app, bind, denied, ok, teamsForTest, volume } from "./testing.ts";
 
 const SOCKET = bind("/var/run/docker.sock");
@@ -60,7 +63,91 @@ test("new code fills no new volume that a rollback would give to the admin's spe
   const Mounts = [lasting("shop_fresh")];
   const message = await denied(jane.update(app("web", { Mounts, Command: ["sh"] })));
   expect(message).toContain("share the volume shop_fresh");
-  await ok(jane.update(app("web", { Mounts })));
+  await denied(jane.update(app("web", { Mounts })));
+  await ok(jane.update(app("web", { Mounts: [volume("shop_fresh")] })));
+});
+
+describe.each([
+  ["a folder of its node", { Mounts: [bind("/srv")] }, {}, "--path /srv"],
+  ["a port", { Mounts: [] }, PORT, "--port 8080"],
+])("a service that has %s beyond the caller's grants", (_what, { Mounts }, rest, grant) => {
+  const agent = (...more) => app("agent", { Mounts: [...Mounts, ...more] }, rest);
+  const usual = usualNameOf(agent(), "/data");
+  const asUp = {
+    AnonymousVolumes: "keep",
+    SeenVolumes: { shop_agent: { Paths: ["/data"] }, shop_web: { Paths: [] } },
+  };
+
+  async function deployed(grants) {
+    const teams = await teamsForTest(grants);
+    await ok(teams.admin.deploy({ Services: [agent(), app("web")] }));
+    return { ...teams, mounted: () => mountsOf(teams.named("service", "shop_agent").spec) };
+  }
+
+  test("gets no mount that the client has labelled as lasting", async () => {
+    const { jane, mounted } = await deployed();
+    for (const mount of [
+      lasting("shop_new"),
+      lasting(ANONYMOUS),
+      lasting(usualNameOf(agent(), "/bin")),
+      { ...lasting("shop_new"), Target: "/data" },
+      { ...lasting(inFirstSlot(usual)), Target: "/data/" },
+    ]) {
+      const shared = [agent(mount), app("web", { Mounts: [mount] })];
+      for (const Services of [shared, [agent(mount)]]) {
+        expect(await denied(jane.deploy({ Services }))).toContain(grant);
+        expect(await denied(jane.deploy({ Services }, asUp))).toContain(grant);
+        const { Refusals } = await ok(jane.deploy({ Services }, { Check: true }));
+        expect(Refusals).toContainEqual(expect.objectContaining({ Name: "shop_agent" }));
+      }
+      expect(await denied(jane.update(agent(mount)))).toContain(grant);
+    }
+    const respelt = { Name: "shop_agent", ...rest };
+    respelt.tasktemplate = {
+      containerspec: { image: "app:1", mounts: [...Mounts, lasting(usual)] },
+    };
+    expect(await denied(jane.deploy({ Services: [respelt] }, asUp))).toContain(grant);
+    expect(mounted()).toEqual(Mounts);
+  });
+
+  test("keeps its image's VOLUME in the caller's deploy, and can be deployed again", async () => {
+    const { jane, named, mounted } = await deployed();
+    await ok(jane.deploy({ Services: [agent(), app("web")] }, asUp));
+    expect(mounted().map(firstNameOf)).toContain(usual);
+    const { spec, specVersion } = named("service", "shop_agent");
+    await ok(jane.deploy({ Services: [agent(), app("web")] }, asUp));
+    await ok(jane.deploy({ Services: [spec] }, asUp));
+    expect(named("service", "shop_agent").specVersion).toBe(specVersion);
+    await ok(jane.update({ ...spec, Mode: { Replicated: { Replicas: 2 } } }));
+  });
+
+  test("gets no mount from the rollback of an update that drops that", async () => {
+    const { jane, finishUpdate } = await deployed(["path=/home/jane"]);
+    const own = (...Mounts) => app("agent", { Mounts });
+    const folder = { ...lasting("/home/jane"), Type: "bind" };
+    for (const mount of [lasting("shop_new"), lasting(""), folder]) {
+      expect(await denied(jane.update(own(mount)))).toContain(grant);
+      expect(await denied(jane.deploy({ Services: [own(mount)] }))).toContain(grant);
+    }
+    await ok(jane.deploy({ Services: [own()] }, asUp));
+    await denied(jane.update(own(lasting("shop_new"))));
+    await finishUpdate("shop_agent");
+    await ok(jane.update(own(lasting("shop_new"))));
+  });
+});
+
+test("the volume that Skep gives to a service that reaches its node gets no writer", async () => {
+  const { admin, jane } = await teamsForTest();
+  const agent = app("agent", { Mounts: [SOCKET] });
+  await ok(admin.deploy({ Services: [app("a"), agent, app("z")] }));
+  const asUp = { AnonymousVolumes: "keep", SeenVolumes: { shop_agent: { Paths: ["/data"] } } };
+  const usual = usualNameOf(agent, "/data");
+  for (const name of ["a", "z"]) {
+    for (const mount of [volume(usual), lasting(usual)]) {
+      const Services = [agent, app(name, { Mounts: [mount] })];
+      expect(await denied(jane.deploy({ Services }, asUp))).toContain("--socket full");
+    }
+  }
 });
 
 test("an admin's name leads to a team's upload only within the team's grants", async () => {

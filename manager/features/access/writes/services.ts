@@ -2,18 +2,22 @@
 import { isAtOrIn } from "../../../../shared/domain/folders.ts";
 import { isHostImage } from "../../../../shared/domain/host-image.ts";
 import { taggedImage } from "../../../../shared/domain/image-name.ts";
-import { isEngineName } from "../../../../shared/domain/image-volumes.ts";
+import { hasLastingMounts, isLasting } from "../../../../shared/domain/image-volumes.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
 import { isSameSpec } from "../../../../shared/domain/same-spec.ts";
 import { HOOK_LABEL_NAMES } from "../../../../shared/domain/service-labels.ts";
-import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { type Mount, SERVICE_SPEC, type ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { asUpdateOf, imageOf, withReplicasOf } from "../../../../shared/domain/spec-parts.ts";
-import { mountsOf, withMounts } from "../../../../shared/features/migration/kept-mounts.ts";
+import {
+  mountsOf,
+  targetOf,
+  withMounts,
+} from "../../../../shared/features/migration/kept-mounts.ts";
 import { runOf, stackOrRunsStack } from "../../../../shared/features/run/label.ts";
-import { show } from "../../../../shared/util/document.ts";
+import { conform, show } from "../../../../shared/util/document.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { recordOfVolume } from "../../../store/volume-patterns.ts";
-import { asLasting, withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
+import { asLasting, mountAt, withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
 import { isPower, requireFillable, sharedVolume, specsInEffect } from "../needs/entry.ts";
 import { deny, lackedFor, owns, refuseLacking, sceneOf } from "../needs/lacking.ts";
 import { isClaimable, type NamedVolume, volumesOf } from "../needs/volumes.ts";
@@ -48,6 +52,7 @@ export function judgeService(
   refuseLacking(rights, lackedFor(tx, rights, spec, owner));
   requireFillable(tx, rights, spec, original?.id);
   if (original) checkDrop(guard, original, spec, asked);
+  if (original) checkCarriedMounts(guard, original, spec);
   checkImage(guard, imageOf(spec), owner);
   return owner;
 }
@@ -67,32 +72,67 @@ function isOnlyScaled(before: ServiceSpec, after: ServiceSpec): boolean {
 }
 
 /**
- * Leaves out the mounts that keep an image's `VOLUME` in a volume which nobody has had. Such a
- * volume holds only what the image has put there, unless it hides a part of another mount. An
- * anonymous one may come from any container of the caller's, so its word for that is not enough.
+ * True for a lasting mount that the leader adds in this write, where skepd has seen an anonymous
+ * volume. The mount's label proves nothing, because a client can write that too. An adoption has
+ * only the client's word, which is enough for a service whose volumes the client may write.
+ */
+function isAddedBySkep(guard: Guard, original: Service, mount: Mount): boolean {
+  const { tx, rights, written, isAdoption } = guard;
+  const isIn = (spec: ServiceSpec): boolean =>
+    mountAt(mountsOf(spec).filter(isLasting), targetOf(mount)) !== undefined;
+  if (!isLasting(mount) || isIn(original.spec)) return false;
+  if (isAdoption) {
+    const specs = specsInEffect(tx, original);
+    return !specs.some((spec) => lackedFor(tx, rights, spec, original.owner).some(isPower));
+  }
+  const document = written.find(({ Name }) => Name === original.spec.Name);
+  return document !== undefined && !isIn(conform(document, SERVICE_SPEC, ""));
+}
+
+function isSameMount(a: Mount, b: Mount): boolean {
+  return isSameSpec(withMounts({}, [a]), withMounts({}, [b]));
+}
+
+/**
+ * Leaves out the mounts by which Skep keeps an image's `VOLUME` in a volume that nobody has had.
+ * Such a volume holds only what the image has put there, unless it hides a part of another mount.
  */
 function withoutKeptVolumes(guard: Guard, original: Service, spec: ServiceSpec): ServiceSpec {
   const { tx, rights, claimed } = guard;
   const scene = sceneOf(tx, rights, spec, original.owner);
-  const hasPower = (one: ServiceSpec): boolean =>
-    lackedFor(tx, rights, one, original.owner).some(isPower);
-  const mayBeBrought = (name: string, path: string): boolean =>
-    isEngineName(name) && guard.seen.get(spec.Name ?? "")?.Container?.Volumes[path] !== name;
   const isKept = (volume: NamedVolume): boolean => {
     const { name, mount } = volume;
     const { Source = "", Target = "" } = mount;
-    const plain = asLasting(spec, { Type: "volume", Target }, Source, "image");
     return (
-      isSameSpec(withMounts({}, [plain]), withMounts({}, [mount])) &&
+      isAddedBySkep(guard, original, mount) &&
+      isSameMount(mount, asLasting(spec, { Type: "volume", Target }, Source, "image")) &&
       !/[^\w/.-]/.test(name + Target) &&
       !mountsOf(original.spec).some((other) => isAtOrIn(Target, other.Target ?? "")) &&
-      (claimed.has(name) || (!recordOfVolume(tx, name) && isClaimable(scene, volume))) &&
-      !(mayBeBrought(name, Target) && specsInEffect(tx, original).some(hasPower))
+      (claimed.has(name) || (!recordOfVolume(tx, name) && isClaimable(scene, volume)))
     );
   };
   const kept = volumesOf(spec).flatMap((volume) => (isKept(volume) ? volume.mount : []));
   const others = mountsOf(spec).filter((mount) => !kept.includes(mount));
   return kept.length === 0 ? spec : withMounts(spec, others);
+}
+
+/** A failed update goes back in nobody's name, and takes the new spec's lasting mounts along. */
+function checkCarriedMounts(guard: Guard, original: Service, spec: ServiceSpec): void {
+  const { tx, rights } = guard;
+  if (!hasLastingMounts(spec)) return;
+  for (const earlier of specsInEffect(tx, original)) {
+    const had = mountsOf(withPresentVolumes(earlier, original.spec));
+    const gained = mountsOf(withPresentVolumes(earlier, spec)).find(
+      (mount) =>
+        !had.some((one) => isSameMount(one, mount)) && !isAddedBySkep(guard, original, mount),
+    );
+    if (gained === undefined) continue;
+    refuseLacking(
+      rights,
+      lackedFor(tx, rights, earlier, original.owner),
+      `a rollback would give the old spec the mount at ${show(gained.Target)}. Add it after an update has dropped `,
+    );
+  }
 }
 
 /**
