@@ -94,8 +94,7 @@ export function planWaitingCanary(
     (task) => task.status.state === "running" && !plan.isOutOfTouch(task),
   );
   const known = service.canary?.healthySinceMs;
-  // A leader's clock may be behind the one before.
-  const since = isHealthy ? Math.min(known ?? now, now) : undefined;
+  const since = isHealthy ? plan.waitingSince(known ?? now) : undefined;
   const waitMs = canaryWaitMs(service.spec);
   if (since !== undefined && waitMs !== undefined) {
     if (now >= since + waitMs) {

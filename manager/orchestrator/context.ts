@@ -28,6 +28,8 @@ export type Goal = "running" | "complete";
 
 export interface PlanContext extends FailoverContext {
   readonly rng: Rng;
+  /** When this leader's clock last jumped. */
+  readonly jumpedAt?: Instant;
   readonly historyLimit: number | undefined;
   /** The service's share of the limit on tasks, if it asks for more. */
   readonly maxSlots?: number | undefined;
@@ -50,6 +52,9 @@ export interface Wake {
   readonly at: Instant;
   readonly key: string | undefined;
 }
+
+/** The clock may go back by this much unnoticed. */
+const CLOCK_SLACK_MS = 1_000;
 
 /** What to write for one service, and when to look at it again. */
 export class Plan {
@@ -80,6 +85,16 @@ export class Plan {
 
   wake(at: Instant, key?: string): void {
     if (at !== NEVER) this.wakes.push({ at, key });
+  }
+
+  /**
+   * Returns when a wait began that counts from the last of these times. It begins again after a jump
+   * of the clock. A time in the future is from before that jump, or from an earlier leader.
+   */
+  waitingSince(...times: readonly Instant[]): Instant {
+    const { now, leadingSince, jumpedAt = 0 } = this.context;
+    const past = times.map((time) => (time > now + CLOCK_SLACK_MS ? leadingSince : time));
+    return Math.min(now, Math.max(jumpedAt, ...past));
   }
 
   isOutOfTouch(task: Task): boolean {

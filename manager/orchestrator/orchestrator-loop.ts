@@ -26,6 +26,8 @@ const TASKS_A_ROUND = 5_000;
 const GROUPS_A_WRITE = 2 * CHANGES_A_WRITE;
 /** If a timer is later than this, the clock was set forward or the process was suspended. */
 const MAX_LATE_MS = 20_000;
+/** While anything waits, a round comes this often. So a jump shows even if it passes no deadline. */
+const LOOK_MS = 4_000;
 const AS_PLANNED: WithNode = (_tx, task) => task;
 
 export interface OrchestratorLoopOptions extends DutyOptions {
@@ -44,6 +46,8 @@ export class OrchestratorLoop {
   readonly #wakeups: Wakeups = new Wakeups();
   #view: OrchestratorView = new OrchestratorView();
   #leadingSince: Instant = 0;
+  #jumpedAt: Instant = 0;
+  #plannedAt: Instant = 0;
   #shares: ReadonlyMap<ServiceId, number> = new Map();
   /** Made when a round first needs it. */
   #refuges: Refuges | undefined;
@@ -82,8 +86,10 @@ export class OrchestratorLoop {
     const now = this.#options.clock.now();
     this.#refuges = undefined;
     // Time that the leader has skipped is no time that a task has waited.
-    const hasSkipped = now > (this.#wakeups.next ?? now) + MAX_LATE_MS;
-    this.#leadingSince = hasSkipped ? now : Math.min(this.#leadingSince, now);
+    const hasJumped = clockWentBack || now > (this.#nextRound ?? now) + MAX_LATE_MS;
+    this.#plannedAt = now;
+    this.#jumpedAt = hasJumped ? now : Math.min(this.#jumpedAt, now);
+    this.#leadingSince = hasJumped ? now : Math.min(this.#leadingSince, now);
     // If the clock was set back, timers would fire late, so all fire now.
     const due = clockWentBack ? this.#wakeups.all() : this.#wakeups.due(now);
     for (const wake of due) this.#view.touch(wake.id, wake.key);
@@ -130,7 +136,13 @@ export class OrchestratorLoop {
       for (const id of this.#view.nodes.keys()) this.#view.dirtyNodes.add(id);
       throw error;
     }
-    return this.#view.hasWork ? this.#options.clock.now() : this.#wakeups.next;
+    return this.#view.hasWork ? this.#options.clock.now() : this.#nextRound;
+  }
+
+  get #nextRound(): Instant | null {
+    const { next } = this.#wakeups;
+    const look = this.#plannedAt - (this.#plannedAt % LOOK_MS) + LOOK_MS;
+    return next === null ? null : Math.min(next, look);
   }
 
   *#planNodes(tx: ReadTx): Iterable<ActionGroup> {
@@ -179,6 +191,7 @@ export class OrchestratorLoop {
       maxSlots: this.#shares.get(id),
       now: clock.now(),
       leadingSince: this.#leadingSince,
+      jumpedAt: this.#jumpedAt,
       rng,
     });
     for (const wake of plan.wakes) this.#wakeups.add(id, wake);

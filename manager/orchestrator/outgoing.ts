@@ -65,7 +65,7 @@ export function planOutgoing(plan: Plan, service: Service, outgoing: Outgoing): 
   else if (lost.length > 0) plan.act(...removals(lost));
   else if (incoming.some(({ status }) => status.state !== "ready")) {
     const waitMs = updateRulesOf(service).timeoutMs ?? REFUSAL_MS;
-    for (const task of incoming) maybeReject(plan, task, task.meta.createdMs, waitMs);
+    for (const task of incoming) maybeReject(plan, task, [task.meta.createdMs], waitMs);
   } else takeOver(plan, service, outgoing, incoming, all);
   return true;
 }
@@ -75,7 +75,7 @@ function prepare(plan: Plan, service: Service, { tasks, freeKeys, noPlace }: Out
   const { now, leadingSince } = plan.context;
   const free = new Set(freeKeys());
   if (free.size === 0) {
-    const since = Math.min(now, Math.max(service.meta.updatedMs, leadingSince));
+    const since = plan.waitingSince(service.meta.updatedMs, leadingSince);
     const failsAt = since + (updateRulesOf(service).timeoutMs ?? REFUSAL_MS);
     if (now < failsAt) plan.wake(failsAt);
     else fail(plan, service, `because ${noPlace}`);

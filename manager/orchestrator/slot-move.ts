@@ -37,7 +37,7 @@ export function planMove(plan: Plan, service: Service, slot: Slot): boolean {
   if (move === undefined) return false;
   const { old, next } = move;
   const { nodes, now } = plan.context;
-  const endsAt = Math.min(next.meta.createdMs, now) + MOVE_TIMEOUT_MS;
+  const endsAt = plan.waitingSince(next.meta.createdMs) + MOVE_TIMEOUT_MS;
   const failure = failureOf(next, now >= endsAt);
   // The next plan moves the task elsewhere, if that is still worth it.
   if (isLost(nodes.get(next.nodeId)) || waitsOnSickNode(plan, next))

@@ -165,7 +165,7 @@ function startOf(plan: Plan, service: Service, task: Task, slot: Slot): Instant 
   if (!isStopping) return now;
   if (stopping.some((old) => standsInFor(task, old))) return NEVER;
   if (excludesPredecessor(plan, service, task, slot)) return NEVER;
-  return Math.max(startAfter, Math.min(task.meta.updatedMs, now)) + MAX_STOP_WAIT_MS;
+  return Math.max(startAfter, plan.waitingSince(task.meta.updatedMs)) + MAX_STOP_WAIT_MS;
 }
 
 /** Removes what a slot no longer needs: unwanted tasks, and those beyond the history limit. */

@@ -101,22 +101,22 @@ export function maybeRefuse(plan: Plan, service: Service, slot: Slot, next: Task
   if (labelOf(service.spec, UPDATE_TIMEOUT_LABEL) !== undefined && !isPaused(service)) return false;
   // The old task's end may have freed the room, and the scheduler has yet to see that.
   const endedMs = isTerminal(old.status.state) ? old.meta.updatedMs : 0;
-  const sinceMs = Math.max(next.meta.createdMs, node.meta.updatedMs, endedMs);
-  return maybeReject(plan, next, sinceMs, REFUSAL_MS, err);
+  const times = [next.meta.createdMs, node.meta.updatedMs, endedMs];
+  return maybeReject(plan, next, times, REFUSAL_MS, err);
 }
 
-/** Rejects a task that has met an obstacle for `waitMs`, and returns whether it did. */
+/** Rejects a task that has met an obstacle for `waitMs` since the last of `times`, and returns whether it did. */
 export function maybeReject(
   plan: Plan,
   next: Task,
-  sinceMs: Instant,
+  times: readonly Instant[],
   waitMs: number,
   err: string | undefined = obstacleOf(next),
 ): boolean {
   if (err === undefined) return false;
   const { now, leadingSince, isRoomComing } = plan.context;
   const key = plan.view.slotKey(next);
-  const since = Math.min(now, Math.max(sinceMs, leadingSince));
+  const since = plan.waitingSince(...times, leadingSince);
   if (now < since + waitMs) {
     plan.wake(since + waitMs, key);
     return false;

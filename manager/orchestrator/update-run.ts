@@ -14,7 +14,7 @@ export interface UpdateRun {
   queue: string[];
   /** The task that each slot's worker waits for. */
   readonly inFlight: Map<string, TaskId>;
-  /** Workers whose task runs, and when they are free again. */
+  /** Workers whose task runs, and when their delay began. */
   readonly resting: Map<string, Instant>;
   /** When each new task was first seen running. */
   readonly made: Map<TaskId, Instant | null>;

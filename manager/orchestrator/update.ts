@@ -175,7 +175,8 @@ function maybeFail({ plan, service, run, rules }: Input, touched: readonly strin
       }
       continue;
     }
-    if (startedAt !== null && context.now - startedAt > monitorMs(rules)) continue;
+    if (startedAt !== null && context.now - plan.waitingSince(startedAt) > monitorMs(rules))
+      continue;
     run.failed.add(task.id);
     noteRejection(plan, run, task);
     const tolerated = isHeldBack(service) ? 0 : rules.maxFailureRatio;
@@ -212,8 +213,8 @@ function maybeFailMove(input: Input): boolean {
   const { now, leadingSince, stuckHomeOf } = plan.context;
   const home = stuckHomeOf?.(service);
   if (home === undefined || !run.queue.some((key) => awaitsMove(input, key))) return false;
-  const since = Math.max(service.meta.updatedMs, home.meta.updatedMs, leadingSince);
-  const failsAt = Math.min(since, now) + (rules.timeoutMs ?? REFUSAL_MS);
+  const since = plan.waitingSince(service.meta.updatedMs, home.meta.updatedMs, leadingSince);
+  const failsAt = since + (rules.timeoutMs ?? REFUSAL_MS);
   if (now < failsAt) plan.wake(failsAt);
   else failUpdate(plan, service, `because ${home.staysBecause}`);
   return now >= failsAt;
@@ -229,7 +230,7 @@ function maybeTimeOut({ plan, service, rules, run }: Input, touched: readonly st
   const slotTasks = (key: string): readonly Task[] => view.slots.get(key)?.tasks ?? [];
   for (const task of touched.flatMap(slotTasks)) {
     if (task.status.state !== "running" || !hasNewSpec(plan, service, task)) continue;
-    run.progressMs = Math.max(run.progressMs, task.meta.updatedMs);
+    run.progressMs = plan.waitingSince(run.progressMs, task.meta.updatedMs);
   }
   const waiting = [...run.inFlight].flatMap(([key, id]) =>
     run.resting.has(key) ? [] : slotTasks(key).filter((task) => task.id === id),
@@ -238,8 +239,10 @@ function maybeTimeOut({ plan, service, rules, run }: Input, touched: readonly st
   const [oldest, newest] = [waiting[0], waiting.at(-1)];
   if (oldest === undefined || newest === undefined) return false;
   // The service has changed when the update started or was resumed, or its first start was released.
-  const since = Math.max(run.progressMs, service.meta.updatedMs, oldest.meta.createdMs);
-  const failsAt = Math.min(since, context.now) + rules.timeoutMs;
+  const since = plan.waitingSince(run.progressMs, service.meta.updatedMs, oldest.meta.createdMs);
+  // A new leader's clock may be ahead, and no task could report while there was no leader.
+  const earliest = context.leadingSince + Math.min(rules.timeoutMs, REFUSAL_MS);
+  const failsAt = Math.max(since + rules.timeoutMs, earliest);
   if (context.now < failsAt) {
     plan.wake(failsAt);
     return false;
@@ -251,7 +254,7 @@ function maybeTimeOut({ plan, service, rules, run }: Input, touched: readonly st
 }
 
 function settleInFlight(input: Input, touched: readonly string[]): void {
-  const { plan, run } = input;
+  const { plan, run, rules } = input;
   for (const key of touched) {
     const taskId = run.inFlight.get(key);
     if (taskId === undefined) continue;
@@ -261,7 +264,8 @@ function settleInFlight(input: Input, touched: readonly string[]): void {
     // Scaled down, or never written.
     else free(run, key);
   }
-  for (const [key, until] of run.resting) {
+  for (const [key, since] of run.resting) {
+    const until = plan.waitingSince(since) + rules.delayMs;
     if (until <= plan.context.now) free(run, key);
     else plan.wake(until);
   }
@@ -287,7 +291,7 @@ function settle({ plan, service, rules, run }: Input, slot: Slot, task: Task): v
   }
   const gone = (!isWanted(task) || isAway(plan, task)) && !isTerminal(task.status.state);
   if (!gone && compareTaskStates(task.status.state, "running") < 0) return;
-  if (!run.resting.has(slot.key)) run.resting.set(slot.key, plan.context.now + rules.delayMs);
+  if (!run.resting.has(slot.key)) run.resting.set(slot.key, plan.context.now);
   // Start-first: the old tasks may stop now.
   const hasArrived = task.status.state === "running" || hasEndedWell(plan, service, run, task);
   if (hasArrived && !gone) plan.act(...stopOutdated(plan, slot));
@@ -394,7 +398,7 @@ function maybeComplete({ plan, service, rules, run }: Input): void {
     return;
   }
   run.idleSince ??= plan.context.now;
-  const doneAt = run.idleSince + monitorMs(rules);
+  const doneAt = plan.waitingSince(run.idleSince) + monitorMs(rules);
   if (plan.context.now < doneAt) {
     plan.wake(doneAt);
     return;
