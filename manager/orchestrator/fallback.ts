@@ -4,19 +4,32 @@
  */
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
-import { hasRun } from "../volumes/home.ts";
+import { hasRun, wasReady } from "../volumes/home.ts";
 import type { Plan } from "./context.ts";
 import { hasUpdateEnded } from "./history.ts";
-import { isJob, isPaused, shouldRestart } from "./policy.ts";
+import { isJob, isPaused, shouldRestart, updateRulesOf } from "./policy.ts";
+
+/**
+ * True if the task's update is start-first, and the task has neither been ready nor taken the place
+ * of another. The spec before it still has the slot then, and may run beside it.
+ */
+export function isOnTrial({ context }: Plan, service: Service, task: Task): boolean {
+  if (task.replaces !== undefined || task.status.state === "complete") return false;
+  return !wasReady(task) && updateRulesOf(service, context.waitsForVolumes).startFirst;
+}
 
 /**
  * Returns the slot's last task that has started, if an unfinished update has yet to replace it. A
- * task that had ended before the update does not count: the update may be the repair.
+ * task that had ended before the update does not count: the update may be the repair. Nor does a
+ * spec that was only on trial.
  */
-export function lastWorking({ view, context }: Plan, slotKey: string): Task | undefined {
+export function lastWorking(plan: Plan, slotKey: string): Task | undefined {
+  const { view, context } = plan;
   const { service } = view;
   if (service === undefined || isJob(view.mode) || hasUpdateEnded(service)) return undefined;
-  const task = view.slots.get(slotKey)?.tasks.findLast(hasRun);
+  const started = view.slots.get(slotKey)?.tasks.filter(hasRun) ?? [];
+  const holder = started.findLast((one) => !isOnTrial(plan, service, one)) ?? started[0];
+  const task = started.findLast(({ specVersion }) => specVersion === holder?.specVersion);
   if (task === undefined || task.desiredState === "remove") return undefined;
   if (!view.isDirty(task, context.nodes)) return undefined;
   if (!isTerminal(task.status.state)) return task;

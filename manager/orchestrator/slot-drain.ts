@@ -6,11 +6,12 @@
 import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
 import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
+import { isOnNode, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { orderOf } from "../../shared/domain/update-order.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
+import { fallbackFor, isOnTrial } from "./fallback.ts";
 import { desire } from "./orchestrator-actions.ts";
 import { endedByItself, furthest, isLost, restartRulesOf } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
@@ -41,11 +42,23 @@ export function planHandover(plan: Plan, service: Service, slot: Slot, task: Tas
   plan.act({ table: "task", kind: "create", after });
 }
 
-/** Whether another task of the slot will run instead. */
+/**
+ * Whether another task of the slot will run instead. An update's task that is on trial may never get
+ * ready, so the spec that worked comes back beside it.
+ */
 export function hasSuccessor(plan: Plan, service: Service, slot: Slot, task: Task): boolean {
   const isAwaited = (other: Task): boolean =>
     plan.isOutOfTouch(other) && !plan.isGivenUp(service, other);
-  return slot.tasks.some((other) => other !== task && (stays(plan, other) || isAwaited(other)));
+  const isOld = (one: Task): boolean => plan.view.isDirty(one, plan.context.nodes);
+  const isUnsure = (other: Task): boolean =>
+    isOld(task) &&
+    !isOld(other) &&
+    isOnNode(other) &&
+    isOnTrial(plan, service, other) &&
+    fallbackFor(plan, service, task) !== undefined;
+  return slot.tasks.some(
+    (other) => other !== task && (stays(plan, other) || isAwaited(other)) && !isUnsure(other),
+  );
 }
 
 /**
