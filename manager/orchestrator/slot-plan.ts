@@ -74,7 +74,7 @@ export function planStart(plan: Plan, service: Service, slot: Slot, task: Task, 
     plan.act(desire(task, "remove"));
     return;
   }
-  if (maybeLeave(plan, service, task, goal) || maybeRefuse(plan, service, slot, task)) return;
+  if (maybeLeave(plan, service, slot, task, goal) || maybeRefuse(plan, service, slot, task)) return;
   if (task.desiredState !== "ready") return;
   const { now } = plan.context;
   const holder = holderFor(task, slot.tasks);

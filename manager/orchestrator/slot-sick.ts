@@ -1,5 +1,6 @@
 /**
- * Gives a task that has not started on a sick node a stand-in, if a well node can take that.
+ * Gives a task that has not started on a sick node a stand-in, if a well node can take that. The
+ * stand-in of an outdated task gets the spec that any other replacement would get.
  *
  * | the task | its stand-in |
  * |---|---|
@@ -17,15 +18,19 @@ import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts"
 import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import { SICKNESSES, sicknessOf } from "../../shared/domain/node-sickness.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
+import { isHeld as isUpdateHeld } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { pinnedNodeOf } from "../../shared/features/migration/stage.ts";
 import { hasRun } from "../volumes/home.ts";
+import { isHeldBack } from "./canary.ts";
+import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
 import { neverFailsOver, writesData } from "./failover.ts";
 import { desire } from "./orchestrator-actions.ts";
 import { isPerNode, restartRulesOf, shouldRestart } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
+import { hasSuccessor } from "./slot-drain.ts";
 
 /** No change of the slot tells that another node has got room. */
 const LOOK_AGAIN_MS = 5_000;
@@ -55,13 +60,22 @@ export function mayLeave(plan: Plan, service: Service, task: Task): boolean {
 }
 
 /** @returns whether the task gets a stand-in */
-export function maybeLeave(plan: Plan, service: Service, task: Task, goal: Goal): boolean {
+export function maybeLeave(
+  plan: Plan,
+  service: Service,
+  slot: Slot,
+  task: Task,
+  goal: Goal,
+): boolean {
   if (!waitsOnSickNode(plan, task)) return false;
+  const isOutdated = plan.view.isDirty(task, plan.context.nodes);
+  // The update ends it when the slot's turn comes.
+  if (isOutdated && hasSuccessor(plan, service, slot, task)) return false;
   const { specVersion, startAfterMs, replaces } = task;
   const { now } = plan.context;
   const spec = plan.view.specOf(specVersion);
   if (spec === undefined) return false;
-  const key = plan.view.slotKey(task);
+  const { key } = slot;
   const isHeld = task.desiredState === "ready";
   const awaitsEnd = !isHeld && mustRunAlone(spec);
   const { updatedMs } = task.meta;
@@ -71,7 +85,10 @@ export function maybeLeave(plan: Plan, service: Service, task: Task, goal: Goal)
     return false;
   }
   if (!mayLeave(plan, service, task)) return false;
-  const seen = { ...service, spec, specVersion };
+  // An update's own task must not fall back to the spec that it is to replace.
+  const isKeptApart = isUpdateHeld(service) || isHeldBack(service);
+  const own = isKeptApart ? { ...service, spec, specVersion } : service;
+  const seen = isOutdated ? serviceForTask(plan, service, task) : own;
   const standIn = plan.newTask(seen, key, goal, isHeld || awaitsEnd ? now : undefined);
   const { startAfterMs: _, ...untimed } = standIn;
   const timed = startAfterMs === undefined ? untimed : { ...untimed, startAfterMs };
@@ -97,7 +114,6 @@ export function standsInFor(next: Task, old: Task): boolean {
   return (
     next.replaces === old.id &&
     next.startAfterMs === undefined &&
-    next.specVersion === old.specVersion &&
     next.jobIteration === old.jobIteration &&
     old.desiredState === "shutdown"
   );
@@ -117,7 +133,7 @@ export function wouldRunTwice(plan: Plan, service: Service, slot: Slot, next: Ta
 /** Returns the task that has taken the place of one that has just left a sick node. */
 export function standInOf(plan: Plan, slot: Slot, task: Task): Task | undefined {
   if (isWanted(task) || !isHeldUp(plan, task)) return undefined;
-  return slot.tasks.findLast((other) => isWanted(other) && other.specVersion === task.specVersion);
+  return slot.tasks.findLast((other) => isWanted(other) && other.specVersion >= task.specVersion);
 }
 
 /** Says why `old` must not stop for its successor. Nodes with the same sickness are no worse off. */

@@ -223,6 +223,46 @@ describe("a task that has not started on a node whose engine hangs", () => {
     expect(cluster.tasks("web").filter(({ status }) => status.err)).toEqual([]);
   });
 
+  test.each([
+    ["may run twice", "any"],
+    ["must run alone", "on-failure"],
+  ])("comes back with the spec of an update that has run, if it %s", async (_name, Condition) => {
+    const { cluster, hang, service } = await start();
+    const UpdateConfig = { Delay: 300e9 };
+    await cluster.setAvailability("a", "pause");
+    await cluster.add(
+      "web",
+      app(1, { UpdateConfig, TaskTemplate: { RestartPolicy: { Condition } } }),
+    );
+    await cluster.setAvailability("a", "active");
+    hang("a");
+    await cluster.scale("web", 2);
+    await cluster.run(1);
+    await cluster.setAvailability("a", "pause");
+    await cluster.restart("web");
+    await cluster.run(25);
+    const versions = cluster
+      .tasks("web")
+      .filter(isWanted)
+      .map(({ specVersion }) => specVersion);
+    expect([service("web").specVersion, versions]).toEqual([3, [3, 3]]);
+    expect(cluster.nodesOf("web")).toEqual(["b", "b"]);
+  });
+
+  test("obeys a constraint that has come since, and that its own node meets", async () => {
+    const { cluster, hang, createOnA } = await start();
+    hang("a");
+    await createOnA("web", app());
+    await cluster.add(
+      "other",
+      app(2, { TaskTemplate: { Placement: { Constraints: ["node.id==b"] } } }),
+    );
+    await cluster.setAvailability("c", "active");
+    await cluster.update("web", { TaskTemplate: { Placement: { Constraints: ["node.id!=c"] } } });
+    await cluster.run(25);
+    expect(cluster.nodesOf("web")).toEqual(["b"]);
+  });
+
   test("is no failed run of a scheduled job", async () => {
     const { cluster, hang, createOnA, service } = await start();
     await cluster.setAvailability("b", "pause");
