@@ -15,6 +15,7 @@ import {
   type Holding,
 } from "../../../shared/features/volume-copies/copies-topic.ts";
 import { parseCopyName } from "../../../shared/features/volume-copies/copy-names.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isHomesCopy, newCopy } from "../../volumes/copies.ts";
@@ -91,7 +92,9 @@ export function changesOf(tx: ReadTx, node: Node, holdings: Holdings): readonly 
   );
   const own = [...tx.by("volumeCopy", "node", node.id), ...inherited];
   const mayDispute = disputeTest(tx, node, restoredMs);
+  const twins = twinsIn(own);
   const changes = own.flatMap((stored): CopyChange | never[] => {
+    if (twins.has(stored)) return { kind: "remove", copy: stored };
     // Another node of the same engine takes a record over, as when a machine has joined again.
     const copy = stored.nodeId === node.id ? stored : { ...stored, ...placeOf(node) };
     const { volume, name, identity } = copy;
@@ -124,6 +127,17 @@ export function changesOf(tx: ReadTx, node: Node, holdings: Holdings): readonly 
   return [...changes, ...chosen.map((copy): CopyChange => ({ kind: "create", copy }))];
 }
 
+/**
+ * Returns the records that repeat another, which 0.4.0 wrote for a machine that joined again. Their
+ * orders would replace each other for ever. A record with a decision or a dispute stays.
+ */
+function twinsIn(copies: readonly VolumeCopy[]): ReadonlySet<VolumeCopy> {
+  const rank = ({ fate, isDisputed }: VolumeCopy): number => (isDisputed ? 0 : fate ? 1 : 2);
+  const sorted = copies.toSorted((a, b) => rank(a) - rank(b));
+  const alike = groupBy(sorted, ({ volume, name, identity }) => `${volume} ${name} ${identity}`);
+  return new Set([...alike.values()].flatMap((records) => records.slice(1)));
+}
+
 function placeOf(node: Node): Pick<VolumeCopy, "nodeId" | "hostname"> {
   return { nodeId: node.id, hostname: hostnameOf(node) };
 }
@@ -144,12 +158,9 @@ function recordFor(
   const place = placeOf(node);
   if (isHomesCopy(home, { ...found, ...place }, nodeOf)) return undefined;
   const known = records.recordedCopiesOf(volume);
-  // The record of a machine's earlier node can't be used, so it does not stand for this one.
-  const isHere = (copy: VolumeCopy): boolean =>
-    copy.nodeId === node.id ||
-    (isAt(copy, node.id, nodeOf) && nodeOf(copy.nodeId)?.status.state !== "down");
+  // The record of a machine's earlier node counts too, because this node takes it over.
   const isThis = (copy: VolumeCopy): boolean =>
-    copy.name === found.name && copy.identity === found.identity && isHere(copy);
+    copy.name === found.name && copy.identity === found.identity && isAt(copy, node.id, nodeOf);
   if (known.some(isThis) || belongsToMove(records, volume, node.id, found)) return undefined;
   const isDisputed = mayDispute(volume, found, hasTask);
   if (found.role === "other" && home === undefined && known.length === 0 && !isDisputed)

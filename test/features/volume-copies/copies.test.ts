@@ -203,6 +203,23 @@ describe("after a restore of the cluster", () => {
     expect([writers(), operator.cluster.list()[0]?.State]).toEqual(["b", "ready"]);
   });
 
+  test("a copy keeps one record when its machine joins again", async () => {
+    await played("plain: move c, rejoin b 1 20");
+    expect(operator.cluster.store.view((tx) => tx.count("volumeCopy"))).toBe(1);
+  });
+
+  test("a disputed copy that has two records is set aside all the same", async () => {
+    await played("plain: backup-cluster, move c, restore-cluster home 0 20");
+    await operator.cluster.store.update((tx) => {
+      for (const copy of tx.by("volumeCopy", "node", host("c").nodeId))
+        tx.create("volumeCopy", { ...copy, id: "twin" });
+    });
+    await ok("skep volume use data host-b");
+    await operator.sleep(20);
+    expect([writers(), volumesOn("c")]).toEqual(["b", "data.old"]);
+    expect(operator.cluster.store.view((tx) => tx.count("volumeCopy"))).toBe(1);
+  });
+
   test.each([
     ["host-c", "c", "data.old logs.old", "data logs"],
     ["host-b", "b", "data logs", "data.old logs.old"],

@@ -28,6 +28,7 @@ test.each([
   "swarm: migrate-move, rejoin home 3, migrate-back",
   "plain: docker-run, stack-rm, move c, cut-off c, deploy",
   "anywhere: move away, docker-run a, use a, use c, drain",
+  "plain: destroy away 2, move a, backup-cluster, use-copy b 7, use-copy away 1, restore-cluster, backup-cluster, advice, restore-cluster, forget c 5",
   "plain: scale a 5 1.5, election, prune c 5 2.5, kill-skepd, clients away 0 3, backup-cluster, move a, election, clients, discard home 0 4, restore-cluster, restore-cluster, election, docker-run away",
 ])("no data are lost in %s", async (text) => {
   const [sequence, acted] = [parseSequence(text), []];
