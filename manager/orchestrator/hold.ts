@@ -6,15 +6,22 @@
  * INVARIANT: while a service is held, `previousSpec` is the spec that it serves.
  */
 
-import { describeDependencies, updateDependenciesOf } from "../../shared/domain/after-labels.ts";
+import {
+  dependenciesOf,
+  describeDependencies,
+  updateDependenciesOf,
+} from "../../shared/domain/after-labels.ts";
 import type { Hold, Port, Service, Task } from "../../shared/domain/objects.ts";
 import { portKey } from "../../shared/domain/published-ports.ts";
 import { rangeOf } from "../../shared/domain/replica-range.ts";
 import { isHeld, publishedSpec, servedSpec } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { Dependency } from "../../shared/domain/start-condition.ts";
 import { isStopped } from "../../shared/features/stop/stopped.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { endpointOf, portsOf } from "../allocator/allocation.ts";
+import { nameKey } from "../store/schema.ts";
+import type { ReadTx } from "../store/types.ts";
 import { compareSpecs } from "./dirty.ts";
 import { isSkipped } from "./one-shot.ts";
 import { isJob, isOneOffJob, modeOf, replicasOf } from "./policy.ts";
@@ -26,6 +33,28 @@ export function holdOfNew(spec: ServiceSpec, now: Instant): Hold | undefined {
   if (dependencies.length === 0) return undefined;
   const reason = describeDependencies(dependencies);
   return { sinceMs: now, reason, isIdle: false, expectsUpdates: false, isStuck: false };
+}
+
+/**
+ * Returns what the spec's updates wait for, and what those services' updates wait for in turn: a
+ * proxy waits for the migration of its app, also if the app does not change.
+ */
+export function chainOf(tx: ReadTx, spec: ServiceSpec): readonly Dependency[] {
+  const keyOf = (one: Dependency): string => `${nameKey(one.service)} ${one.condition}`;
+  const chain = new Map(updateDependenciesOf(spec).map((one) => [keyOf(one), one]));
+  for (const { service: name } of chain.values()) {
+    const [next] = tx.by("service", "name", name);
+    for (const one of next === undefined ? [] : updateDependenciesOf(next.spec)) {
+      if (tx.by("service", "name", one.service).length > 0) chain.set(keyOf(one), one);
+    }
+  }
+  return [...chain.values()];
+}
+
+/** Returns all that the service may be waiting for. */
+export function awaitedOf(tx: ReadTx, { spec, hold }: Service): readonly Dependency[] {
+  const chain = hold === undefined ? [] : chainOf(tx, spec);
+  return chain.length > 0 ? chain : dependenciesOf(spec);
 }
 
 /** Returns the hold that the service has once `next` is its spec. */

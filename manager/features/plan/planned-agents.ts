@@ -12,10 +12,10 @@ import { faultText } from "../../../shared/domain/volume-identity.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import type { Clock, Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
+import { chainOf } from "../../orchestrator/hold.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx, Store, WriteTx } from "../../store/types.ts";
 import { noteVolumes } from "../../volumes/reports.ts";
-import { chainOf } from "../start-order/update-order.ts";
 
 const REACHED: Readonly<Record<Task["desiredState"], TaskState>> = {
   ready: "ready",

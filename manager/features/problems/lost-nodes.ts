@@ -70,7 +70,7 @@ export function lostNodeFindings(
   }
   return [...harmed].map(([nodes, hit]) => {
     const short = [...hit].filter(({ shortage }) => shortage !== undefined);
-    const waiters = waitersOf(short, verdicts).filter((one) => !hit.has(one));
+    const waiters = waitersOf(scene.tx, short, verdicts).filter((one) => !hit.has(one));
     return withWaiters(findingOf(scene, nodes, [...hit], members), waiters);
   });
 }

@@ -1,6 +1,5 @@
 /** Joins the troubles of services that have one cause, and adds their evidence. */
 
-import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
 import type {
   Consequence,
   Evidence,
@@ -9,7 +8,9 @@ import type {
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
+import { awaitedOf } from "../../orchestrator/hold.ts";
 import { nameKey } from "../../store/schema.ts";
+import type { ReadTx } from "../../store/types.ts";
 import {
   type Finding,
   keyFor,
@@ -53,7 +54,7 @@ function nameOf({ service }: CheckedService): string {
 export function serviceFindings(scene: EvidenceScene, all: readonly CheckedService[]): Finding[] {
   const relevant = all.filter((one) => isTroubled(one) || isWaiting(one.service));
   const byName = new Map(relevant.map((one) => [nameKey(nameOf(one)), one]));
-  const followers = groupBy(relevant, (one) => awaitedBy(one, byName));
+  const followers = groupBy(relevant, (one) => awaitedBy(scene.tx, one, byName));
   const ready = (followers.get(undefined) ?? []).filter(isTroubled).filter((one) => {
     const { service, trouble } = one;
     if (trouble.witness === undefined || scene.outputs.has(trouble.witness)) return true;
@@ -68,12 +69,13 @@ export function serviceFindings(scene: EvidenceScene, all: readonly CheckedServi
 
 /** Returns the services without a trouble that wait for one of `short`, also through others. */
 export function waitersOf(
+  tx: ReadTx,
   short: readonly CheckedService[],
   all: readonly CheckedService[],
 ): readonly CheckedService[] {
   const waits = all
     .filter((one) => isWaiting(one.service) && !isTroubled(one))
-    .flatMap((one) => dependenciesOf(one.service.spec).map(({ service }) => ({ one, service })));
+    .flatMap((one) => awaitedOf(tx, one.service).map(({ service }) => ({ one, service })));
   const byAwaited = groupBy(waits, ({ service }) => nameKey(service));
   const reached = new Set(short);
   for (const awaited of reached)
@@ -83,13 +85,14 @@ export function waitersOf(
 
 /** Follows a chain of waiting services to the troubled one that they all wait for. */
 function awaitedBy(
+  tx: ReadTx,
   one: CheckedService,
   byName: ReadonlyMap<string, CheckedService>,
 ): CheckedService | undefined {
   const seen = new Set([one]);
   let last = one;
   while (isWaiting(last.service) && (last.trouble?.kind ?? "update") === "update") {
-    const awaited = dependenciesOf(last.service.spec).flatMap(
+    const awaited = awaitedOf(tx, last.service).flatMap(
       ({ service }) => byName.get(nameKey(service)) ?? [],
     );
     const next = awaited.find(isTroubled) ?? awaited[0];

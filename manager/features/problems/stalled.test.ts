@@ -28,6 +28,39 @@ function neverHealthy(machine, more = {}) {
   }
 }
 
+describe("a service that waits for what the service before it waits for", () => {
+  /** `app` is up, `db` gets an update that takes five minutes, and `proxy` is new. */
+  async function withChain() {
+    const { cluster, machine } = await withMachine();
+    const Healthcheck = { Test: ["CMD", "check"], StartPeriod: 300 * SECOND_NS };
+    const updates = { "skep.after.updates": "on" };
+    await cluster.add("db", on("d"));
+    await cluster.createAfter("app", "db", "healthy", updates);
+    await cluster.run(5);
+    neverHealthy(machine);
+    await cluster.update("db", { TaskTemplate: { ContainerSpec: { Image: "app", Healthcheck } } });
+    await cluster.createAfter("proxy", "app", "healthy", updates);
+    return cluster;
+  }
+
+  test("is no problem while that one is on its way", async () => {
+    const cluster = await withChain();
+    await cluster.run(140);
+    expect([cluster.reasonOf("proxy"), cluster.news]).toEqual(["waits for db: healthy", []]);
+  });
+
+  test.each([
+    ["makes no progress", (cluster) => cluster.run(470)],
+    ["loses its node", (cluster) => cluster.setState("d", "down")],
+  ])("is listed below that one if it %s", async (_, harm) => {
+    const cluster = await withChain();
+    await harm(cluster);
+    await cluster.run(30);
+    const listed = cluster.problems().map(({ services }) => services.map(({ name }) => name));
+    expect(listed).toEqual([["db", "proxy"]]);
+  });
+});
+
 describe("a start that does not advance", () => {
   test.each([
     ["prepare", "Its task gets its image and container on host-d."],

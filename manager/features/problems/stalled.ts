@@ -1,6 +1,5 @@
 /** Finds every start that does not advance, whatever its cause. */
 
-import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
 import { labelOf } from "../../../shared/domain/label-values.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../../shared/domain/spec.ts";
@@ -13,6 +12,7 @@ import type { NextStep } from "../../../shared/features/problems/problem.ts";
 import { isNotListening } from "../../../shared/features/sites/listening.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
+import { awaitedOf } from "../../orchestrator/hold.ts";
 import { restartRulesOf } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
 import { canGiveUp } from "../volume-moves/steps.ts";
@@ -58,7 +58,7 @@ export function stalledTrouble(scene: ServiceScene): Trouble | undefined {
 /** A service that is not as it should be gets there, or becomes a problem of its own. */
 function awaitsProgress({ tx, service, verdicts }: ServiceScene): boolean {
   if (service.waitsFor === undefined && service.hold === undefined) return false;
-  return dependenciesOf(service.spec).some(({ service: name, condition }) => {
+  return awaitedOf(tx, service).some(({ service: name, condition }) => {
     const [other] = tx.by("service", "name", nameKey(name));
     if (other === undefined) return false;
     const { isOk, state } = verdicts.of(tx, other, []);

@@ -8,13 +8,12 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import type { ServiceWrite } from "../../api/feature.ts";
 import { compareSpecs } from "../../orchestrator/dirty.ts";
-import { holdOfNew, withHold } from "../../orchestrator/hold.ts";
+import { chainOf, holdOfNew, withHold } from "../../orchestrator/hold.ts";
 import { isSkipped, runsToAnEnd, skipped } from "../../orchestrator/one-shot.ts";
 import { isJob, modeOf, replicasOf } from "../../orchestrator/policy.ts";
 import { withStatus } from "../../orchestrator/update-status.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { failedForGood, meetsNow, rollbackTo } from "./present-spec.ts";
-import { chainOf } from "./update-order.ts";
 
 /** As many as a service's history has. */
 const MAX_COMPLETED = 10;

@@ -5,6 +5,7 @@ import type { Service } from "../../../shared/domain/objects.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
+import { chainOf } from "../../orchestrator/hold.ts";
 import { type DutyOptions, runDuty } from "../../store/duty.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -12,7 +13,7 @@ import { updateInParts } from "../../store/update-in-parts.ts";
 import { countsDifferently } from "../problems/verdicts.ts";
 import { reasonToWait } from "./start-order.ts";
 import { cancelSteps, stopForSteps } from "./steps.ts";
-import { chainOf, type Judgement, judgeHold } from "./update-order.ts";
+import { type Judgement, judgeHold } from "./update-order.ts";
 
 export function releaseWaitingServices(options: DutyOptions, signal: AbortSignal): void {
   const { store, clock } = options;

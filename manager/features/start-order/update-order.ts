@@ -1,18 +1,16 @@
 /** Decides what a service with the label `skep.after.updates` still waits for. */
 
-import { describeDependencies, updateDependenciesOf } from "../../../shared/domain/after-labels.ts";
+import { describeDependencies } from "../../../shared/domain/after-labels.ts";
 import type { Hold, Service, Task } from "../../../shared/domain/objects.ts";
 import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
 import { isHeld } from "../../../shared/domain/served-spec.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { Dependency } from "../../../shared/domain/start-condition.ts";
 import { isStopped, stoppedText } from "../../../shared/features/stop/stopped.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
-import { released, withHold } from "../../orchestrator/hold.ts";
+import { chainOf, released, withHold } from "../../orchestrator/hold.ts";
 import { isOneOffJob } from "../../orchestrator/policy.ts";
-import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { failedForGood, lastFailure, meetsNow, rollbackTo } from "./present-spec.ts";
 import { findCircle } from "./start-order.ts";
@@ -34,22 +32,6 @@ interface Obstacle {
   readonly dependency: Dependency;
   readonly remark?: string | undefined;
   readonly isStuck?: boolean;
-}
-
-/**
- * Returns what the spec's updates wait for, and what those services' updates wait for in turn: a
- * proxy waits for the migration of its app, also if the app does not change.
- */
-export function chainOf(tx: ReadTx, spec: ServiceSpec): readonly Dependency[] {
-  const keyOf = (one: Dependency): string => `${nameKey(one.service)} ${one.condition}`;
-  const chain = new Map(updateDependenciesOf(spec).map((one) => [keyOf(one), one]));
-  for (const { service: name } of chain.values()) {
-    const [next] = tx.by("service", "name", name);
-    for (const one of next === undefined ? [] : updateDependenciesOf(next.spec)) {
-      if (tx.by("service", "name", one.service).length > 0) chain.set(keyOf(one), one);
-    }
-  }
-  return [...chain.values()];
 }
 
 export function judgeHold(tx: ReadTx, service: Service, hold: Hold, now: Instant): Judgement {

@@ -14,14 +14,13 @@ import type { ServiceId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import type { ServiceWrite } from "../../api/feature.ts";
 import { keepRevision } from "../../orchestrator/history.ts";
-import { released } from "../../orchestrator/hold.ts";
+import { chainOf, released } from "../../orchestrator/hold.ts";
 import { restartedService } from "../../orchestrator/next-spec.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { meetsNow } from "./present-spec.ts";
 import { jobsToRunAgain, withCompletions } from "./runs.ts";
 import { findCircle, reasonToWait } from "./start-order.ts";
 import { keepYieldTime, rivalStepsOf } from "./steps.ts";
-import { chainOf } from "./update-order.ts";
 
 export function admit(tx: ReadTx, write: ServiceWrite): Service {
   if (mayCloseCircle(write)) refuseCircle(tx, write.service.spec);

@@ -50,9 +50,10 @@ export class ProblemCluster extends MoveCluster {
   }
 
   /** Creates a service whose first start waits for the other one. */
-  async createAfter(name: string, other: string, condition = "healthy"): Promise<void> {
+  async createAfter(name: string, other: string, condition = "healthy", more = {}): Promise<void> {
     const now = this.clock.now();
-    const spec = { ...on("a", { Labels: { "skep.after": `${other}:${condition}` } }), Name: name };
+    const Labels = { "skep.after": `${other}:${condition}`, ...more };
+    const spec = { ...on("a", { Labels }), Name: name };
     const { service, revision } = newService(name, spec, undefined, now);
     await this.store.update((tx) => {
       tx.create("service", admit(tx, { service, stored: undefined, isRollback: false, now }));
