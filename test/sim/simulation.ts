@@ -103,7 +103,7 @@ export class Simulation {
     const check = watchChanges(report);
     const onChanges: typeof check = (process, batch) => {
       check(process, batch);
-      this.verdicts.onChanges(process);
+      this.verdicts.onChanges(process, batch);
       options.onChanges?.(batch);
     };
     const told = { witness, report, onChanges };

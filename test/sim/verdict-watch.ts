@@ -1,4 +1,5 @@
 /** Shows the checkers of the verdict what each manager says, and what the engines run. It draws no random number. */
+import type { ChangeBatch } from "../../manager/store/types.ts";
 import type { AgentHost } from "./agents.ts";
 import {
   checkCalm,
@@ -41,8 +42,12 @@ export class VerdictWatch {
   }
 
   /** Many wrong verdicts would last for one entry only. The store's other watchers come first. */
-  onChanges(process: ManagerProcess): void {
-    if (this.#isLookDue || process.consensus.leadership() === undefined) return;
+  onChanges(process: ManagerProcess, { changes }: ChangeBatch): void {
+    if (process.consensus.leadership() === undefined) return;
+    for (const { table, after } of changes) {
+      if (table === "task" && after?.status.state === "assigned") this.#witness.sawPlaced(after);
+    }
+    if (this.#isLookDue) return;
     this.#isLookDue = true;
     queueMicrotask(() => {
       this.#isLookDue = false;

@@ -83,6 +83,16 @@ describe("a shortfall", () => {
     expect([at(232, "starting"), at(363, "starting")]).toEqual([0, 1]);
   });
 
+  test("gets more time once by a placement that ends between two looks", () => {
+    const witness = new VerdictWitness();
+    const at = (seconds) => witness.overdue(stateOf([on(1, "rejected")]), seconds * 1_000).size;
+    const placedAt = (seconds) => {
+      witness.sawPlaced(on(1, "assigned"));
+      return at(seconds);
+    };
+    expect([at(0), at(131), placedAt(132), placedAt(200), at(263)]).toEqual([0, 1, 0, 0, 1]);
+  });
+
   test("gets more time by a pull that begins again only once that advances", () => {
     const witness = new VerdictWitness();
     const at = (seconds, megabytes) => {

@@ -1,5 +1,5 @@
 /** The three promises of "all is well". Times are the world's, so no manager's clock can bend them. */
-import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
+import { dependenciesOf, updateDependenciesOf } from "../../../shared/domain/after-labels.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../../shared/domain/spec.ts";
 import { startPeriodIn } from "../../../shared/domain/start-timeout.ts";
@@ -89,12 +89,20 @@ export class VerdictWitness {
   readonly #readyMs = new Map<TaskId, number>();
   /** When a node's engine was last a problem. */
   readonly #unseenMs = new Map<string, number>();
+  /** The steps that were made since the last look. */
+  readonly #passed = new Map<ServiceId, readonly string[]>();
   #reign = "";
   #electedMs = 0;
 
   /** Notes the containers that run, and are healthy if they have a check. */
   sawReady(ids: readonly TaskId[], now: number): void {
     for (const id of ids) this.#readyMs.set(id, now);
+  }
+
+  /** A task may get its node and be rejected there between two looks. */
+  sawPlaced(task: Task): void {
+    const steps = this.#passed.get(task.serviceId) ?? [];
+    this.#passed.set(task.serviceId, [...steps, `${placeOf(task)} assigned`]);
   }
 
   /** @param reign names the leader and its term. An election starts all counts again. */
@@ -145,6 +153,7 @@ export class VerdictWitness {
       forgetBrokenPulls(wait, [...steps.keys()]);
       wait.last = [...steps.keys()];
       for (const step of ended) steps.set(`${step} no more`, 0);
+      for (const step of this.#passed.get(service.id) ?? []) steps.set(step, 0);
       for (const [step, declaredMs] of steps) {
         const key = `${this.#reign} ${service.specVersion} ${step}`;
         if (wait.steps.has(key)) continue;
@@ -160,6 +169,7 @@ export class VerdictWitness {
       if (awaitsAnother(tx, service)) wait.dueMs = Math.max(wait.dueMs, now + STALL_MS + SLACK_MS);
       if (now > wait.dueMs) overdue.set(service.id, shortfall);
     }
+    this.#passed.clear();
     return overdue;
   }
 }
@@ -175,13 +185,17 @@ export function checkTold(
   return new Violation(SHORTFALL_IS_TOLD, `${shortfall.text}, and ${manager} lists [${titles}]`);
 }
 
+function placeOf({ slot, nodeId, specVersion }: Task): string {
+  return `${slot} ${nodeId} ${specVersion}`;
+}
+
 /** Names how far the service has come, each step with the time that its spec allows for it. */
 function stepsOf(tx: Tx, service: Service, { tasks, ready }: Shortfall): Map<string, number> {
   // A task that stops may hold all that another one lacks, such as a port.
   const leaving = tx.by("task", "service", service.id).filter((task) => !isWanted(task));
   const ofTasks = [...tasks, ...leaving].map((task): [string, number] => {
     const { state, err = "" } = task.status;
-    const place = `${task.slot} ${task.nodeId} ${task.specVersion}`;
+    const place = placeOf(task);
     const container = specOf(tx, task)?.TaskTemplate?.ContainerSpec ?? {};
     const { Healthcheck, StopGracePeriod = DEFAULTS.container.StopGracePeriod } = container;
     if (isTerminal(state)) return [state === "shutdown" ? `${place} ${STOPS} no more` : "", 0];
@@ -213,7 +227,15 @@ function forgetBrokenPulls(wait: Wait, steps: readonly string[]): void {
 /** True if it waits for a command at work, an update, or a service that is short and has its own count. */
 function awaitsAnother(tx: Tx, { spec, waitsFor, hold }: Service): boolean {
   if (waitsFor === undefined && hold === undefined) return false;
-  return dependenciesOf(spec).some(({ service: name, condition }) => {
+  const awaited = [...dependenciesOf(spec)];
+  // "A service also waits for what those services wait for." The loop visits what it adds.
+  const seen = new Set<string>();
+  for (const { service: name } of hold === undefined ? [] : awaited) {
+    const [other] = seen.has(name) ? [] : tx.by("service", "name", name);
+    seen.add(name);
+    if (other !== undefined) awaited.push(...updateDependenciesOf(other.spec));
+  }
+  return awaited.some(({ service: name, condition }) => {
     const [other] = tx.by("service", "name", name);
     if (other === undefined) return false;
     const runs = tx
