@@ -28,7 +28,7 @@ export function lastWorking(plan: Plan, slotKey: string): Task | undefined {
   const { service } = view;
   if (service === undefined || isJob(view.mode) || hasUpdateEnded(service)) return undefined;
   const started = view.slots.get(slotKey)?.tasks.filter(hasRun) ?? [];
-  const holder = started.findLast((one) => !isOnTrial(plan, service, one)) ?? started[0];
+  const holder = started.findLast((one) => !isOnTrial(plan, service, one)) ?? started.at(-1);
   const task = started.findLast(({ specVersion }) => specVersion === holder?.specVersion);
   if (task === undefined || task.desiredState === "remove") return undefined;
   if (!view.isDirty(task, context.nodes)) return undefined;

@@ -228,7 +228,7 @@ describe("a task that has not started on a node whose engine hangs", () => {
     ["must run alone", "on-failure"],
   ])("comes back with the spec of an update that has run, if it %s", async (_name, Condition) => {
     const { cluster, hang, service } = await start();
-    const UpdateConfig = { Delay: 300e9 };
+    const UpdateConfig = { Parallelism: 1, Delay: 300e9 };
     await cluster.setAvailability("a", "pause");
     await cluster.add(
       "web",
@@ -260,6 +260,7 @@ describe("a task that has not started on a node whose engine hangs", () => {
     await cluster.setAvailability("c", "active");
     await cluster.update("web", { TaskTemplate: { Placement: { Constraints: ["node.id!=c"] } } });
     await cluster.run(25);
+    expect(cluster.tasks("web").map(({ nodeId }) => nodeId)).not.toContain("c");
     expect(cluster.nodesOf("web")).toEqual(["b"]);
   });
 
