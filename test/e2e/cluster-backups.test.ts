@@ -18,7 +18,7 @@ import { lacksConda } from "../lib/hosts/conda.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
-import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
+import { RELEASES, releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 
 const BOUND_MS = 90_000;
@@ -179,12 +179,15 @@ describe.skipIf(unavailable(...HOSTS_NEED) || lacksConda("rclone"))("three manag
   });
 });
 
-describe.skipIf(unavailable(...HOSTS_NEED) || releaseUnavailable("0.3.0"))(
-  "an upgrade",
+/** The managers of 0.3.0 keep no local backups, and the later ones do. */
+const UPGRADED = RELEASES.slice(RELEASES.indexOf("0.3.0"));
+
+describe.skipIf(unavailable(...HOSTS_NEED) || releaseUnavailable(...UPGRADED)).each(UPGRADED)(
+  "an upgrade from %s",
   LONG,
-  () => {
+  (release) => {
     test("leaves one local backup, which the old release restores", async ({ onTestFinished }) => {
-      const program = await releaseProgram("0.3.0");
+      const program = await releaseProgram(release);
       const hosts = await startHosts({ count: 1, engine: "none", program });
       onTestFinished(() => hosts.stop());
       const host = hosts.first;
@@ -206,7 +209,7 @@ describe.skipIf(unavailable(...HOSTS_NEED) || releaseUnavailable("0.3.0"))(
       wipe(host);
       host.program = program;
       await host.start();
-      await oldSkep("0.3.0", host, "backup", "restore", file, ...addressFlags(host));
+      await oldSkep(release, host, "backup", "restore", file, ...addressFlags(host));
       expect(await host.dockerOk("config", "ls", "--format", "{{.Name}}")).toBe("last-write");
     });
   },

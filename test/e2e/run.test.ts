@@ -1,4 +1,4 @@
-/** `skep run` on hosts, beside `docker compose run`. CI's short form is a case of compose.test.ts. */
+/** `skep run` on hosts, beside `docker compose run`. CI's short form is in setup.test.ts. */
 import { cpSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { COMMANDS } from "../features/run/commands.ts";

@@ -2,6 +2,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { INSTALLED } from "../../cli/features/setup/packages/layout.ts";
+import { seriesAfter } from "../../cli/features/setup/upgrade/versions.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { expectBundledRuntime, NO, SUDO, startServers, YES } from "../features/setup/operator.ts";
 import { watchProcessLists } from "../features/setup/process-lists.ts";
@@ -14,6 +15,7 @@ import {
   RELEASE,
   releasedPackage,
 } from "../features/setup/released-cluster.ts";
+import type { Laptop } from "../lib/hosts/laptop.ts";
 import { type Machine, type Machines, PASSWORD } from "../lib/hosts/machines.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
@@ -30,13 +32,18 @@ const CONFIG = '{ "hosts": ["unix:///run/skep/skep.sock"], "metrics-addr": "127.
 /** The manager a leads, so b is the first to be upgraded. Only d's address can't be guessed. */
 const UPGRADE = "skep -H ssh://root@b upgrade root@a admin@d";
 
-const isMissing = unavailable(...HOSTS_NEED) || releaseUnavailable(RELEASE);
+const isMissing = unavailable(...HOSTS_NEED) || releaseUnavailable("0.3.0", "0.4.0", RELEASE);
+
+async function expectBackup(laptop: Laptop, file: string, version: string): Promise<void> {
+  expect(statSync(laptop.file(file)).mode & 0o777).toBe(0o600);
+  expect(await laptop.runOk("skep", "backup", "check", file)).toContain(`by Skep ${version}`);
+}
 
 describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () => {
   let servers: Machines;
   let [a, b, c, d]: Machine[] = [];
   let released: string;
-  /** Has this build's version, but its skepd never starts. It is small, so the refusals name it. */
+  /** Has this build's version, but its skepd never starts. */
   let hanging: string;
   let visitor: Visitor;
   let loads: Load[];
@@ -108,10 +115,11 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
   });
 
   test("refuses to skip a version, to go down, and to begin without an answer", async () => {
+    const next = `${seriesAfter(SKEP_VERSION)}.0`;
     const [later, earlier] = await Promise.all(
-      ["0.5.0", "0.2.9"].map((version) => alteredPackage(released, version)),
+      [next, "0.2.9"].map((version) => alteredPackage(released, version)),
     );
-    await expectRefusal("--yes", "0.5.0 would skip a version", later);
+    await expectRefusal("--yes", `${next} would skip a version`, later);
     await expectRefusal("--yes", "which is newer than 0.2.9", earlier);
     await expectRefusal("", "Add --yes in a script");
   });
@@ -207,31 +215,31 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
   test("upgrades the followers, the leader and the worker, also after Ctrl-C", async () => {
     const { laptop, machines } = servers;
     const key = await a.runOk("skep", "unlock-key", "--quiet");
-    let shown = "";
     await underLoad(async () => {
       const processes = watchProcessLists([b]);
-      const first = laptop.terminal(UPGRADE, SUDO, YES).interruptAt(/installing the package/);
+      const first = laptop
+        .terminal(`${UPGRADE} --backup before`, SUDO, YES)
+        .interruptAt(/installing the package/);
       expect(await first.ends(), first.text).toBe(130);
       expect(first.text).toMatch(/b +follower.*\nc +follower.*\na +leader.*\nd +worker/);
       expect(first.text).toMatch(/exist already.*\n.*stuck/);
-      shown = first.text;
       const second = laptop.terminal(UPGRADE, SUDO, YES);
       await second.until("it asks", () => second.text.includes("[y/N]"));
+      expect(second.text).toContain("relies on the managers' local backups");
       expect(processes().join("\n")).not.toContain(key);
       expect(await second.succeeds()).toContain(`Upgraded 3 nodes to Skep ${SKEP_VERSION}.`);
       await allRun(SKEP_VERSION);
     });
     for (const machine of machines) await expectBundledRuntime(machine);
     expect(readFileSync(b.file(INSTALLED.config), "utf8")).toBe(CONFIG);
-    const [, backup = ""] = /The backup is (\S+)/.exec(shown) ?? [];
-    expect(statSync(laptop.file(backup)).mode & 0o777).toBe(0o600);
-    expect(await laptop.runOk("skep", "backup", "check", backup)).toContain(`by Skep ${RELEASE}`);
+    await expectBackup(laptop, "/root/before", RELEASE);
+    expect(await a.runOk("skep", "backup", "ls")).toContain(`the last state of Skep ${RELEASE}`);
   });
 
   test("a second run changes nothing", async () => {
     const state = async () => [
       await installations(),
-      await servers.laptop.runOk("find", ".local", ".config", "-printf", "%p %T@\\n"),
+      await servers.laptop.runOk("find", ".", "-printf", "%p %T@\\n"),
     ];
     const before = await state();
     expect(await run("")).toMatchObject({
@@ -259,3 +267,38 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
     expect(names.split("\n").toSorted()).toEqual(["b", "c", "d"]);
   });
 });
+
+test.skipIf(isMissing)(
+  "a cluster of 0.3.0 goes only to 0.4.0, and gets a backup first",
+  { ...LONG, timeout: 900_000 },
+  async ({ onTestFinished }) => {
+    const servers = await startServers({
+      machines: ["a", "b"].map((name) => ({ name, system: "prepared" })),
+    });
+    onTestFinished(() => servers.stop());
+    const { laptop, machines, folder } = servers;
+    const [a, b] = machines;
+    const old = await releasedPackage(folder, "0.3.0");
+    await Promise.all(machines.map((machine) => installByHand(machine, old)));
+    await loadSiteImage(machines);
+    await a.runOk("skep", "init", "--autolock", "--advertise-addr", a.station.address);
+    await joinByHand(b, a, "manager");
+    const flags = ["--quiet", "--no-resolve-image", "--name", "shop", "--mode", "global"];
+    await a.runOk("docker", "service", "create", ...flags, SITE_IMAGE);
+    const containers = () => Promise.all(machines.map(containersOn));
+    const before = await containers();
+    expect(before.join("\n").match(/\/shop\./g)).toHaveLength(2);
+
+    const upgrade = ["upgrade", "--yes", a.login];
+    expect(await laptop.run("skep", ...upgrade)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("would skip a version. Upgrade it to 0.4 first"),
+    });
+    const next = await releasedPackage(folder, "0.4.0");
+    const shown = await laptop.runOk("skep", ...upgrade, "--package", next);
+    expect(shown).toContain("Upgraded 2 nodes to Skep 0.4.0.");
+    expect(await containers()).toEqual(before);
+    for (const machine of machines) await expectBundledRuntime(machine);
+    await expectBackup(laptop, /The backup is (\S+)/.exec(shown)[1], "0.3.0");
+  },
+);

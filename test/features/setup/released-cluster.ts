@@ -1,17 +1,23 @@
-/** A cluster that was installed by hand from the last release's Debian package, and packages for it. */
+/** A cluster that was installed from a release's Debian package, and packages for it. */
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { buildSync } from "esbuild";
 import { INSTALLED } from "../../../cli/features/setup/packages/layout.ts";
+import { condaRuntime } from "../../lib/bundled-package.ts";
 import { runCommand } from "../../lib/cluster.ts";
 import { outputOf } from "../../lib/hosts/lan.ts";
 import type { Machine } from "../../lib/hosts/machines.ts";
-import { buildRelease } from "../../lib/release.ts";
+import { CHECKOUT } from "../../lib/manual.ts";
+import { buildRelease, RELEASES, type Release } from "../../lib/release.ts";
 
-export const RELEASE = "0.3.0";
+/** `skep upgrade` skips no version, so only the last release can go to this build. */
+export const RELEASE: Release = RELEASES.at(-1);
 const BUILD_MS = 900_000;
 
-/** The release's own script makes the package. A complete one gets its final name last. */
-const PACK = `cd "$1"
+/** 0.3.0 has a script for its package. A complete one gets its final name last. */
+const PACK_BY_SCRIPT = `cd "$1"
+echo "$1/release.deb"
 [ ! -f release.deb ] || exit 0
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -19,18 +25,44 @@ tarball=$(npm pack --silent --ignore-scripts --no-update-notifier --pack-destina
 cp "$(deploy/package/debian.sh "$work/$tarball" "$work")" release.part
 mv release.part release.deb`;
 
+/** Later releases make the package that their `skep setup` installs. */
+const PACK = `
+import { ensureDebian } from "./build-driver.ts";
+import { readOwnFiles } from "./own-files-driver.ts";
+import { readRuntime } from "./runtime-driver.ts";
+const [runtime, cache] = process.argv.slice(2);
+readOwnFiles().then((skep) => ensureDebian(skep, readRuntime(runtime), cache, () => {})).then(console.log);`;
+
 async function here(command: string, ...args: readonly string[]): Promise<string> {
   const result = await runCommand(command, args, { timeoutMs: BUILD_MS });
   return outputOf("this machine", [command, ...args], result);
 }
 
-/** Returns the path of a copy in `folder`. */
-export async function releasedPackage(folder: string): Promise<string> {
-  const built = await buildRelease(RELEASE);
-  await here("flock", `${built}.lock`, "sh", "-euc", PACK, "sh", built);
-  const file = join(folder, "released.deb");
-  copyFileSync(join(built, "release.deb"), file);
+/** The release's own code makes the package. Returns the path of a copy in `folder`. */
+export async function releasedPackage(folder: string, release: Release = RELEASE): Promise<string> {
+  const built = await buildRelease(release);
+  const pack =
+    release === "0.3.0"
+      ? ["sh", "-euc", PACK_BY_SCRIPT, "sh", built]
+      : [process.execPath, packerOf(built, folder), await condaRuntime(), join(built, "debs")];
+  const file = join(folder, `${release}.deb`);
+  copyFileSync(await here("flock", `${built}.lock`, ...pack), file);
   return file;
+}
+
+/** A release's build has lost the libraries that it bundles, so they come from this checkout. */
+function packerOf(built: string, folder: string): string {
+  const outfile = join(folder, "pack.cjs");
+  buildSync({
+    stdin: { contents: PACK, resolveDir: join(built, "cli/features/setup/packages") },
+    nodePaths: [join(CHECKOUT, "node_modules")],
+    // A bundle finds the release's files by its own place.
+    define: { "import.meta.url": JSON.stringify(pathToFileURL(join(built, "dist/pack.js")).href) },
+    outfile,
+    bundle: true,
+    platform: "node",
+  });
+  return outfile;
 }
 
 /** Returns a package beside `base`, with another version and perhaps another program as skepd. */
