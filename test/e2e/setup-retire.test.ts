@@ -75,6 +75,30 @@ describe.skipIf(unavailable(...HOSTS_NEED))(
       await set("active");
     }
 
+    test("keeps the node on a second run, after the first one's move has broken a service", async () => {
+      const script = `[ $(hostname) = ${old.name} ] || exit 3; ${IDLE.at(-1)}`;
+      await onOldNode({
+        fussy: [
+          ...["--hostname", "{{.Node.Hostname}}", "--mount", "source=fussy,target=/data"],
+          ...IDLE.with(-1, script),
+        ],
+      });
+      expect((await retire("--yes", "--timeout", "10s")).code).toBe(5);
+      await eventually("it is a problem", WAIT_MS, async () =>
+        (await desk.skep("status")).stdout.includes("fussy keeps crashing"),
+      );
+      const { code, text } = await retire("--yes", "--abandon-data");
+      console.log(text);
+      expect([code, text]).toEqual([1, expect.stringContaining("nothing was changed")]);
+
+      await desk.skepOk(.../`skep (volume use [^`]+)`/.exec(text)[1].split(" "));
+      expect(await runs("fussy")).toBe(old.name);
+      const task = await old.engine("ps", "--quiet", "--filter", "name=fussy.1");
+      await expect.poll(() => old.engine("exec", task, "cat", "/data/file")).toBe("kept\nkept");
+      await desk.dockerOk("service", "rm", "fussy");
+      await eventually("its volume is gone", WAIT_MS, () => desk.skepOk("volume", "rm", "fussy"));
+    });
+
     test("refuses, names all that would be lost, and changes nothing", async () => {
       await old.runOk("mkdir", "-p", "/srv/plain", "/srv/backups");
       await old.engine("tag", WEB_IMAGE, "only-here:1");

@@ -2,10 +2,18 @@
 import { isTerminal, type TaskState } from "../../../../shared/domain/task-state.ts";
 import { describeVerdict, type Verdict } from "../../../../shared/domain/verdict/verdict.ts";
 import type { ProblemList } from "../../../../shared/features/problems/problem.ts";
+import { isSame } from "../../../../shared/util/is-same.ts";
 import { isJob } from "../../../api-verdict.ts";
-import type { ApiService } from "../../../commands/api-types.ts";
+import type { ApiService, ApiTask } from "../../../commands/api-types.ts";
 import { nameOf } from "../nodes.ts";
-import { type ClusterFacts, isRunning, servicesOn, tasksOn } from "./facts.ts";
+import {
+  type ClusterFacts,
+  isRunning,
+  type NodeCopy,
+  servicesOn,
+  tasksOn,
+  usersOf,
+} from "./facts.ts";
 
 /** How the services were when the command began. */
 export interface Baseline {
@@ -16,27 +24,52 @@ export interface Baseline {
 }
 
 /**
- * A service that had a problem need not get better. On a node that is drained already, an earlier
- * run may have caused the problem, so there only a crash loop is excused that the node has had too.
+ * A service that had a problem need not get better, unless an earlier run may have caused it: by a
+ * move, which has left an old copy, or by a drain. After a drain, only a crash loop is excused that
+ * the node has had too.
  */
-export function baselineOf(facts: ClusterFacts, list: ProblemList): Baseline {
+export function baselineOf(
+  facts: ClusterFacts,
+  list: ProblemList,
+  oldCopies: readonly NodeCopy[] = [],
+): Baseline {
   const isDrained = facts.node.Spec.Availability === "drain";
-  const failed = tasksOn(facts).filter(({ Status }) => Status.State === "failed");
-  const excused = list.problems.filter(
-    ({ kind, services }) =>
-      !isDrained ||
-      (kind === "crash-loop" &&
-        services.some(({ id }) => failed.some(({ ServiceID }) => ServiceID === id))),
+  const moved = usersOf(
+    facts,
+    oldCopies.map(({ Volume }) => Volume),
   );
-  const kept = ({ ID }: ApiService): Verdict | undefined =>
-    list.services?.find(
-      ({ id, problem }) => id === ID && excused.some((one) => one.id === problem),
-    );
+  const kept = (service: ApiService): Verdict | undefined => {
+    const verdict = list.services?.find(({ id }) => id === service.ID);
+    const problem = list.problems.find(({ id }) => id === verdict?.problem);
+    if (verdict === undefined || problem === undefined || moved.includes(service)) return undefined;
+    const own = tasksOn(facts).filter(({ ServiceID }) => ServiceID === service.ID);
+    const hasCrashed = own.some(({ Status }) => Status.State === "failed");
+    if (problem.kind === "crash-loop" && hasCrashed) return verdict;
+    // A run that times out undoes its drain.
+    return isDrained || (verdict.ready === 0 && wasSentAway(facts, own)) ? undefined : verdict;
+  };
   const broken = facts.http.Routes.filter(({ Problem }) => Problem !== "");
   return {
-    services: new Map(servicesOn(facts).map((service) => [service.ID, kept(service)])),
+    services: new Map([...servicesOn(facts), ...moved].map((one) => [one.ID, kept(one)])),
     brokenSites: new Set(broken.map(({ ServiceID }) => ServiceID)),
   };
+}
+
+/**
+ * True if the service has left the node with the spec that it still has, so no deploy is at fault.
+ *
+ * @param own its tasks on the node
+ */
+function wasSentAway({ tasks }: ClusterFacts, own: readonly ApiTask[]): boolean {
+  const wanted = tasks.filter(
+    ({ ServiceID, DesiredState }) =>
+      ServiceID === own[0]?.ServiceID && !isTerminal(DesiredState as TaskState),
+  );
+  if (wanted.some((task) => own.includes(task))) return false;
+  return own.some(
+    ({ Status, Spec }) =>
+      Status.State === "shutdown" && wanted.some((task) => isSame(task.Spec, Spec)),
+  );
 }
 
 /** An earlier run's move or drain may be the cause, and then only the node can still run them. */

@@ -84,6 +84,14 @@ export function servicesOn(facts: ClusterFacts): readonly ApiService[] {
   return facts.services.filter(({ ID }) => ids.has(ID));
 }
 
+/** The services that mount one of these volumes, wherever its home is. */
+export function usersOf(facts: ClusterFacts, volumes: readonly string[]): readonly ApiService[] {
+  const names = facts.volumes.flatMap(({ Name, Services }) =>
+    volumes.includes(Name) ? Services : [],
+  );
+  return facts.services.filter(({ Spec }) => names.includes(Spec.Name ?? ""));
+}
+
 /** What a node without an engine has, as far as its running tasks tell. */
 export function mountedVolumes(facts: ClusterFacts): readonly EngineVolume[] {
   return tasksOn(facts)

@@ -3,6 +3,8 @@ import { nodeFrom } from "../../../../shared/domain/api-node.ts";
 import { nodeMeets } from "../../../../shared/domain/constraint.ts";
 import { levelOfVersion, releasesWith } from "../../../../shared/domain/feature-level.ts";
 import { LABELS } from "../../../../shared/domain/gen/labels.ts";
+import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
+import type { ProblemList } from "../../../../shared/features/problems/problem.ts";
 import { shellWord } from "../../../../shared/util/plain-text.ts";
 import { isJob } from "../../../api-verdict.ts";
 import type { ApiNode, ApiService } from "../../../commands/api-types.ts";
@@ -14,8 +16,10 @@ import {
   homesOn,
   isFolder,
   isRunning,
+  type NodeCopy,
   type Rehearsal,
   servicesOn,
+  usersOf,
 } from "./facts.ts";
 
 /** Managers of this level know the copies of volumes. */
@@ -107,6 +111,33 @@ export function homeObstacles(facts: ClusterFacts, { refusals }: Rehearsal): rea
     ),
     ...refusals.map((refusal) => `${capital(refusal)}.`),
   ];
+}
+
+/**
+ * A move, such as an earlier run's, may be why a service fails, and then the old copy is its way
+ * back. `--abandon-data` does not cover that copy: a script repeats the flag that it gave for other
+ * data. A service that only starts is waited for instead.
+ */
+export function oldCopyObstacles(
+  facts: ClusterFacts,
+  oldCopies: readonly NodeCopy[],
+  { services = [] }: ProblemList,
+): readonly string[] {
+  const failing = services.filter(
+    ({ isOk, state }) => !isOk && state !== "starting" && state !== "updating",
+  );
+  const name = nameOf(facts.node);
+  return oldCopies.flatMap(({ ID, Volume }) => {
+    const users = usersOf(facts, [Volume]);
+    const verdict = failing.find(({ id }) => users.some((user) => user.ID === id));
+    if (verdict === undefined) return [];
+    const [volume, copy] = [shellWord(Volume), `--copy ${ID}`];
+    return (
+      `${describeVerdict(verdict)}. Its volume ${Volume} has moved away from ${name}, which has ` +
+      `the copy from before the move. Fix the service, go back with \`skep volume use ${volume} ` +
+      `${shellWord(name)} ${copy}\`, or give that copy up with \`skep volume discard ${volume} ${copy}\`.`
+    );
+  });
 }
 
 /** Names the services that would not run as before. */

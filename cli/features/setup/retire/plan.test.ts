@@ -12,7 +12,7 @@ import {
   type NodeCopy,
   type Rehearsal,
 } from "./facts.ts";
-import { obstaclesToAsking } from "./obstacles.ts";
+import { obstaclesToAsking, oldCopyObstacles } from "./obstacles.ts";
 import { asPlainWorker, planRetirement, refusalOf } from "./plan.ts";
 
 type Given = Partial<ClusterFacts & Holdings> & {
@@ -31,9 +31,17 @@ const facts = (more: Given = {}): ClusterFacts => ({
   ...more,
 });
 
+const NOTHING: Holdings = {
+  copies: [],
+  repositories: [],
+  engineVolumes: [],
+  keptImages: [],
+  mounts: new Map(),
+  builtImages: new Map(),
+};
+
 function refusal(given: Given, isAbandoned = false): string {
-  const none = { copies: [], repositories: [], engineVolumes: [], keptImages: [] };
-  const holdings = { ...none, mounts: new Map(), builtImages: new Map(), ...given };
+  const holdings = { ...NOTHING, ...given };
   const planned = {
     ID: "db",
     Stopped: 0,
@@ -244,6 +252,63 @@ describe("after the drain", () => {
     const crashed = facts({ node: drained, tasks: [task("db", "old", "failed")] });
     const now = short("crash-loop");
     expect(awaitedAfterDrain(baselineOf(crashed, now), crashed, now)).toBeUndefined();
+  });
+
+  describe("that the first run has undone", () => {
+    const of = (node: string, State: string, Image: string) => ({
+      ...task("db", node, State),
+      DesiredState: State === "shutdown" ? State : "running",
+      Spec: { ContainerSpec: { Image } },
+    });
+    const awaited = (image: string, ready: number) => {
+      const tasks = [of("old", "shutdown", "db:1"), of("a", "starting", image)];
+      const now = short("crash-loop", ready);
+      return awaitedAfterDrain(baselineOf(facts({ tasks }), now), { ...ended, tasks }, now);
+    };
+
+    test("a service that runs nowhere else is not excused", () => {
+      expect(awaited("db:1", 0)).toContain("db is degraded (0 of 2");
+    });
+
+    test("one that a deploy has broken is excused, and so is one that runs elsewhere", () => {
+      expect(awaited("db:2", 0)).toBeUndefined();
+      expect(awaited("db:1", 1)).toBeUndefined();
+    });
+  });
+
+  describe("and after the first run's move", () => {
+    // The managers have dropped the node's last task.
+    const moved = facts({ tasks: [], volumes: [{ ...home("data", ["db"]), NodeID: "a" }] });
+    const copiesOf = (more: Partial<NodeCopy>) =>
+      planRetirement(
+        moved,
+        { ...NOTHING, copies: [copy(more)] },
+        { moves: [], refusals: [], services: [] },
+      ).oldCopies;
+    const obstacles = (now: ProblemList, more = {}) => oldCopyObstacles(moved, copiesOf(more), now);
+
+    test("a service that fails keeps the node with its old copy", () => {
+      expect(obstacles(short("crash-loop", 0)).join()).toMatch(
+        /^db is degraded.*`skep volume use data old --copy c1`.*`skep volume discard data --copy c1`/,
+      );
+      expect(obstacles(list({ state: "down", isOk: false }))).toHaveLength(1);
+    });
+
+    test("a service that is well, another volume's copy and a discarded one keep nothing", () => {
+      expect(obstacles(list({}))).toEqual([]);
+      expect(obstacles(short("crash-loop"), { Volume: "other" })).toEqual([]);
+      expect(obstacles(short("crash-loop"), { State: "being deleted" })).toEqual([]);
+    });
+
+    test("a service that starts, or is between two crashes, must be well before the removal", () => {
+      const starting = list({ state: "starting", isOk: false, ready: 0 });
+      expect(obstacles(starting)).toEqual([]);
+      for (const first of [starting, list({})]) {
+        const baseline = baselineOf(moved, first, copiesOf({}));
+        expect(awaitedAfterDrain(baseline, moved, short("crash-loop", 0))).toContain("db is");
+        expect(awaitedAfterDrain(baseline, moved, list({}))).toBeUndefined();
+      }
+    });
   });
 
   test("a service that is not well is named, also if it has left the node", () => {

@@ -9,7 +9,13 @@ import { volumesText } from "../../volume-moves/move-progress.ts";
 import { isManager, nameOf } from "../nodes.ts";
 import { isPrivate } from "../plan/network.ts";
 import { runningJobs } from "./awaited.ts";
-import { type ClusterFacts, type Holdings, hasTwin, type Rehearsal } from "./facts.ts";
+import {
+  type ClusterFacts,
+  type Holdings,
+  hasTwin,
+  type NodeCopy,
+  type Rehearsal,
+} from "./facts.ts";
 import { type LeftData, leftData } from "./left-data.ts";
 import { homeObstacles, imageObstacles, roleObstacles, serviceObstacles } from "./obstacles.ts";
 
@@ -19,6 +25,8 @@ export interface Retirement {
   /** No flag overrides these. */
   readonly obstacles: readonly string[];
   readonly left: readonly LeftData[];
+  /** The copies that moves have left on the node. With each, its volume can go back. */
+  readonly oldCopies: readonly NodeCopy[];
 }
 
 export function planRetirement(
@@ -32,7 +40,11 @@ export function planRetirement(
     ...serviceObstacles(facts, rehearsal),
     ...(hasTwin(facts) ? [] : imageObstacles(facts, holdings, rehearsal)),
   ];
-  return { facts, rehearsal, obstacles, left: hasTwin(facts) ? [] : leftData(facts, holdings) };
+  if (hasTwin(facts)) return { facts, rehearsal, obstacles, left: [], oldCopies: [] };
+  const oldCopies = holdings.copies.filter(
+    ({ Role, IsUnique, State }) => Role === "old" && !IsUnique && State !== "being deleted",
+  );
+  return { facts, rehearsal, obstacles, left: leftData(facts, holdings), oldCopies };
 }
 
 /**

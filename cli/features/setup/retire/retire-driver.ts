@@ -26,7 +26,7 @@ import {
 import { detourAround } from "./contexts-driver.ts";
 import { type ClusterFacts, homesOn, isFolder } from "./facts.ts";
 import type { LeftData } from "./left-data.ts";
-import { obstaclesToAsking, roleObstacles } from "./obstacles.ts";
+import { obstaclesToAsking, oldCopyObstacles, roleObstacles } from "./obstacles.ts";
 import { asPlainWorker, planRetirement, planText, type Retirement, refusalOf } from "./plan.ts";
 import { readCluster, readHoldings, rehearse } from "./read-driver.ts";
 
@@ -57,14 +57,15 @@ export async function retire(own: CliContext, name: string, options: RetireOptio
   };
   refuse(refusalOf(plan, () => options.abandonData));
   const { moves, obstacles } = await probeMoves(context, plan.rehearsal.moves);
-  refuse(refusalOf({ obstacles, left: [] }, () => true));
-  context.write(planText(plan, moves) + detour.text);
   const problems = await readProblems(context);
+  const ofCopies = oldCopyObstacles(plan.facts, plan.oldCopies, problems);
+  refuse(refusalOf({ obstacles: [...ofCopies, ...obstacles], left: [] }, () => true));
+  context.write(planText(plan, moves) + detour.text);
   for (const unwell of unwellServices(problems)) warn(context, unwell);
   if (options.dryRun) return;
   if (!options.yes) await confirm(context, `Retire ${hostname}?`);
   await detour.begin();
-  const baseline = baselineOf(plan.facts, problems);
+  const baseline = baselineOf(plan.facts, problems, plan.oldCopies);
   await new Run(context, plan, baseline, options.timeoutMs).finish();
   context.write(
     `Retired ${hostname}. Its data are still on its disk. ` +
@@ -86,7 +87,7 @@ async function examine(context: CliContext, nodeId: string): Promise<Retirement>
   }
   const rehearsal = { moves: [], refusals: [], services: [] };
   const all = isReady(facts.node) ? [...obstacles, ...roleObstacles(facts)] : obstacles;
-  return { facts, rehearsal, obstacles: all, left: [] };
+  return { facts, rehearsal, obstacles: all, left: [], oldCopies: [] };
 }
 
 /** A killed run leaves its move under way. Ctrl-C does not cancel it, because it may be another's. */
