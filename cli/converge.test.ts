@@ -152,7 +152,12 @@ const GONE = {
 const DB = service({ Spec: { Name: "db" } });
 
 /** Each look at the clock moves it by two seconds. */
-function waitBeside(problems: (second: number) => object[], only: MarkedTask, timeoutMs = 60_000) {
+function waitBeside(
+  problems: (second: number) => object[],
+  only: MarkedTask,
+  timeoutMs = 60_000,
+  quiet = false,
+) {
   const said: string[] = [];
   let now = 0;
   const answers = {
@@ -167,7 +172,7 @@ function waitBeside(problems: (second: number) => object[], only: MarkedTask, ti
     note: (text: string) => said.push(text.trimEnd()),
     signal: new AbortController().signal,
   };
-  return { said, ended: waitUntilConverged(context, "s", { timeoutMs }) };
+  return { said, ended: waitUntilConverged(context, "s", { timeoutMs, quiet }) };
 }
 
 test("a problem that needs a person ends the wait, with its cause and next step", async () => {
@@ -211,4 +216,47 @@ test.each([EXIT.failed, EXIT.notFound])("a wait needs no list of problems (%i)",
   await expect(waitBeside(refuse, task("running")).ended).resolves.toBeUndefined();
   const { ended } = waitBeside(refuse, task("ready", "hangs"), 10_000);
   await expect(ended).rejects.toThrow("not converged within the time given");
+});
+
+function unreadable(code: number = EXIT.unavailable): never {
+  throw new CliError(code, "no answer");
+}
+
+test.each([EXIT.unavailable, EXIT.failed])(
+  "a failed reading ends no problem (%i)",
+  async (code) => {
+    const readings = [() => unreadable(code), () => [GONE], () => unreadable(code), () => []];
+    const { ended, said } = waitBeside(() => readings.shift()(), task("running"));
+    await ended;
+    expect(readings).toEqual([]);
+    expect(said.slice(1)).toEqual([
+      "Waiting for the cluster's list of problems: no answer",
+      "Waiting for the end of an earlier problem: db waits for its volume",
+      "verify: Service converged",
+    ]);
+  },
+);
+
+test("a list that stays unreadable is a warning, also with --quiet", async () => {
+  const { ended, said } = waitBeside(() => unreadable(), task("running"), 12_000, true);
+  await ended;
+  expect(said).toEqual([
+    "warning: cannot read the cluster's problems: no answer. Check with `skep status`",
+  ]);
+});
+
+test("a manager without the list is neither waited for nor warned of", async () => {
+  const { ended, said } = waitBeside(() => unreadable(EXIT.notFound), task("running"));
+  await ended;
+  expect(said.slice(1)).toEqual(["verify: Service converged"]);
+});
+
+test("a timeout names the problem that was read last", async () => {
+  const readings = [[{ ...GONE, needsAction: undefined }]];
+  const { ended } = waitBeside(
+    () => readings.pop() ?? unreadable(),
+    task("ready", "hangs"),
+    14_000,
+  );
+  await expect(ended).rejects.toThrow(/^not converged within the time given.*Restore it/s);
 });

@@ -104,9 +104,9 @@ class ProgressLine {
     else note(`${plainLine(line)}\n`);
   }
 
-  /** This line stays. */
+  /** This line stays. A warning is no progress, so it is shown with --quiet too. */
   say(line: string): void {
-    if (this.#isQuiet) return;
+    if (this.#isQuiet && !line.startsWith("warning: ")) return;
     this.end();
     this.#context.note(`${line}\n`);
   }

@@ -14,7 +14,7 @@ import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import type { RaftStatus } from "../../commands/raft-status.ts";
 import { confirm } from "../../confirm-driver.ts";
-import { type CliContext, withOutput } from "../../context.ts";
+import { type CliContext, warn, withOutput } from "../../context.ts";
 import { reasonOf } from "../../errors/system-errors.ts";
 import { CliError, EXIT } from "../../exit.ts";
 import { type OutputOptions, renderRows } from "../../output.ts";
@@ -173,8 +173,9 @@ async function refuseBesideOthers(context: CliContext): Promise<void> {
     .api()
     .call<RaftStatus>("/skep/v1/raft/status", { timeoutMs: ASK_MS })
     .catch((error: unknown) => {
-      // This machine's manager does not run, so only the operator knows of the others.
+      // This machine's manager may not run, and then only the operator knows of the others.
       if (!(error instanceof CliError)) throw error;
+      warn(context, `cannot check that the other managers are off: ${error.message}`);
     });
   const running = status?.Members.filter(({ Reachable }) => Reachable) ?? [];
   if (running.length <= 1) return;

@@ -5,7 +5,7 @@ import type { Problem, ProblemList } from "../../../shared/features/problems/pro
 import type { Instant } from "../../../shared/util/clock.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { CliContext } from "../../context.ts";
-import { asCliError, EXIT } from "../../exit.ts";
+import { asCliError, type CliError, EXIT } from "../../exit.ts";
 import { noticeOf } from "./problem-text.ts";
 import {
   type Awaited,
@@ -16,6 +16,7 @@ import {
   LINGER_MS,
   leftOver,
   nextStandstills,
+  patienceAfter,
   type Standstills,
 } from "./wait-rules.ts";
 
@@ -37,8 +38,9 @@ interface Notice {
 }
 
 interface Reading {
+  /** After a failure, those of the reading before. */
   readonly problems: readonly Problem[];
-  readonly warning?: string;
+  readonly failure?: CliError;
 }
 
 export class WaitProblems {
@@ -59,22 +61,24 @@ export class WaitProblems {
       return this.#outlook(services);
     }
     this.#readAt = now + READ_MS;
-    this.#listed = await readProblems(this.#context);
+    this.#listed = await readProblems(this.#context, this.#listed);
+    if (this.#listed.failure !== undefined) return this.#outlook(services);
     const blocker = blockerOf(this.#listed.problems, services, this.#standstills, now);
     return { ...this.#outlook(services), blocker };
   }
 
   #outlook(services: readonly Awaited[]): Outlook {
-    const { warning } = this.#listed;
+    const { failure } = this.#listed;
     const problems = hindering(this.#listed.problems, services);
-    if (warning !== undefined) return { problems, notices: [{ id: "", text: warning }] };
+    if (failure !== undefined) return { problems, notices: [{ id: "", text: warningOf(failure) }] };
     return { problems, notices: problems.map((one) => ({ id: one.id, text: noticeOf(one) })) };
   }
 }
 
 /**
  * Waits until the problems that a deploy has cured have left the list, so that a `skep status` right
- * after it agrees. The deploy has succeeded, whatever happens here.
+ * after it agrees. A list that can't be read may have such a problem, so it is asked for again. The
+ * deploy has succeeded, whatever happens here.
  *
  * @param say gets each line once
  */
@@ -86,13 +90,16 @@ export async function outlastProblems(
 ): Promise<void> {
   const began = context.now();
   const said = new Set<string>();
+  let reading: Reading = { problems: [] };
   while (true) {
-    const { problems, warning } = await readProblems(context);
-    if (warning !== undefined) say(warning);
+    reading = await readProblems(context, reading);
+    const { problems, failure } = reading;
     const left = leftOver(problems, services);
     const now = context.now();
     const ending = left.filter(({ waitMs }) => now - began < waitMs).map(({ problem }) => problem);
-    if (ending.length === 0 || now >= deadline) {
+    const asksAgain = failure !== undefined && now - began < patienceAfter(failure);
+    if ((ending.length === 0 && !asksAgain) || now >= deadline) {
+      if (failure !== undefined) say(`${warningOf(failure)}. Check with \`skep status\``);
       for (const { problem } of left) {
         say(`warning: \`skep status\` still lists a problem: ${plainLine(problem.title)}`);
       }
@@ -102,12 +109,20 @@ export async function outlastProblems(
       said.add(id);
       say(`Waiting for the end of an earlier problem: ${plainLine(title)}`);
     }
+    if (failure !== undefined && !said.has("")) {
+      said.add("");
+      say(`Waiting for the cluster's list of problems: ${plainLine(failure.message)}`);
+    }
     await sleep(POLL_MS, undefined, { signal: context.signal });
   }
 }
 
-/** A wait works without the list, and says so unless the manager is too old to keep one. */
-async function readProblems({ api, signal }: CliContext): Promise<Reading> {
+function warningOf({ message }: CliError): string {
+  return `warning: cannot read the cluster's problems: ${plainLine(message).replace(/\.$/, "")}`;
+}
+
+/** Only a manager that is too old to keep a list has no problems without saying so. */
+async function readProblems({ api, signal }: CliContext, before: Reading): Promise<Reading> {
   try {
     const options = { signal, timeoutMs: ANSWER_MS };
     const { problems } = await api().call<ProblemList>("/skep/v1/problems", options);
@@ -115,8 +130,6 @@ async function readProblems({ api, signal }: CliContext): Promise<Reading> {
   } catch (error) {
     const failure = asCliError(error);
     if (signal.aborted || failure === undefined) throw error;
-    if (failure.exitCode === EXIT.notFound) return { problems: [] };
-    const warning = `warning: cannot read the cluster's problems: ${plainLine(failure.message)}`;
-    return { problems: [], warning };
+    return failure.exitCode === EXIT.notFound ? { problems: [] } : { ...before, failure };
   }
 }

@@ -5,6 +5,7 @@ import { PROBLEMS_OF_TASKS } from "../../../shared/domain/verdict/verdict.ts";
 import type { Problem } from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ApiService } from "../../commands/api-types.ts";
+import { type CliError, EXIT } from "../../exit.ts";
 import type { Obstacle } from "../../rollout.ts";
 
 /** A problem stays in a follower's list for about 5 s after its cure. */
@@ -92,6 +93,11 @@ export function leftOver(
     // Time does not cure what needs a person: either the deploy has ended it, or it stays.
     return { problem, waitMs: problem.needsAction ? 2 * LINGER_MS : OUTLAST_MS };
   });
+}
+
+/** How long to ask for a list that can't be read. A refusal, as of a proxy, may never end. */
+export function patienceAfter({ exitCode }: CliError): number {
+  return exitCode === EXIT.unavailable ? OUTLAST_MS : 2 * LINGER_MS;
 }
 
 function mayEnd({ kind }: Problem, { Spec, PreviousSpec, UpdateStatus }: Deployed): boolean {

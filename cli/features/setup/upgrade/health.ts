@@ -13,6 +13,8 @@ export interface Trouble {
   readonly isFinal: boolean;
 }
 
+const UNSETTLED = "the managers' list of problems is not up to date";
+
 /** Returns undefined if the node runs the version, and nothing is worse than before. */
 export function troubleAfter(
   before: Cluster,
@@ -26,7 +28,7 @@ export function troubleAfter(
   if (ended !== undefined) return { text: ended, isFinal: true };
   const text =
     nodeTrouble(before, node, version) ??
-    (now.isSettling ? "the managers' list of problems is not up to date" : undefined) ??
+    (now.isSettling ? UNSETTLED : undefined) ??
     edgeTrouble(before, now, nodeId) ??
     serviceTrouble(before, now) ??
     newProblems(before, now).find(({ nodes }) => nodes.some(({ id }) => id === nodeId))?.title;
@@ -39,7 +41,7 @@ export function troubleAfter(
  * before that run is unknown here, so a mere warning does not count.
  */
 export function unwellAmong(
-  { problems, http }: Cluster,
+  { problems, isSettling, http }: Cluster,
   nodes: readonly ApiNode[],
   version: string,
 ): readonly string[] {
@@ -54,7 +56,8 @@ export function unwellAmong(
       (!isReady(node) && `it is ${node.Status.State}`) ||
       (sickness && SICKNESSES[sickness]) ||
       (edge && `its edge does not serve: ${edge.Problem || edge.State}`) ||
-      problem?.title;
+      problem?.title ||
+      (isSettling && UNSETTLED);
     return trouble ? `${nameOf(node)} has Skep ${version} already, but ${trouble}.` : [];
   });
 }

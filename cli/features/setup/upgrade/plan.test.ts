@@ -134,6 +134,13 @@ test("a second run does not go past a node that has the version and is not well"
   ]);
 });
 
+test("a second run does not take a list of problems that is out of date for an empty one", () => {
+  const nodes = [manager("a"), worker("b", OLD)];
+  expect(unwellAmong(cluster({ nodes, isSettling: true }), nodes, "0.4.0")).toEqual([
+    "a has Skep 0.4.0 already, but the managers' list of problems is not up to date.",
+  ]);
+});
+
 describe("an address", () => {
   const hints = { remembered: {}, endpoint: "ssh://me@x:22/run/skep.sock", selfId: "a", given: [] };
 
