@@ -29,6 +29,11 @@ export interface CliContext {
   readonly signal: AbortSignal;
   /** Ignores further Ctrl-Cs during clean-up. npm forwards Ctrl-C, so it may arrive twice. */
   readonly finishFirst: () => void;
+  /**
+   * Makes the process exit when its output has no reader any more. A command that prints without end
+   * calls it. Any other goes on unread, so that it leaves no change half done.
+   */
+  readonly endWithReader?: () => void;
   readonly now: () => number;
 }
 

@@ -6,6 +6,7 @@ import { type ConnectionOptions, createSecureContext } from "node:tls";
 import { type Command, CommanderError } from "commander";
 import { escapedLine, plainText } from "../shared/util/plain-text.ts";
 import { ApiClient, targetFrom } from "./api-client.ts";
+import { outliveReaders } from "./closed-output-driver.ts";
 import { paint, paintTable, paintWarning } from "./colour.ts";
 import type { CliContext } from "./context.ts";
 import type { DockerEndpoint } from "./docker-context.ts";
@@ -60,6 +61,7 @@ function contextFor(
   options: () => GlobalOptions,
   signal: AbortSignal,
   finishFirst: () => void,
+  endWithReader: () => void,
 ): CliContext {
   let client: ApiClient | undefined;
   let notice: string | undefined;
@@ -94,6 +96,7 @@ function contextFor(
     interactive: process.stderr.isTTY === true,
     signal,
     finishFirst,
+    endWithReader,
     now: () => Date.now(),
   };
 }
@@ -117,20 +120,13 @@ export async function runProgram(
       else if (!stubborn) process.exit(EXIT.interrupted);
     });
   }
-  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-    // The reader is gone, as in `skep … | head`.
-    if (!["EPIPE", "EIO"].includes(error.code ?? "")) throw error;
-    if (stubborn) interrupt.abort();
-    else process.exit(EXIT.ok);
-  });
-  // A closed standard error must not stop a clean-up.
-  process.stderr.on("error", () => {});
   const context = contextFor(
     () => program.opts<GlobalOptions>(),
     interrupt.signal,
     () => {
       stubborn = true;
     },
+    outliveReaders(),
   );
   const program: Command = programFor(context);
   // The subcommands share this object with the program.

@@ -90,6 +90,7 @@ async function exec(
     if (options.json === true) captured[isError ? "stderr" : "stdout"].push(data);
     else (isError ? process.stderr : process.stdout).write(data);
   };
+  context.endWithReader?.();
   const restore = tty ? useTerminal(context, `/exec/${id}/resize`).restore : () => {};
   try {
     if (options.interactive === true) process.stdin.pipe(socket);

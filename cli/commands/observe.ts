@@ -66,6 +66,7 @@ async function top(
   }
   const pauseMs = parseCount(options.interval, "--interval", 1) * 1000;
   const stream = options.stream && options.json !== true && context.interactive;
+  context.endWithReader?.();
   while (true) {
     const entries = await context.api().call<TopEntry[]>("/skep/v1/top", { query: { by } });
     const text = renderRows(entries.map(topRow), COLUMNS, entries, options);
@@ -113,6 +114,7 @@ async function events(
     },
     signal: context.signal,
   });
+  context.endWithReader?.();
   let rest = "";
   for await (const chunk of stream.setEncoding("utf8")) {
     const parts = (rest + String(chunk)).split("\n");

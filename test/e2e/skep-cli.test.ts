@@ -142,6 +142,25 @@ describe("skep", () => {
     expect((await skep("service", "logs", "nothing")).code).toBe(3);
   });
 
+  const unread = (line: string): Promise<CommandResult> => {
+    const skep = `${process.execPath} ${SKEP} -H ${cluster.node(0).host}`;
+    // The reader has ended before the command starts.
+    return runCommand("bash", ["-c", `exec > >(:) 2>&1; wait $!; exec ${skep} ${line}`]);
+  };
+
+  test.each(["logs -f web", "service logs -f web", "events --since 1h", "status --watch"])(
+    "%s ends without a reader",
+    async (line) => expect((await unread(line)).code).toBe(0),
+  );
+
+  test("a change of several steps needs no reader", async () => {
+    const names = ["one", "two", "three"];
+    for (const name of names)
+      await ok("service", "create", "-d", "--name", name, "--replicas=0", "host", "true");
+    expect((await unread(`service rm ${names.join(" ")}`)).code).toBe(0);
+    expect(await ok("service", "ls", "--format", "{{.Name}}")).toBe("web");
+  });
+
   test("service scale, update, rollback", async () => {
     expect(await ok("service", "scale", "web=3")).toBe("web scaled to 3");
     await ok("service", "update", "--env-add", "A=1", "--update-parallelism", "0", "web");

@@ -67,6 +67,9 @@ ${parametersOf(program)}
 
 ${table(["code", "meaning"], exits)}
 
+A command goes on when the reader of its output leaves, as in \`skep up | head\`, and exits with its own code. Only \`logs\`, \`events\`, \`top\`,
+\`status --watch\` and \`exec\` end then, with 0, and \`run\` with 141. Output that can't be written for another reason turns 0 into 1.
+
 ${commands.flatMap((command) => sectionsOf(command, ["skep"])).join("\n\n")}
 `;
 }

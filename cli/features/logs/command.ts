@@ -27,8 +27,9 @@ interface StreamLine extends LogLine {
   readonly isError: boolean;
 }
 
-function withLogOptions(command: Command): Command {
+function withLogOptions(command: Command, context: CliContext): Command {
   return command
+    .hook("preAction", () => context.endWithReader?.())
     .option("-f, --follow", "Follow the output")
     .addOption(parsed("--since <time>", "Start at this time: 10m, 2d, or 2026-01-02T15:04:05Z"))
     .addOption(parsed("--until <time>", "Stop at this time"))
@@ -38,7 +39,7 @@ function withLogOptions(command: Command): Command {
 }
 
 export function registerLogs(program: Command, context: CliContext): void {
-  withLogOptions(program.command("logs"))
+  withLogOptions(program.command("logs"), context)
     .description("Show or search the output of services and stacks, also of their ended tasks")
     .argument("[service|stack...]", "Default: the project of this folder")
     .option("--grep <pattern>", "Only lines that match this regular expression")
@@ -54,7 +55,7 @@ export function registerLogs(program: Command, context: CliContext): void {
 }
 
 export function registerServiceLogs(service: Command, context: CliContext): void {
-  withLogOptions(service.command("logs"))
+  withLogOptions(service.command("logs"), context)
     .description("Show the output of a service's tasks")
     .argument("<service|task>")
     .action((name: string, options: LogsOptions) => serviceLogs(context, name, options));

@@ -29,6 +29,7 @@ export function styleOf({ screen }: CliContext): Style {
 export async function watchStatus(context: CliContext, asJson: boolean): Promise<never> {
   const canRedraw = context.screen !== "none" && process.env["TERM"] !== "dumb";
   const show = asJson ? printLists(context) : canRedraw ? redraw(context) : printChanges(context);
+  context.endWithReader?.();
   let look: Look = { status: await readStatus(context) };
   show(look, undefined);
   let pauseMs = MIN_PAUSE_MS;

@@ -13,6 +13,7 @@ import {
 } from "../../../shared/features/run/api.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
+import { isReaderGone } from "../../closed-output-driver.ts";
 import { type CliContext, warn } from "../../context.ts";
 import { asCliError, CliError, EXIT, isBrokenOff } from "../../exit.ts";
 import { framesOf } from "../../frames.ts";
@@ -66,9 +67,9 @@ export async function runAttached(
   const watch = new RunWatch(context, run);
   const over = new AbortController();
   const session = { context, run, watch, over: over.signal };
-  // run-program.ts would exit with 0 when the reader is gone, although that stops the command.
-  process.stdout.prependListener("error", ({ code }: NodeJS.ErrnoException) => {
-    if (code === "EPIPE" || code === "EIO") process.exit(BROKEN_PIPE);
+  // The command may print without end. The end of this process stops it, which is no success.
+  process.stdout.prependListener("error", (error: NodeJS.ErrnoException) => {
+    if (isReaderGone(error)) process.exit(BROKEN_PIPE);
   });
   let witness: IncomingMessage | undefined;
   let exitCode: number;

@@ -31,14 +31,19 @@ export async function runDocker(
   { input = "", env, shown = false, usesEngine = false, failure, nextStep = "", ...run }: Run = {},
 ): Promise<string> {
   const { signal } = context;
-  const output = shown ? "inherit" : "pipe";
+  // A command whose standard output carries data writes all else as notes.
+  const shownOn = [
+    context.write === context.note ? process.stderr : process.stdout,
+    process.stderr,
+  ];
+  // Docker gets only a terminal itself, because a pipe whose reader has left would end it.
+  const outputs = shownOn.map((to) => (shown && to.isTTY ? to : "pipe"));
   // Without a host, docker would use its current context, which may be broken or another cluster.
   const flags =
     run.flags ?? (usesEngine ? await context.dockerFlags() : [`--host=unix://${SKEPD_SOCKET}`]);
   if (usesEngine) context.nameCluster?.();
   const child = spawn("docker", [...flags, ...args], {
-    // A command whose standard output carries data writes all else as notes.
-    stdio: ["pipe", shown && context.write === context.note ? process.stderr : output, output],
+    stdio: ["pipe", ...outputs],
     env,
     signal,
   });
@@ -51,11 +56,12 @@ export async function runDocker(
   // It may end before it has read everything; its exit code says why.
   child.stdin?.on("error", () => {});
   child.stdin?.end(input);
-  const [code, printed, errors] = await Promise.all([
-    ended,
-    child.stdout ? readText(child.stdout) : "",
-    child.stderr ? readText(child.stderr) : "",
-  ]);
+  const texts = [child.stdout, child.stderr].map((from, at) => {
+    if (from !== null && !shown) return readText(from);
+    from?.on("data", (data: Buffer) => shownOn[at]?.write(data));
+    return "";
+  });
+  const [code, printed = "", errors = ""] = await Promise.all([ended, ...texts]);
   if (failure === undefined && errors !== "") context.note(errors);
   // Without a failure of ours, docker has said why.
   if (code !== 0) throw new CliError(EXIT.failed, failure ?? nextStep);

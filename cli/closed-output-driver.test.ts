@@ -1,0 +1,84 @@
+import { execFile } from "node:child_process";
+import { existsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { buildSync } from "esbuild";
+import { beforeAll, expect, test } from "vitest";
+import { tempFolder } from "../test/lib/temp-folder.ts";
+
+/** The commands of a small `skep`. A pipe takes less than what they print. */
+const PROGRAM = `
+import { writeFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Command } from "commander";
+import { CliError } from "./exit.ts";
+import { runDocker } from "./features/stacks/compose/docker-driver.ts";
+import { runProgram } from "./run-program.ts";
+
+runProgram((context) => {
+  const print = async (write, times) => {
+    for (let at = 0; at < times; at++, await sleep(1)) write("line\\n".repeat(10_000));
+  };
+  const program = new Command();
+  program.command("change <code>").action(async (code) => {
+    await Promise.all([print(context.write, 20), print(context.note, 20)]);
+    context.signal.throwIfAborted();
+    writeFileSync("done", "");
+    if (code !== "0") throw new CliError(Number(code), "failed");
+  });
+  program.command("build").action(() => runDocker(context, [], { shown: true }));
+  program.command("follow <to>").action((to) => {
+    context.endWithReader();
+    return print(context[to], Infinity);
+  });
+  return program;
+}, process.argv.slice(2)).then((code) => (process.exitCode = code));`;
+
+const DOCKER = "#!/bin/sh\nset -e\nseq 100000\nseq 100000 >&2\ntouch done\n";
+
+let program: string;
+
+beforeAll(() => {
+  const resolveDir = fileURLToPath(new URL(".", import.meta.url));
+  program = buildSync({
+    stdin: { contents: PROGRAM, resolveDir },
+    bundle: true,
+    platform: "node",
+    write: false,
+    logLevel: "error",
+    define: { "import.meta.url": JSON.stringify(import.meta.url) },
+  }).outputFiles[0].text;
+});
+
+async function run(line: string) {
+  const cwd = tempFolder();
+  writeFileSync(join(cwd, "skep.cjs"), program);
+  writeFileSync(join(cwd, "docker"), DOCKER, { mode: 0o755 });
+  const script = `PATH=$PWD:$PATH; timeout 100 "$0" skep.cjs ${line}; echo "\${PIPESTATUS[0]}"`;
+  const { stdout } = await promisify(execFile)("bash", ["-c", script, process.execPath], { cwd });
+  return { shown: stdout.trim().split("\n"), isDone: existsSync(join(cwd, "done")) };
+}
+
+test.each([
+  ["change 0 2>/dev/null | head -n 1", ["line", "0"]],
+  ["change 0 2>&1 | head -n 1", ["line", "0"]],
+  ["change 5 2>&1 | head -n 1", ["line", "5"]],
+  ["change 0 2>&1 >/dev/null | head -n 1", ["line", "0"]],
+  ["build 2>/dev/null | head -n 1", ["1", "0"]],
+  ["build 2>&1 >/dev/null | head -n 1", ["1", "0"]],
+  ["build 2>&1 | wc -l", ["200000", "0"]],
+  [
+    "change 0 2>&1 >/dev/full | grep -v ^line | cut -d : -f 2",
+    [expect.stringContaining("cannot write to standard output"), "1"],
+  ],
+])("`skep %s` takes its last step", async (line, shown) => {
+  expect(await run(line)).toEqual({ shown, isDone: true });
+});
+
+test.each(["follow raw | head -n 1", "follow rawNote 2>&1 | head -n 1"])(
+  "`skep %s` ends with its reader",
+  async (line) => {
+    expect((await run(line)).shown).toEqual(["line", "0"]);
+  },
+);
