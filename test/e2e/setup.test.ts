@@ -145,8 +145,9 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a private network", { timeout: 9
       a.powerOff();
       await b.runOk("skep", "leave");
       await b.engine("system", "prune", "--all", "--force");
-      await b.engine("volume", "prune", "--all", "--force");
-      expect(await b.engine("volume", "ls", "--quiet")).toBe("");
+      const oldCopy = await b.engine("volume", "ls", "--quiet");
+      expect(oldCopy).toMatch(/^notes\.old\.\S+$/);
+      await b.engine("volume", "rm", oldCopy);
       expect(await b.engine("image", "ls", "--quiet")).toBe("");
       const { password, keys } = storage.secrets;
       const shown = await b.runOk(
