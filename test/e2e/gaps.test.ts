@@ -152,4 +152,23 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a node out of touch", { timeout: 30
       expect((await tasks(name)).filter((line) => line.includes("Running"))).toHaveLength(1);
     },
   );
+
+  test("keeps the spec that worked through a power cut during a broken deploy", LONG, async () => {
+    const check = ["--health-cmd", 'test "$V" = 1', "--health-interval", "1s"];
+    const here = ["--constraint", `node.hostname==${worker.name}`];
+    const rules = ["--health-retries", "600", "--update-order", "start-first"];
+    await create("site", "--env", "V=1", ...check, ...here, ...rules);
+    const states = async () => {
+      const rows = await worker.engine("ps", "--filter", "name=site.", "--format", "{{.Status}}");
+      return lines(rows.replace(/^.*\(|\)$/gm, "")).join();
+    };
+    const shows = (wanted: string) =>
+      eventually(`site is ${wanted}`, WAIT_MS, async () => (await states()) === wanted);
+    await shows("healthy");
+    await manager.dockerOk("service", "update", "--detach", "--env-add", "V=2", "site");
+    await shows("health: starting,healthy");
+    await worker.reboot();
+    await shows("health: starting,healthy");
+    await expect.poll(replicas).toContain("site 1/1");
+  });
 });
