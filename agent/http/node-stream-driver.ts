@@ -1,7 +1,12 @@
 /** Opens a connection to another node's skepd, through the local manager. */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { HANDED_OVER_HEADER, TASK_STREAM_PATH } from "../../shared/domain/docker-api.ts";
+import {
+  FRAMED_HEADER,
+  HANDED_OVER_HEADER,
+  TASK_STREAM_PATH,
+} from "../../shared/domain/docker-api.ts";
+import { DirectStream } from "../../shared/node/direct-streams/direct-stream.ts";
 import type { HandedStreams } from "../../shared/node/direct-streams/handed-streams.ts";
 import { readRefusal } from "../../shared/node/docker-client/answers.ts";
 import { DockerClient } from "../../shared/node/docker-client/docker-client.ts";
@@ -29,12 +34,13 @@ export async function openNodeStream(
     const request = { method: "POST", path: TASK_STREAM_PATH, query, signal };
     const { answer, socket } = await manager.upgrade(request);
     if (socket === undefined) return await refused(answer);
-    // The manager itself relays the stream of a node of 0.3.0.
+    // The manager itself relays a stream that comes in gRPC's messages.
     if (answer.headers[HANDED_OVER_HEADER] !== undefined) {
       socket.destroy();
       stream = await untilAborted(expected.stream, signal);
     }
-    return { socket: stream ?? socket, taskId: String(answer.headers["skep-task"] ?? "") };
+    const relayed = answer.headers[FRAMED_HEADER] === undefined ? socket : new DirectStream(socket);
+    return { socket: stream ?? relayed, taskId: String(answer.headers["skep-task"] ?? "") };
   } finally {
     if (stream === undefined) expected.cancel();
   }

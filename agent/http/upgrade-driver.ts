@@ -6,6 +6,7 @@ import { type IncomingMessage, STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
 import { DirectStream } from "../../shared/node/direct-streams/direct-stream.ts";
 import { pipeBytes } from "../../shared/node/direct-streams/pipe-bytes.ts";
+import { ByteStream } from "../../shared/node/grpc/byte-stream.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { endToEnd } from "./forward-driver.ts";
 import { readUpgradeBody } from "./upgrade-body-driver.ts";
@@ -33,7 +34,7 @@ export async function forwardUpgrade(
   socket.write(headOf(answer));
   // An engine resets the connection of a command that has left input unread. To another node, that
   // must not look like a failure of the network.
-  join(socket, engine, rest, socket instanceof DirectStream);
+  join(socket, engine, rest, socket instanceof DirectStream || socket instanceof ByteStream);
 }
 
 /**

@@ -44,6 +44,13 @@ interface Line {
   idle: Timer | undefined;
 }
 
+/** Streams go to this manager in gRPC's messages, because a stream's own connection has failed. */
+interface Detour {
+  isProbing: boolean;
+  /** A probe has failed too. One failure may have other causes, such as a client that has left. */
+  isConfirmed: boolean;
+}
+
 type Purpose = skep.v1.ConnectRequest.$Properties;
 
 /** A terminal needs several calls in a row. */
@@ -51,12 +58,18 @@ const IDLE_MS = 10_000;
 const REACH_TIMEOUT_MS = 1_000;
 const WINDOW_BYTES = 4 << 20;
 
-/** With a manager of 0.3.0, a volume's data would delay a terminal on the same connection. */
+const BLOCKED =
+  "streams of exec, cp, images and volumes take the slower path over gRPC, because their own " +
+  "connections do not reach the manager. Let the proxy or firewall in front of it pass plain TCP";
+
+/** In gRPC's messages, a volume's data would delay a terminal on the same connection. */
 const volumesKey = (address: string): string => `${address} volumes`;
 
 export class TaskStreamClient {
   readonly #options: TaskStreamClientOptions;
   readonly #lines = new Map<string, Line>();
+  /** By the manager's address. A detour outlasts its line, so that only one stream waits in vain. */
+  readonly #detours = new Map<string, Detour>();
   readonly #life = new AbortController();
 
   constructor(options: TaskStreamClientOptions) {
@@ -110,12 +123,17 @@ export class TaskStreamClient {
     const line = this.#lineTo(address, key);
     try {
       let stream: Duplex | undefined;
-      if (!line.isOld) {
+      let isBlocked = this.#detours.has(address);
+      if (!line.isOld && !isBlocked) {
         const call = this.#call(address, key, taskStreamsService.connect);
         breakOff = (why) => call.fail(why);
-        stream = await connectDirectly(call, address, purpose);
-        if (stream === undefined) line.isOld = true;
+        const attempt = await connectDirectly(call, address, purpose);
+        if (attempt.kind === "open") stream = attempt.stream;
+        else if (signal?.aborted) throw asClusterError(signal.reason);
+        line.isOld = attempt.kind === "unsupported";
+        isBlocked = attempt.kind === "blocked";
       }
+      if (isBlocked) void this.#probe(address);
       const open = stream ?? inMessages(this.#call(address, key, taskStreamsService.open), purpose);
       breakOff = (why) => open.destroy(why);
       if (signal?.aborted) onAbort();
@@ -125,6 +143,33 @@ export class TaskStreamClient {
       throw error;
     } finally {
       this.#release(key, line);
+    }
+  }
+
+  /** Begins a detour, and ends it if a connection to the manager's images opens. No user waits for that. */
+  async #probe(address: string): Promise<void> {
+    const { logger } = this.#options;
+    const detour = this.#detours.get(address) ?? { isProbing: false, isConfirmed: false };
+    if (detour.isProbing) return;
+    this.#detours.set(address, detour);
+    detour.isProbing = true;
+    try {
+      const call = this.#call(address, address, taskStreamsService.connect);
+      const attempt = await connectDirectly(call, address, { images: true });
+      if (attempt.kind === "blocked") {
+        if (!detour.isConfirmed) logger.warn({ manager: address, err: attempt.why }, BLOCKED);
+        detour.isConfirmed = true;
+        return;
+      }
+      this.#detours.delete(address);
+      if (attempt.kind !== "open") return;
+      attempt.stream.destroy();
+      if (detour.isConfirmed) logger.info({ manager: address }, "streams connect directly again");
+    } catch (error) {
+      logger.debug({ manager: address, err: messageOf(error) }, "cannot probe the path of streams");
+      if (!detour.isConfirmed) this.#detours.delete(address);
+    } finally {
+      detour.isProbing = false;
     }
   }
 
@@ -185,6 +230,6 @@ function inMessages(call: ChunkStream, purpose: Purpose): Duplex {
   call.onMessage((chunk) => stream.receive(chunk));
   // The server's errors end the stream; "close" follows.
   stream.on("error", () => {});
-  call.send(purpose);
+  call.send({ ...purpose, isFallback: true });
   return stream;
 }

@@ -5,8 +5,13 @@
  */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { HANDED_OVER_HEADER, TASK_STREAM_PATH } from "../../shared/domain/docker-api.ts";
+import {
+  FRAMED_HEADER,
+  HANDED_OVER_HEADER,
+  TASK_STREAM_PATH,
+} from "../../shared/domain/docker-api.ts";
 import type { Task } from "../../shared/domain/objects.ts";
+import { DirectStream } from "../../shared/node/direct-streams/direct-stream.ts";
 import { joinStreams } from "../../shared/node/join-streams.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
@@ -49,9 +54,10 @@ export function createStreamGateway(options: StreamGatewayOptions): UpgradeListe
           return;
         }
         const bytes = await stream.open();
-        socket.write(`${upgraded}\r\n`);
+        const isFramed = id !== null && stream.endsCleanly;
+        socket.write(`${upgraded}${isFramed ? `${FRAMED_HEADER}: 1\r\n` : ""}\r\n`);
         if (head.length > 0) bytes.write(head);
-        joinStreams(socket, bytes);
+        joinStreams(isFramed ? new DirectStream(socket) : socket, bytes);
       })
       .catch((error: unknown) => refuse(socket, error, options.logger));
   };

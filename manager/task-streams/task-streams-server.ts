@@ -30,7 +30,7 @@ import { type TransferEnds, TransferRelay } from "./transfer-relay.ts";
 export interface TaskStreamsOptions {
   readonly control: Pick<Control, "reachTask">;
   readonly rng: Rng;
-  /** Answers the requests for images of a node of 0.3.0. skepd answers the other nodes. */
+  /** Answers the requests for images that come in gRPC's messages. skepd answers the others. */
   readonly serveImages: (nodeId: NodeId) => RequestListener;
   readonly handOver: HandOver;
   readonly transferEnds: TransferEnds;
@@ -48,10 +48,17 @@ type Purpose = skep.v1.ConnectRequest.$Properties;
 type Caller = CallContext["caller"];
 
 const OPEN_TIMEOUT_MS = 10_000;
+/** Leaves time for a lost SYN. A node's fallback must still fit into the time of its client. */
+const FALLBACK_AFTER_MS = 2_000;
+const NEEDS_UPGRADE =
+  ": its connection for the stream did not arrive. Behind a proxy that passes only TLS, the node " +
+  "needs Skep 0.5.0";
 
 interface Awaited {
   readonly nodeId: NodeId;
   readonly opened: (stream: NodeStream) => void;
+  /** The node has got a ticket, and knows no other path. */
+  lacksFallback?: boolean;
 }
 
 export class TaskStreams {
@@ -92,8 +99,13 @@ export class TaskStreams {
       return await new Promise<NodeStream>((resolve, reject) => {
         const what = taskId === undefined ? "its images" : `task ${taskId}`;
         const late = `node ${nodeId} did not open a stream to ${what} within 10 s`;
-        bounded.addEventListener("abort", () => reject(new ClusterError("UNAVAILABLE", late)));
-        this.#awaited.set(streamId, { nodeId, opened: resolve });
+        const awaited: Awaited = { nodeId, opened: resolve };
+        bounded.addEventListener("abort", () => {
+          reject(
+            new ClusterError("UNAVAILABLE", late + (awaited.lacksFallback ? NEEDS_UPGRADE : "")),
+          );
+        });
+        this.#awaited.set(streamId, awaited);
         const request = { streamId, nodeId, taskId: taskId ?? "" };
         this.#options.control.reachTask(request, bounded).catch(reject);
       });
@@ -104,14 +116,12 @@ export class TaskStreams {
 
   #connect(purpose: Purpose, call: ConnectCall, caller: Caller, tickets: Tickets): void {
     this.#expected(purpose, caller);
-    // The stream would wait here for a partner that has called the leader.
-    if (purpose.transferId && this.#options.isFollower()) {
-      const message =
-        "a follower has answered: this node must reach the leader's advertised address";
-      throw new ClusterError("UNAVAILABLE", message);
-    }
+    this.#requireLeaderFor(purpose);
+    const awaited = this.#awaited.get(purpose.streamId ?? "");
+    if (awaited !== undefined) awaited.lacksFallback = !purpose.hasFallback;
     const late = new ClusterError("DEADLINE_EXCEEDED", "the stream's connection did not come");
-    const timer = setTimeout(() => call.fail(late), OPEN_TIMEOUT_MS);
+    const waitMs = purpose.hasFallback ? FALLBACK_AFTER_MS : OPEN_TIMEOUT_MS;
+    const timer = setTimeout(() => call.fail(late), waitMs);
     call.onClose(() => clearTimeout(timer));
     const ticket = tickets.issue(call.signal, (socket) => {
       clearTimeout(timer);
@@ -131,12 +141,20 @@ export class TaskStreams {
     stream.onMessage((chunk) => {
       if (bytes !== undefined) return bytes.receive(chunk);
       const opened = this.#expected(chunk, caller);
+      if (chunk.isFallback) this.#requireLeaderFor(chunk);
       widenWindow?.();
       bytes = new ByteStream(stream, "server");
       // The node may break off before the client's connection is joined. "close" follows.
       bytes.on("error", () => {});
-      opened(this.#count(inMessages(bytes)));
+      opened(this.#count(inMessages(bytes, chunk.isFallback === true)));
     });
+  }
+
+  /** A transfer's stream would wait at a follower for a partner that has called the leader. */
+  #requireLeaderFor({ transferId }: Purpose): void {
+    if (!transferId || !this.#options.isFollower()) return;
+    const message = "a follower has answered: this node must reach the leader's advertised address";
+    throw new ClusterError("UNAVAILABLE", message);
   }
 
   /** Returns the function that takes the node's stream, or throws if nothing waits for it. */

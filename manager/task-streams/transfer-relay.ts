@@ -52,7 +52,7 @@ export class TransferRelay {
 
 function join(a: NodeStream, b: NodeStream): void {
   if (a instanceof NodeConnection && b instanceof NodeConnection) return void a.toNode(b);
-  // A node of 0.3.0 needs this process to put the bytes into messages.
+  // A node without a connection of its own needs this process to put the bytes into messages.
   Promise.all([a.open(), b.open()]).then(
     ([one, other]) => joinStreams(one, other),
     () => {

@@ -9471,6 +9471,8 @@ export namespace skep {
 
             transferId: string;
 
+            hasFallback: boolean;
+
             static encode(message: skep.v1.ConnectRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ConnectRequest & skep.v1.ConnectRequest.$Shape;
@@ -9485,6 +9487,8 @@ export namespace skep {
                 images?: (boolean|null);
 
                 transferId?: (string|null);
+
+                hasFallback?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -9545,6 +9549,8 @@ export namespace skep {
 
             transferId: string;
 
+            isFallback: boolean;
+
             end: boolean;
 
             static encode(message: skep.v1.TaskStreamChunk.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
@@ -9563,6 +9569,8 @@ export namespace skep {
                 images?: (boolean|null);
 
                 transferId?: (string|null);
+
+                isFallback?: (boolean|null);
 
                 end?: (boolean|null);
 

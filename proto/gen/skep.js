@@ -28424,6 +28424,8 @@ export const skep = $root.skep = (() => {
 
             ConnectRequest.prototype.transferId = "";
 
+            ConnectRequest.prototype.hasFallback = false;
+
             ConnectRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -28437,6 +28439,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.images);
                 if (message.transferId != null && $Object.hasOwnProperty.call(message, "transferId") && message.transferId !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.transferId);
+                if (message.hasFallback != null && $Object.hasOwnProperty.call(message, "hasFallback") && message.hasFallback !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.hasFallback);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -28495,6 +28499,15 @@ export const skep = $root.skep = (() => {
                                 message.transferId = value;
                             else
                                 delete message.transferId;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasFallback = value;
+                            else
+                                delete message.hasFallback;
                             continue;
                         }
                     }
@@ -28642,6 +28655,8 @@ export const skep = $root.skep = (() => {
 
             TaskStreamChunk.prototype.transferId = "";
 
+            TaskStreamChunk.prototype.isFallback = false;
+
             TaskStreamChunk.prototype.end = false;
 
             TaskStreamChunk.encode = function (message, writer, _depth) {
@@ -28661,6 +28676,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.images);
                 if (message.transferId != null && $Object.hasOwnProperty.call(message, "transferId") && message.transferId !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.transferId);
+                if (message.isFallback != null && $Object.hasOwnProperty.call(message, "isFallback") && message.isFallback !== false)
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.isFallback);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -28728,6 +28745,15 @@ export const skep = $root.skep = (() => {
                                 message.transferId = value;
                             else
                                 delete message.transferId;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isFallback = value;
+                            else
+                                delete message.isFallback;
                             continue;
                         }
                     case 3: {

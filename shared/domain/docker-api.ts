@@ -115,6 +115,8 @@ export function requireJson(contentType: string | undefined): void {
 export const TASK_STREAM_PATH = "/skep/v1/task-stream";
 /** In the 101 of that route: the stream comes over the IPC channel, and not on this connection. */
 export const HANDED_OVER_HEADER = "skep-handed-over";
+/** In that 101: this connection carries the frames of a `DirectStream`, which tell an end from a cut. */
+export const FRAMED_HEADER = "skep-framed";
 
 /** Whether the swarm makes the network of this document, not an engine. */
 export function isSwarmNetwork(document: unknown): boolean {

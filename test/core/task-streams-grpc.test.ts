@@ -1,12 +1,13 @@
 /** Nodes' streams through a manager and its skepd, over real connections, in one process. */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { connect, createServer } from "node:net";
+import { connect, createServer, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { TaskStreamClient } from "../../agent/session/task-streams.ts";
 import { accessRules } from "../../manager/ca/authorization.ts";
+import { NodeConnection } from "../../manager/task-streams/node-stream-driver.ts";
 import { TaskStreams } from "../../manager/task-streams/task-streams-server.ts";
 import { taskStreamsService } from "../../proto/gen/services.ts";
 import { SERVER_NAMES } from "../../shared/domain/caller.ts";
@@ -32,8 +33,50 @@ async function identityOf(nodeId: string, role: string): Promise<TlsIdentity> {
   return new TlsIdentity(root.certPem, { certPem, keyPem });
 }
 
-/** Workers a and b are the ends of every transfer. Both echo what they get on a task's stream. */
-async function start({ isOldManager = false, isFollower = false } = {}) {
+/** What a proxy does with a connection that does not begin with a TLS hello. */
+const PROXIES = {
+  passes: (_near: Socket, pass: () => Socket) => pass(),
+  closes: (near: Socket) => near.destroy(),
+  resets: (near: Socket) => near.resetAndDestroy(),
+  "hangs on": () => {},
+  "answers as a web server": (near: Socket) => near.end("HTTP/1.1 400 Bad Request\r\n\r\n"),
+  "cuts the handshake of": (near: Socket, pass: () => Socket) =>
+    pass().once("data", () => near.destroy()),
+};
+
+async function startProxy(port: number, habit: string) {
+  const sockets: Socket[] = [];
+  const proxy = { habit, addr: "" };
+  const server = createServer((near) => {
+    sockets.push(near.on("error", () => {}));
+    near.once("data", (first) => {
+      const pass = () => {
+        const far = connect(port, "127.0.0.1").on("error", () => near.destroy());
+        near.once("close", () => far.destroy());
+        far.write(first);
+        return near
+          .pipe(far)
+          .on("end", () => near.end())
+          .on("data", (data) => near.write(data));
+      };
+      PROXIES[first[0] === 22 ? "passes" : proxy.habit](near, pass);
+    });
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  });
+  proxy.addr = `127.0.0.1:${server.address().port}`;
+  return proxy;
+}
+
+/**
+ * Workers a and b are the ends of every transfer. Both echo what they get on a task's stream.
+ *
+ * @param proxies by node: the habit of a proxy between that node and the manager
+ */
+async function start({ isOldManager = false, isFollower = false, proxies = {} } = {}) {
   const removed = new Set<string>();
   const facts = {
     clusterId: () => "c",
@@ -47,10 +90,11 @@ async function start({ isOldManager = false, isFollower = false } = {}) {
   handed.serveImages = (stream, nodeId) => stream.resume().end(`images for ${nodeId}`);
   const streams = new TaskStreams({
     control: {
-      reachTask: async (request) => nodes[request.nodeId].open({ ...request, manager: { addr } }),
+      reachTask: async (request) =>
+        nodes[request.nodeId].open({ ...request, manager: { addr: addrOf(request.nodeId) } }),
     },
     rng: systemRng(),
-    serveImages: () => () => {},
+    serveImages: (nodeId) => (_request, response) => response.end(`relayed to ${nodeId}`),
     handOver,
     transferEnds: () => ({ source: "a", target: "b" }),
     isFollower: () => isFollower,
@@ -60,13 +104,23 @@ async function start({ isOldManager = false, isFollower = false } = {}) {
   );
   const port = await server.listen("127.0.0.1:0");
   const addr = `127.0.0.1:${port}`;
+  const proxyOf = {};
+  for (const name in proxies) proxyOf[name] = await startProxy(port, proxies[name]);
+  const addrOf = (name: string): string => proxyOf[name]?.addr ?? addr;
+  const logged: string[] = [];
+  const note = (_fields: object, message: string) => logged.push(message);
   const served: Duplex[] = [];
   const serve = (stream: Duplex) => served.push(stream.pipe(stream));
   const nodes = {};
   const channels = {};
   for (const name of ["a", "b", "c"]) {
     const identity = await identityOf(name, "worker");
-    nodes[name] = new TaskStreamClient({ identity, clock: systemClock, logger, serve });
+    nodes[name] = new TaskStreamClient({
+      identity,
+      clock: systemClock,
+      logger: { ...logger, warn: note, info: note },
+      serve,
+    });
     const credentials = identity.channelCredentials();
     channels[name] = new GrpcChannel({
       address: addr,
@@ -79,7 +133,7 @@ async function start({ isOldManager = false, isFollower = false } = {}) {
     await server.stop(0);
   });
   return {
-    ...{ streams, handed, nodes, channels, served, addr, port },
+    ...{ streams, handed, nodes, channels, served, addr, port, proxyOf, logged },
     remove(nodeId: string) {
       removed.add(nodeId);
       server.recheck();
@@ -90,7 +144,8 @@ async function start({ isOldManager = false, isFollower = false } = {}) {
       await (await streams.reach({ nodeId, taskId: "t" }, signal)).toClient(expected.id);
       return expected.stream;
     },
-    move: () => Promise.all(["a", "b"].map((name) => nodes[name].toTransfer(addr, "x", signal))),
+    move: () =>
+      Promise.all(["a", "b"].map((name) => nodes[name].toTransfer(addrOf(name), "x", signal))),
     /** As a node of 0.3.0 does it. */
     oldTransfer(nodeId: string): Duplex {
       const call = channels[nodeId].open(taskStreamsService.open);
@@ -135,6 +190,86 @@ describe("a stream carries data both ways, and ends,", () => {
     expect(await isEchoed(a)).toBe(true);
     await expect.poll(() => cluster.streams.counts).toEqual({ open: 0, opened: 2 });
   });
+});
+
+describe("behind a proxy that passes only TLS", () => {
+  const SLOWER = expect.stringContaining("slower path over gRPC");
+  const reach = ({ streams }) => streams.reach({ nodeId: "a", taskId: "t" }, signal);
+
+  test.each(Object.keys(PROXIES).slice(1, -1))(
+    "and %s other connections, a task's streams work, and the log says so once",
+    async (habit) => {
+      const cluster = await start({ proxies: { a: habit } });
+      for (const _ of [1, 2]) {
+        const streams = await Promise.all([reach(cluster), reach(cluster)]);
+        for (const stream of streams) expect(await isEchoed(await stream.open())).toBe(true);
+        await expect.poll(() => cluster.logged).toEqual([SLOWER]);
+      }
+      await expect.poll(() => cluster.streams.counts).toEqual({ open: 0, opened: 4 });
+    },
+  );
+
+  test.each(["closes", "hangs on", "cuts the handshake of"])(
+    "and %s other connections, a node reads images",
+    async (habit) => {
+      const { nodes, proxyOf } = await start({ proxies: { a: habit } });
+      const stream = await nodes.a.toImages(proxyOf.a.addr, signal);
+      stream.write("GET / HTTP/1.0\r\n\r\n");
+      expect(await text(stream)).toContain("relayed to a");
+    },
+  );
+
+  test.each([{ a: "closes" }, { b: "hangs on" }, { a: "hangs on", b: "closes" }])(
+    "a volume moves: %o",
+    async (proxies) => {
+      const cluster = await start({ proxies });
+      const [a, b] = await cluster.move();
+      b.pipe(b);
+      expect(await isEchoed(a)).toBe(true);
+      await expect.poll(() => cluster.streams.counts).toEqual({ open: 0, opened: 2 });
+    },
+  );
+
+  test("later streams try no connection of their own, until a probe has got through", async () => {
+    const cluster = await start({ proxies: { a: "hangs on" } });
+    await reach(cluster);
+    await expect.poll(() => cluster.logged).toEqual([SLOWER]);
+    cluster.proxyOf.a.habit = "passes";
+    expect(await reach(cluster)).not.toBeInstanceOf(NodeConnection);
+    await expect.poll(() => cluster.logged).toEqual([SLOWER, "streams connect directly again"]);
+    expect(await isEchoed(await cluster.toTask("a"))).toBe(true);
+  });
+
+  test("a follower still refuses a move", async () => {
+    const { nodes, proxyOf, logged } = await start({ isFollower: true, proxies: { a: "closes" } });
+    await nodes.a.toImages(proxyOf.a.addr, signal);
+    await expect.poll(() => logged).toEqual([SLOWER]);
+    const stream = await nodes.a.toTransfer(proxyOf.a.addr, "x", signal);
+    await expect(text(stream)).rejects.toThrow("must reach the leader's advertised address");
+  });
+
+  test("the client of a node of 0.4.0 learns the cause", async () => {
+    const { nodes, channels, streams } = await start();
+    const gone = new AbortController();
+    nodes.a.open = ({ streamId }) => {
+      const call = channels.a.open(taskStreamsService.connect);
+      call.onMessage(() => gone.abort());
+      call.send({ streamId });
+      call.end();
+    };
+    await expect(streams.reach({ nodeId: "a" }, gone.signal)).rejects.toThrow("passes only TLS");
+  });
+});
+
+test("one broken connection neither warns nor keeps a node from the direct path", async () => {
+  const cluster = await start({ proxies: { a: "closes" } });
+  const proxy = cluster.proxyOf.a;
+  const habits = ["closes"];
+  Object.defineProperty(proxy, "habit", { get: () => habits.pop() ?? "passes" });
+  const reach = () => cluster.streams.reach({ nodeId: "a" }, signal);
+  expect(await reach()).not.toBeInstanceOf(NodeConnection);
+  await expect.poll(reach).toBeInstanceOf(NodeConnection);
+  expect(cluster.logged).toEqual([]);
 });
 
 describe("a stream fails at both ends", () => {

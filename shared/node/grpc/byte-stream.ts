@@ -1,5 +1,5 @@
 /**
- * A Node stream over a `TaskStreams.Open` call, for peers of 0.3.0. Each end may stop sending first:
+ * A Node stream over a `TaskStreams.Open` call. Each end may stop sending first:
  * gRPC's servers can't say that without ending the call, so a chunk does.
  */
 import { Duplex } from "node:stream";
