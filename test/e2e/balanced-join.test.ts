@@ -1,9 +1,12 @@
-/** A worker joins several managers at an address that none advertises. Its tasks are processes. */
+/** Nodes reach their managers through balancers and proxies. Their tasks are processes. */
+import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { addressFlags, formSwarm, TestCluster, type TestNode } from "../lib/cluster.ts";
 import { unavailable } from "../lib/machine.ts";
+import { tempFolder } from "../lib/temp-folder.ts";
 import { eventually } from "../lib/wait.ts";
 
 const WAIT_MS = 40_000;
@@ -88,5 +91,72 @@ describe.skipIf(unavailable("docker", "rsync"))("a new worker takes a volume", (
     const moveTo = await startDatabase(leader, "--constraint=node.role==worker");
     await join(target, "worker", leader, forwarded.address);
     await moveTo(target);
+  });
+});
+
+/** Returns a function that ends HAProxy, and its connections with it. */
+async function startHaproxy(address: string, manager: string, rules: readonly string[]) {
+  const file = `${tempFolder()}/haproxy.cfg`;
+  const timeouts = ["connect", "client", "server"].map((side) => `timeout ${side} 1m`);
+  const lines = [
+    "global",
+    "maxconn 200",
+    "listen skep",
+    "mode tcp",
+    `bind ${address}`,
+    ...timeouts,
+  ];
+  writeFileSync(file, [...lines, ...rules, `server manager ${manager}`, ""].join("\n"));
+  const haproxy = spawn("haproxy", ["-db", "-f", file], { stdio: "inherit" });
+  const ended = once(haproxy, "exit");
+  const stop = async () => void (haproxy.kill("SIGKILL") && (await ended));
+  onTestFinished(stop);
+  await eventually("HAProxy listens", WAIT_MS, async () => {
+    const [host, port] = address.split(":");
+    const socket = connect(Number(port), host);
+    return once(socket, "connect").then(
+      () => Boolean(socket.destroy()),
+      () => false,
+    );
+  });
+  return stop;
+}
+
+describe.skipIf(unavailable("docker", "rsync", "haproxy"))("a proxy that passes only TLS", () => {
+  const SILENT = [
+    "tcp-request inspect-delay 1m",
+    "tcp-request content accept if { req.ssl_hello_type 1 }",
+    "tcp-request content reject if WAIT_END",
+  ];
+
+  test("carries moves and exec, until the direct path works again", async () => {
+    const [leader, worker] = await startNodes(0);
+    const { address, close } = await listen(() => {}, leader.plan.address);
+    close();
+    const stop = await startHaproxy(address, leader.controlAddr, SILENT);
+    const addresses = ["--advertise-addr", address, "--listen-addr", leader.controlAddr];
+    await leader.dockerOk("swarm", "init", ...addresses);
+    const moveTo = await startDatabase(leader);
+    await join(worker, "worker", leader, address);
+    await moveTo(worker);
+    const exec = (script: string) => leader.docker("exec", "db.1", "sh", "-c", script);
+    expect(await exec("echo hello; exit 3")).toMatchObject({ code: 3, stdout: "hello\n" });
+    await eventually("the warning", WAIT_MS, () => worker.log().includes("slower path over gRPC"));
+
+    const cut = exec("touch /mnt/begun; sleep 100");
+    await eventually(
+      "the command runs",
+      WAIT_MS,
+      async () => (await exec("ls /mnt/begun")).code === 0,
+    );
+    await stop();
+    await startHaproxy(address, leader.controlAddr, []);
+    expect(await cut).toMatchObject({ code: 1, stderr: expect.stringContaining("broke off") });
+
+    await eventually("the direct path", WAIT_MS, async () => {
+      await exec("true");
+      return worker.log().includes("streams connect directly again");
+    });
+    expect(worker.log().match(/slower path over gRPC/g)).toHaveLength(1);
   });
 });

@@ -49,7 +49,6 @@ export async function answerRemoteCall(parts: ProxyParts, exchange: Exchange): P
   const { incoming, response, signal } = exchange;
   const { call, taskId, upstream, target } = task;
   endWith(response, task);
-  if (call.kind === "exec") requireUncutExec(call.id);
   if (call.action !== "exec") {
     logCall(parts, incoming, task);
     const { version, path } = exchange.target;
@@ -111,6 +110,8 @@ async function findRemoteTask(parts: ProxyParts, asked: Asked): Promise<RemoteTa
     return undefined;
   }
   if (call.kind === "container" && (await isLocal(parts, name, signal))) return undefined;
+  // What has cut the stream may also keep the node from answering now.
+  if (call.kind === "exec") requireUncutExec(call.id);
   // `docker inspect TASK` first looks for a container, and must then find the task.
   const isInspect = call.kind === "container" && call.action === "json";
   const asksFor = { container: name, "task-ids": isInspect ? "0" : "1" };
