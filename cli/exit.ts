@@ -30,6 +30,13 @@ export class CliError extends Error {
   }
 }
 
+/** Ends `plan` or `diff` with `--exit-code`. */
+export class WouldChange extends CliError {
+  constructor() {
+    super(EXIT.wouldChange, "");
+  }
+}
+
 /** A refusal in the API's words, which errors/ rewords before a person reads it. */
 export class RefusalError extends CliError {}
 

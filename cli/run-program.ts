@@ -18,7 +18,7 @@ import {
   isRemote,
 } from "./endpoint.ts";
 import { explainRefusal } from "./errors/explain-driver.ts";
-import { asCliError, CliError, EXIT, isBrokenOff, RefusalError } from "./exit.ts";
+import { asCliError, CliError, EXIT, isBrokenOff, RefusalError, WouldChange } from "./exit.ts";
 
 /**
  * Skep's TLS flags have docker's names. Over ssh, docker uses skep's tunnel: its own way needs
@@ -107,6 +107,12 @@ function asText(message: string): string {
   return plainText(words.reduce((text, word) => text.split(word).join(escapedLine(word)), message));
 }
 
+/** For a command that has `--exit-code`, a wrong option, host or context must not look like a change. */
+function usageCodeOf({ args, commands }: Command): number {
+  const [command] = args.flatMap((word) => commands.filter((one) => one.name() === word));
+  return command?.options.some(({ long }) => long === "--exit-code") ? EXIT.failed : EXIT.usage;
+}
+
 /** @param argv without node and script */
 export async function runProgram(
   programFor: (context: CliContext) => Command,
@@ -139,7 +145,8 @@ export async function runProgram(
     await program.parseAsync([...argv], { from: "user" });
     return EXIT.ok;
   } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
+    if (error instanceof CommanderError)
+      return error.exitCode === 0 ? EXIT.ok : usageCodeOf(program);
     // Ctrl-C breaks a stream or a pause off, which needs no message.
     const isCut = isBrokenOff(error) || (error instanceof Error && error.name === "AbortError");
     if (interrupt.signal.aborted && isCut) return EXIT.interrupted;
@@ -151,6 +158,8 @@ export async function runProgram(
         ? await explainRefusal(context, known.message, running)
         : known.message;
     if (message !== "") process.stderr.write(`${name} ${asText(message)}\n`);
-    return interrupt.signal.aborted ? EXIT.interrupted : known.exitCode;
+    if (interrupt.signal.aborted) return EXIT.interrupted;
+    const isUsage = known.exitCode === EXIT.usage && !(known instanceof WouldChange);
+    return isUsage ? usageCodeOf(program) : known.exitCode;
   }
 }

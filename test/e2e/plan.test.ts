@@ -86,6 +86,15 @@ describe.skipIf(unavailable("docker"))("plans", () => {
     expect(diff.code).toBe(2);
   });
 
+  test("no wrong command line looks like a change", async () => {
+    const codeOf = async (...args) => (await cluster.first.skep(...args)).code;
+    expect(await codeOf("diff", "--exit-code", "--build", "--no-build")).toBe(1);
+    expect(await codeOf("diff", "--exit-code", "--biuld")).toBe(1);
+    expect(await codeOf("--biuld", "diff", "--exit-code")).toBe(1);
+    expect(await codeOf("-H", "nowhere", "plan", "--exit-code", "true")).toBe(1);
+    expect(await codeOf("up", "--biuld", "diff")).toBe(2);
+  });
+
   test("a client that waits ends, and says what would not fit", async () => {
     const create = ["docker", "service", "create", "--name", "huge", "--reserve-cpu", "900"];
     const huge = await cluster.first.skep("plan", ...create, "host", "sleep", "9");

@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import type { PlanReport, WhyReport } from "../../../shared/domain/plan-report.ts";
 import { fullTaskName } from "../../commands/find-task.ts";
 import type { CliContext } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import { CliError, EXIT, WouldChange } from "../../exit.ts";
 import { planOfCommand } from "../plan/plan-driver.ts";
 import { withSizes } from "../plan/sizes-driver.ts";
 import { diffText, isService, planText, whyText } from "../plan/words.ts";
@@ -61,19 +61,13 @@ function refuseBareCommand(program: Command, command: readonly string[]): void {
 }
 
 function withExitCode(command: Command): Command {
-  return (
-    command
-      .option("--json", "Print one JSON object")
-      .option("--exit-code", "Exit with 2 if something would change")
-      // Otherwise a mistyped option would look like a change.
-      .exitOverride((error) => {
-        throw error.exitCode === 0 ? error : new CliError(EXIT.failed, "");
-      })
-  );
+  return command
+    .option("--json", "Print one JSON object")
+    .option("--exit-code", "Exit with 2 if something would change");
 }
 
 function tellChange({ Objects }: PlanReport, { exitCode }: PlanOptions): void {
-  if (exitCode === true && Objects.length > 0) throw new CliError(EXIT.wouldChange, "");
+  if (exitCode === true && Objects.length > 0) throw new WouldChange();
 }
 
 function fieldsOf(objects: PlanReport["Objects"]): readonly object[] {
