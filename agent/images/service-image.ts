@@ -2,8 +2,9 @@
 
 import { RESOLVE_IMAGE } from "../../shared/domain/docker-api.ts";
 import { taggedImage } from "../../shared/domain/image-name.ts";
+import { IMAGE_ID_LABEL } from "../../shared/domain/service-labels.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import { conform, list, object, refuse, show, string } from "../../shared/util/document.ts";
+import { conform, list, map, object, refuse, show, string } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { isImageId, parseImageReference } from "../engine/image-reference.ts";
 import { HOST_IMAGE } from "../runtime/process/process-plan.ts";
@@ -117,7 +118,7 @@ export function pinnedImage(
 /** As much of a spec as concerns the image. `conform` keeps the other fields. */
 const SPEC = object({
   TaskTemplate: object({
-    ContainerSpec: object({ Image: string }),
+    ContainerSpec: object({ Image: string, Labels: map(string) }),
     Placement: object({ Platforms: list(object({ Architecture: string, OS: string })) }),
   }),
 });
@@ -132,6 +133,22 @@ export function imageOfSpec(document: unknown): ServiceImage | undefined {
     if (error instanceof ClusterError) return undefined;
     throw error;
   }
+}
+
+export function imageIdOfSpec(document: unknown): string | undefined {
+  return conform(document, SPEC, "").TaskTemplate?.ContainerSpec?.Labels?.[IMAGE_ID_LABEL];
+}
+
+/**
+ * For an update that leaves the digest as it is. The client has the id from one engine, which may
+ * have another build under the name, and a changed label alone would replace the tasks.
+ */
+export function withStoredImageId(document: object, id: string | undefined): object {
+  if (id === undefined || imageIdOfSpec(document) === undefined) return document;
+  const spec = conform(document, SPEC, "");
+  const { TaskTemplate: task } = spec;
+  const Labels = { ...task?.ContainerSpec?.Labels, [IMAGE_ID_LABEL]: id };
+  return { ...spec, TaskTemplate: { ...task, ContainerSpec: { ...task?.ContainerSpec, Labels } } };
 }
 
 export function withImage(document: unknown, { image, platforms }: ServiceImage): object {

@@ -14,6 +14,7 @@ import { type DistributionAnswer, type Resolution, wordOf } from "./resolution.t
 import type { AskRegistry, Resolver } from "./resolve-driver.ts";
 import {
   delegationOf,
+  imageIdOfSpec,
   imageOfSpec,
   isCli29Update,
   isResolvable,
@@ -24,6 +25,7 @@ import {
   type ServiceImage,
   whyKeep,
   withImage,
+  withStoredImageId,
 } from "./service-image.ts";
 
 export interface ServiceImagesOptions {
@@ -64,6 +66,7 @@ export interface SettledWrite {
 
 export interface StoredService extends ServiceImage {
   readonly id: string;
+  readonly imageId: string | undefined;
 }
 
 interface ImageChange {
@@ -128,8 +131,10 @@ export class ServiceImages {
     const name = nameOf(image);
     // dockerd stores a program's placement as it is. The docker CLI would have set the platforms.
     const setsPlatforms = pinsRegistry || isCli29Update(write.query);
-    const give = (one: ServiceImage): object =>
-      withImage(write.document, setsPlatforms ? one : { ...one, platforms: [] });
+    const give = (one: ServiceImage): object => {
+      const document = withImage(write.document, setsPlatforms ? one : { ...one, platforms: [] });
+      return one.image === service?.image ? withStoredImageId(document, service.imageId) : document;
+    };
     const pinned = pinOf(service?.image, name) === undefined ? undefined : service;
     const ask = this.#askerFor(write, name, service);
     // The docker CLI sends credentials only with --with-registry-auth, but the service has some.
@@ -170,7 +175,7 @@ export class ServiceImages {
       servicePath,
       callerHeaders(caller),
     );
-    return { id: ID, image: "", platforms: [], ...imageOfSpec(Spec) };
+    return { id: ID, imageId: imageIdOfSpec(Spec), image: "", platforms: [], ...imageOfSpec(Spec) };
   }
 
   /** Returns the login with which the nodes will pull the write's image; empty without one. */

@@ -46,6 +46,7 @@ class World {
   hasLeader = true;
   readonly questions: string[] = [];
   service: { image: string; sinceMs: number; credentials: string } | undefined;
+  containerLabels = {};
   readonly names: ServiceImages;
 
   constructor() {
@@ -123,7 +124,10 @@ class World {
     if (target.endsWith("/registry-auth")) return { RegistryAuth: credentials } as T;
     if (target.endsWith("/history"))
       return [{ Image: image, CreatedAt: new Date(sinceMs).toISOString() }] as T;
-    const TaskTemplate = { ContainerSpec: { Image: image }, Placement: { Platforms: AMD64 } };
+    const TaskTemplate = {
+      ContainerSpec: { Image: image, Labels: this.containerLabels },
+      Placement: { Platforms: AMD64 },
+    };
     return { ID: "app", Spec: { TaskTemplate } } as T;
   }
 
@@ -169,6 +173,28 @@ beforeEach(() => {
 const result = (digest: Digest, warnings: RegExp, name = NAME): object => ({
   image: `${name}@${digest}`,
   warnings: expect.stringMatching(warnings),
+});
+
+test.each([
+  ["stays with the digest", V1, "stored"],
+  ["changes with the digest", V2, "sent"],
+])("the label of an image's id %s", async (_what, built, expected) => {
+  world.runs(`${NAME}@${V1}`);
+  world.containerLabels = { "skep.image-id": "stored" };
+  world.holds(built, "built");
+  const Labels = { "skep.image-id": "sent", own: "new" };
+  const { document } = await world.names.settle({
+    caller: SKEPD,
+    document: { TaskTemplate: { ContainerSpec: { Image: NAME, Labels } } },
+    query: new URLSearchParams("resolveImage=always"),
+    userAgent: "",
+    servicePath: "/services/app",
+    registry: world.registry(""),
+  });
+  expect(document.TaskTemplate.ContainerSpec).toEqual({
+    Image: `${NAME}@${built}`,
+    Labels: { "skep.image-id": expected, own: "new" },
+  });
 });
 
 describe("the service runs v2, the registry has v3, and the manager's tag is v1", () => {

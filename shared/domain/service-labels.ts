@@ -16,6 +16,9 @@ export const STACK_LABEL = "com.docker.stack.namespace";
 /** A label of nodes. A worker's images count only with `on`, because they run on all others. */
 export const BUILDER_LABEL = "skep.builder";
 
+/** A container label, so that a new image of the same name replaces the tasks. `skep up` sets it. */
+export const IMAGE_ID_LABEL = "skep.image-id";
+
 export function isInStack({ Labels }: ServiceSpec): boolean {
   return Labels?.[STACK_LABEL] !== undefined;
 }

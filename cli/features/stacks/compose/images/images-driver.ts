@@ -2,6 +2,7 @@
 
 import { BASE_LEVEL } from "../../../../../shared/domain/feature-level.ts";
 import { taggedImage } from "../../../../../shared/domain/image-name.ts";
+import { IMAGE_ID_LABEL } from "../../../../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
 import { pinOfUpload, type Upload } from "../../../../../shared/features/access/uploads.ts";
 import type { CliContext } from "../../../../context.ts";
@@ -58,8 +59,8 @@ interface Distribution {
   readonly Platforms?: readonly { readonly architecture: string; readonly os: string }[] | null;
 }
 
-/** A container label, so that a new image of the same name replaces the tasks. */
-const IMAGE_ID_LABEL = "skep.image-id";
+/** From this level on, skepd leaves a service its image's id while the digest stays the same. */
+const KEEPS_ID_LEVEL = 5;
 
 /**
  * With the containerd image store, attestations give each build another id, and every deploy would
@@ -165,17 +166,22 @@ export async function nameImages(
       continue;
     }
     const seesEngine = cluster.isLimited !== true;
-    const keeps = follows === "name" && !(seesEngine && (await wasRebuilt(context, image, stored)));
+    const mayBeRebuilt = follows === "name" && seesEngine && service.build !== undefined;
+    const isRebuilt = mayBeRebuilt && (await wasRebuilt(context, image, stored));
+    const keeps = follows === "name" && !isRebuilt;
     const when = options.resolveImage ?? (keeps ? "changed" : "always");
     const isSame = stored?.Labels?.[IMAGE_LABEL] === image;
     const kept = when !== "always" && stored && isSame ? pinOf(stored) : undefined;
     const asks = when !== "never" && cluster.level <= BASE_LEVEL;
     const pin = kept ?? (asks ? await askForPin(context, image, login) : undefined);
-    // An image that this deploy has not built keeps its id, because a lost label replaces the tasks.
-    const keptId = service.build && isSame ? idOf(stored) : undefined;
-    const takesId = follows === "build" || (service.build !== undefined && !isSame);
-    const id =
-      takesId && seesEngine ? await builtId(context, image, isSame ? stored : undefined) : keptId;
+    // The id changes only with the image, because a changed or lost label replaces the tasks.
+    const before = isSame ? stored : undefined;
+    const mayDiffer =
+      follows === "build" ||
+      (service.build !== undefined && !isSame) ||
+      (isRebuilt && cluster.level >= KEEPS_ID_LEVEL);
+    const takesId = mayDiffer && seesEngine && !kept?.image.includes("@");
+    const id = takesId ? await builtId(context, image, before) : idOf(before);
     services.push(withImage(spec, pin ?? { image: taggedImage(image), platforms: [] }, id));
   }
   return { services, logins };

@@ -1,0 +1,51 @@
+import { expect, test } from "vitest";
+import { nameImages } from "./images-driver.ts";
+
+const [NAME, PINNED] = ["shop:1", "shop:1@sha256:a"];
+const BUILD = { context: "." };
+
+const specOf = (Image: string, id?: string, name = NAME) => ({
+  Name: "app_web",
+  Labels: { "com.docker.stack.image": name },
+  TaskTemplate: { ContainerSpec: { Image, Labels: id ? { "skep.image-id": id } : {} } },
+});
+
+/** The service runs the image with the id "old". */
+async function deploy(service, { engine = "old", level = 5, name = NAME, ...options } = {}) {
+  const context = { api: () => ({ find: async () => ({ Id: engine }) }) };
+  const project = { name: "app", services: { web: { image: name, ...service } } };
+  const cluster = { level, running: [specOf(PINNED, "old")] };
+  const wanted = [specOf(name, undefined, name)];
+  const { services } = await nameImages(context, { project }, wanted, cluster, options, {
+    built: [],
+  });
+  const { Image, Labels } = services[0].TaskTemplate.ContainerSpec;
+  return [Image, Labels["skep.image-id"]];
+}
+
+test.each([
+  ["its build is removed", { pull_policy: "missing" }, {}],
+  ["its build is removed, and the engine has another", { pull_policy: "never" }, { engine: "new" }],
+  [
+    "--resolve-image keeps its digest",
+    { build: BUILD },
+    { engine: "new", resolveImage: "changed" },
+  ],
+])("a service keeps its image and its id when %s", async (_when, service, options) => {
+  expect(await deploy(service, options)).toEqual([PINNED, "old"]);
+});
+
+test("a service that now follows a registry keeps its id", async () => {
+  expect(await deploy({})).toEqual([NAME, "old"]);
+});
+
+test("a service loses the id with the image's name", async () => {
+  expect(await deploy({}, { name: "other:1" })).toEqual(["other:1", undefined]);
+});
+
+test("a rebuilt image brings its id, so that a rebuild of the earlier one is noticed", async () => {
+  const service = { build: BUILD, pull_policy: "never" };
+  expect(await deploy(service, { engine: "new" })).toEqual([NAME, "new"]);
+  // The service may have that image already, and a skepd of 0.4.0 would replace its tasks.
+  expect(await deploy(service, { engine: "new", level: 4 })).toEqual([NAME, "old"]);
+});
