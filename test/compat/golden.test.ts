@@ -15,16 +15,25 @@ import { SnapshotStore } from "../../manager/raft/log/snapshot-store.ts";
 import { loadState } from "../../manager/raft/log/stored-state.ts";
 import { Wal } from "../../manager/raft/log/wal.ts";
 import { STORE_FORMAT } from "../../manager/store/format.ts";
-import { TABLE_NAMES } from "../../manager/store/schema.ts";
+import {
+  decodeStoreObject,
+  encodeStoreObject,
+  KINDS,
+  TABLE_NAMES,
+} from "../../manager/store/schema.ts";
 import { RaftStore } from "../../manager/store/store.ts";
 import type { ReadTx } from "../../manager/store/types.ts";
+import { skep } from "../../proto/messages.ts";
+import { levelOfVersion } from "../../shared/domain/feature-level.ts";
+import { labelOf } from "../../shared/domain/label-values.ts";
 import { backupChunks, verifyBackup } from "../../shared/node/backup-file.ts";
 import { systemClock as clock, systemRng } from "../../shared/node/clock.ts";
 import type { LogIndex, NodeId, Term } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
+import { releasedObjects } from "./every-field.ts";
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
-const VERSIONS = ["0.2.0", "0.3.0"];
+const VERSIONS = ["0.2.0", "0.3.0", "0.4.0"];
 
 function apply(store: RaftStore, entries: readonly Entry[]): RaftStore {
   const committed = entries.map((entry) => ({
@@ -112,7 +121,6 @@ function expectObjects(tx: ReadTx, name: string): void {
 /** The objects of `createVolume` in main.ts. */
 function expectVolume(tx: ReadTx, name: string): void {
   const [manager] = tx.by("node", "role", "manager");
-  expect(tx.level).toBe(3);
   expect(tx.get("volumeHome", name)).toMatchObject({ nodeId: manager?.id, used: true });
   expect(tx.by("volumeMove", "volume", name)).toMatchObject([
     {
@@ -127,10 +135,75 @@ function expectVolume(tx: ReadTx, name: string): void {
   ]);
 }
 
+/** What `storeSettings` of level-4-objects.ts has set. */
+function expectSettings(tx: ReadTx): void {
+  expect([...tx.all("cluster")]).toMatchObject([
+    {
+      spec: {
+        NetworkDefaults: { Encrypted: true },
+        TaskDefaults: { LogLimit: { MaxSize: "7m", MaxFiles: 3 } },
+      },
+      auditKeepMs: 90 * 86_400_000,
+      accessCa: { keyPem: expect.stringContaining("PRIVATE KEY") },
+      accessPort: { port: 2399, names: ["swarm.example.test"] },
+      httpTrust: { networks: ["198.51.100.0/24"], header: "X-Real-IP" },
+      floatingAddresses: [{ address: "192.0.2.50", prefix: 24 }],
+    },
+  ]);
+  expect([...tx.all("clusterBackup")]).toMatchObject([
+    {
+      keep: "last=9",
+      secrets: { repository: "cluster-repository", password: "cluster-password" },
+      last: { snapshot: expect.stringMatching(/^[0-9a-f]{8,}$/) },
+    },
+  ]);
+  expect([...tx.all("backupDrill")]).toMatchObject([
+    { schedule: "0 3 29 2 *", timezone: "Europe/Paris" },
+  ]);
+}
+
+/** What `storeTeam` has made. */
+function expectTeam(tx: ReadTx, name: string): void {
+  const stack = `${name}-team`;
+  const { owner } = tx.get("ownedStack", stack) ?? expect.unreachable();
+  const login = (suffix: string): unknown =>
+    [...tx.all("access")].find((one) => one.name === `${name}-${suffix}`);
+  const [rights, digest] = [{ role: "deploy", stacks: [stack] }, /^[0-9a-f]{64}$/];
+  expect(login("login")).toMatchObject({
+    ...rights,
+    grants: [expect.stringContaining("8080")],
+    keyDigest: expect.stringMatching(digest),
+  });
+  expect(login("page")).toMatchObject({ ...rights, tokenDigest: expect.stringMatching(digest) });
+  expect(login("ci")).toMatchObject({
+    ...rights,
+    trust: { claims: expect.arrayContaining(["repository_id=7"]) },
+  });
+  expect(tx.by("service", "name", `${stack}_db`)).toMatchObject([{ owner }]);
+  expect(tx.get("ownedVolume", `${stack}_data`)).toMatchObject({ owner });
+  expect(tx.by("uploadedImage", "owner", owner)).toMatchObject([{ name: "app:1", number: 1 }]);
+  expect([...tx.all("auditRecord")].flatMap(({ changes }) => changes)).toContainEqual(
+    expect.objectContaining({ name: `${stack}_db` }),
+  );
+}
+
+/** What `storeServices` has made, and what `createVolume` leaves from level 4 on. */
+function expectLevel4(tx: ReadTx, name: string): void {
+  expectSettings(tx);
+  expectTeam(tx, name);
+  expect(tx.by("service", "name", `${name}-site`)[0]?.stoppedMs).toBeGreaterThan(0);
+  expect([...tx.all("lastingVolume")].map((one) => one.name)).toContain(`${name}-renewed`);
+  expect([...tx.all("volumeCopy")].filter(({ volume }) => volume === name)).toMatchObject([
+    { role: "old", hostname: "worker-1", holder: expect.anything() },
+  ]);
+  expect([...tx.all("backupRepository")].map(({ volume }) => volume)).toContain(name);
+}
+
 const contentOf = (store: RaftStore): unknown =>
   store.view((tx) => TABLE_NAMES.map((table) => [...tx.all(table)]));
 
 describe.each(VERSIONS)("the files of version %s", (version) => {
+  const level = levelOfVersion(version);
   let folder: string;
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), "skep-golden-"));
@@ -140,7 +213,9 @@ describe.each(VERSIONS)("the files of version %s", (version) => {
 
   function expectNamed(tx: ReadTx, name: string): void {
     expectObjects(tx, name);
-    if (version !== "0.2.0") expectVolume(tx, name);
+    expect(tx.level).toBe(level);
+    if (level >= 3) expectVolume(tx, name);
+    if (level >= 4) expectLevel4(tx, name);
   }
 
   function expectAll(tx: ReadTx): void {
@@ -173,5 +248,31 @@ describe.each(VERSIONS)("the files of version %s", (version) => {
     const store = emptyStore();
     await store.restore(facts.index as LogIndex, backupChunks(createReadStream(file)));
     store.view(expectAll);
+  });
+
+  if (level < 4) return;
+
+  test("the log has every kind and label that this level brought", async () => {
+    apply(emptyStore(), (await readRaft(folder)).entries).view((tx) => {
+      const kinds = TABLE_NAMES.filter((table) => KINDS[table].level === level);
+      expect(kinds.filter((table) => [...tx.all(table)].length === 0)).toEqual([]);
+      const specs = [...tx.all("service")].map(({ spec }) => spec);
+      const unread = SERVICE_LABELS.filter(
+        (label) => label.level === level && specs.every((one) => labelOf(one, label) === undefined),
+      );
+      expect(unread.map(({ name }) => name)).toEqual([]);
+    });
+  });
+
+  test("every field of every kind is read, and written again as that version reads it", () => {
+    const { encoded, read } = releasedObjects(join(folder, "types.proto"));
+    const kinds = TABLE_NAMES.filter((table) => KINDS[table].level <= level);
+    expect([...encoded.keys()].sort()).toEqual(kinds.sort());
+    const { StoreObject } = skep.v1;
+    for (const bytes of encoded.values()) {
+      const { table, object } = decodeStoreObject(StoreObject.decode(bytes));
+      const again = StoreObject.encode(encodeStoreObject(table, object)).finish();
+      expect(read(again)).toEqual(read(bytes));
+    }
   });
 });

@@ -1,18 +1,19 @@
 /**
- * Runs a release on loopback, and keeps its log, its snapshot and a backup in
+ * Runs a release on loopback, and keeps its log, its snapshot, a backup and its types.proto in
  * testdata/VERSION.tar.gz, for golden.test.ts. The keys in them belong to that cluster alone.
  *
  *     npm run inside -- node --import tsx test/compat/main.ts VERSION
  */
 import { execFileSync } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { copyFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { levelOfVersion } from "../../shared/domain/feature-level.ts";
 import { formSwarm, runCommand, TestCluster, type TestNode } from "../lib/cluster.ts";
 import { outputOf } from "../lib/hosts/lan.ts";
-import { RELEASES, releaseProgram } from "../lib/release.ts";
+import { buildRelease, RELEASES, releaseProgram } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
+import { storeServices, storeSettings, storeTeam } from "./level-4-objects.ts";
 
 const WAIT_MS = 30_000;
 
@@ -65,6 +66,16 @@ async function createVolume(cluster: TestCluster, name: string): Promise<void> {
   await skepOf(manager, "volume", "backup", name);
 }
 
+/** Needs the service `name` of `createObjects`, of which it starts a run. */
+async function createLevel4(cluster: TestCluster, name: string): Promise<void> {
+  const { first: manager, folder } = cluster;
+  const skep = (...args: readonly string[]): Promise<void> => skepOf(manager, ...args);
+  if (name === "early") await storeSettings(manager, skep, folder);
+  await storeTeam(manager, skep, folder, name);
+  await storeServices(manager, skep, name);
+  await skep("run", "--detach", name, "true");
+}
+
 async function skepOf(manager: TestNode, ...args: readonly string[]): Promise<void> {
   const skep = join(manager.program, "../../../cli/bin/skep.js");
   const result = await runCommand(process.execPath, [skep, "-H", manager.host, ...args]);
@@ -84,20 +95,23 @@ try {
   const manager = cluster.first;
   const state = join(manager.plan.dataRoot, "swarm");
   await formSwarm(cluster.nodes);
-  const hasVolumes = levelOfVersion(version) >= 3;
+  const level = levelOfVersion(version);
   await createObjects(manager, "early");
-  if (hasVolumes) await createVolume(cluster, "early");
+  if (level >= 3) await createVolume(cluster, "early");
+  if (level >= 4) await createLevel4(cluster, "early");
   await setSnapshotInterval(manager, 10);
   await eventually("there is a snapshot", WAIT_MS, () =>
     readdirSync(join(state, "raft/snapshots")).some((name) => name.endsWith(".snap")),
   );
   await setSnapshotInterval(manager, 10_000);
   await createObjects(manager, "late");
-  if (hasVolumes) await createVolume(cluster, "late");
-  await manager.skepOk("backup", "create", join(state, "backup"));
+  if (level >= 3) await createVolume(cluster, "late");
+  if (level >= 4) await createLevel4(cluster, "late");
+  await skepOf(manager, "backup", "create", join(state, "backup"));
   await manager.stop();
+  copyFileSync(join(await buildRelease(version), "proto/types.proto"), join(state, "types.proto"));
   const anonymous = ["--mtime=@0", "--owner=0", "--group=0", "--numeric-owner"];
-  execFileSync("tar", ["-czf", target, ...anonymous, "-C", state, "raft", "backup"]);
+  execFileSync("tar", ["-czf", target, ...anonymous, "-C", state, "raft", "backup", "types.proto"]);
 } finally {
   await cluster.stop();
 }

@@ -1,12 +1,14 @@
 /** Makes a cluster of a release store objects of every kind that it can, and reads them back. */
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { levelOfVersion } from "../../shared/domain/feature-level.ts";
 import { runCommand } from "../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import { outputOf } from "../lib/hosts/lan.ts";
 import type { Host } from "../lib/hosts.ts";
 import { buildRelease, type Release } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
+import { readLevel4, storeServices, storeSettings, storeTeam } from "./level-4-objects.ts";
 
 export const BOUND_MS = 20_000;
 
@@ -93,7 +95,8 @@ async function storeReceiver(manager: Host): Promise<void> {
   await manager.api("/skep/v1/receivers", { method: "POST", body });
 }
 
-export const hasLevel3 = (release: Release): boolean => !["0.1.0", "0.2.0"].includes(release);
+export const hasLevel3 = (release: Release): boolean => levelOfVersion(release) >= 3;
+const hasLevel4 = (release: Release): boolean => levelOfVersion(release) >= 4;
 
 /** Half of the objects are in a snapshot afterwards, and the others only in the log. */
 export async function storeObjects(release: Release, manager: Host): Promise<void> {
@@ -157,6 +160,7 @@ async function storeEarly(release: Release, manager: Host): Promise<void> {
     "web",
   );
   if (release !== "0.1.0") await storeSince020(release, manager, "early");
+  if (hasLevel4(release)) await storeLevel4(release, manager, "early");
 }
 
 async function storeLate(release: Release, manager: Host): Promise<void> {
@@ -172,6 +176,16 @@ async function storeLate(release: Release, manager: Host): Promise<void> {
   ]);
   if (release !== "0.1.0") await storeSince020(release, manager, "late");
   if (hasLevel3(release)) await Promise.all([storeStackVersions(manager), storeReceiver(manager)]);
+  if (hasLevel4(release)) await storeLevel4(release, manager, "late");
+}
+
+async function storeLevel4(release: Release, manager: Host, name: string): Promise<void> {
+  const skep = (...args: readonly string[]): Promise<string> => oldSkep(release, manager, ...args);
+  if (name === "early") await storeSettings(manager, skep, manager.folder);
+  await Promise.all([
+    storeTeam(manager, skep, manager.folder, name),
+    storeServices(manager, skep, name),
+  ]);
 }
 
 /** A secret's versions, a schedule, a token of the page, and an image that was built here. */
@@ -248,7 +262,7 @@ export async function readObjects(
   objects["receivers"] = (await manager.api<Stored[]>("/skep/v1/receivers")).map((one) =>
     ["Name", "Format", "Severity", "Deploys", "CreatedAt"].map((field) => one[field]),
   );
-  return objects;
+  return hasLevel4(release) ? { ...objects, ...(await readLevel4(manager)) } : objects;
 }
 
 function byId(list: readonly Stored[]): object {
