@@ -4,26 +4,37 @@ import { SKEPD } from "../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { buildHttpImage, HTTP_HEALTH, HTTP_IMAGE } from "../lib/http-image/image.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { askSteadily } from "../lib/requests/steady-requests.ts";
 import { eventually } from "../lib/wait.ts";
 
-const RELEASE = "0.3.0";
+/** The upgrade from 0.3.0 closes the ingress network under a connection. */
+const RELEASES = [
+  { from: "0.4.0", wasClosed: true, options: {} },
+  { from: "0.3.0", wasClosed: false, options: LONG },
+] as const;
 const REPLICAS = 6;
 const READY_MS = 30_000;
 const PAUSE_MS = 20;
 
 const ASKING = "while sleep 0.2; do nslookup -type=a asker > /dev/null; echo $?; done";
 
-const skipped = unavailable(...HOSTS_NEED) || releaseUnavailable(RELEASE);
+const skipped =
+  unavailable(...HOSTS_NEED) || releaseUnavailable(...RELEASES.map(({ from }) => from));
 
-describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
+for (const one of RELEASES) {
+  const options = { timeout: 400_000, ...one.options };
+  describe.skipIf(skipped)(`rolling upgrade from ${one.from}`, options, () => upgradeTests(one));
+}
+
+function upgradeTests({ from, wasClosed }: (typeof RELEASES)[number]): void {
   let hosts: Hosts;
   let release: string;
 
   beforeAll(async () => {
-    release = await releaseProgram(RELEASE);
+    release = await releaseProgram(from);
     hosts = await startHosts({ count: 4, managers: 3, program: release });
     buildHttpImage(hosts.nodes.map(({ engineAddress }) => engineAddress));
     await hosts.init();
@@ -107,8 +118,8 @@ describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
   }
 
   test.each([
-    { name: `from ${RELEASE} to this build`, to: () => SKEPD, isClosed: true },
-    { name: `and back to ${RELEASE}`, to: () => release, isClosed: false },
+    { name: "to this build", to: () => SKEPD, isClosed: true },
+    { name: "and back", to: () => release, isClosed: wasClosed },
   ])("$name", async ({ to, isClosed }) => {
     const before = await containers();
     const asked = (await lookups()).length;
@@ -147,4 +158,4 @@ describe.skipIf(skipped)("rolling upgrade", { timeout: 400_000 }, () => {
     });
     expect(new Set((await lookups()).slice(asked))).toEqual(new Set(["0"]));
   });
-});
+}
