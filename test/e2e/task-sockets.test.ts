@@ -9,7 +9,8 @@ import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
-const WAIT_MS = 60_000;
+/** A wait must fail before its test does, because only its error says what was missing. */
+const WAIT_MS = 30_000;
 const ENGINES = ["docker-28", "podman", "docker-20", "none"] as const;
 const READ = ["--label", "skep.api=read"];
 
@@ -48,8 +49,10 @@ describe.skipIf(isLeftOut)("task sockets", { ...LONG, timeout: 240_000 }, () => 
       if (running === undefined) throw new Error(JSON.stringify(tasks.map((one) => one.Status)));
       let pid = String(running.Status.ContainerStatus?.PID);
       // A process task's id is that of `unshare`, whose child starts the command.
-      for (let depth = service.endsWith("-3") ? 2 : 0; depth > 0; depth--) {
-        pid = await hosts.node(3).runOk("pgrep", "-P", pid);
+      // Before that, the child has short-lived children that mount the task's files.
+      if (service.endsWith("-3")) {
+        const init = await hosts.node(3).runOk("pgrep", "-P", pid);
+        pid = await hosts.node(3).runOk("pgrep", "-P", init, "-x", "sleep");
       }
       return `/proc/${pid}/root${SOCKET}`;
     });
