@@ -9,7 +9,7 @@ export function isReaderGone({ code = "" }: NodeJS.ErrnoException): boolean {
 }
 
 /**
- * From now on, text that nobody reads is dropped, so that no command stops between two of its steps.
+ * From now on, text that nobody reads is dropped, so that no command stops between two steps.
  * Any other failure to write, such as a full disk, turns a success into exit code 1.
  *
  * @returns `endWithReader` of the context

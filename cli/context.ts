@@ -30,7 +30,7 @@ export interface CliContext {
   /** Ignores further Ctrl-Cs during clean-up. npm forwards Ctrl-C, so it may arrive twice. */
   readonly finishFirst: () => void;
   /**
-   * Makes the process exit when its output has no reader any more. A command that prints without end
+   * Makes the process exit when its output has lost its reader. A command that prints without end
    * calls it. Any other goes on unread, so that it leaves no change half done.
    */
   readonly endWithReader?: () => void;
