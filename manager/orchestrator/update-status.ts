@@ -1,6 +1,7 @@
 /** Writes how an update goes on, pauses, goes back or ends. */
 
 import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts";
+import { wayOpenedBy } from "../../shared/features/sites/rule-labels.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import type { Plan } from "./context.ts";
@@ -40,25 +41,36 @@ export function failUpdate(
 ): void {
   const { now } = plan.context;
   const isBack = service.updateStatus?.state === "rollback_started";
+  const goesBack = failureAction === "rollback" && service.previousSpec !== undefined;
+  const obstacle = goesBack ? whyNotBack(plan, service) : undefined;
   if (isBack) {
     putService(
       plan,
       service,
       withStatus(service, "rollback_paused", `rollback paused ${because}`, now),
     );
-  } else if (failureAction === "rollback" && service.previousSpec !== undefined) {
+  } else if (goesBack && obstacle === undefined) {
     const back = automaticallyRolledBack(service, now, `update rolled back ${because}`);
     plan.act(
       { table: "service", kind: "update", before: service, after: back.service },
       { table: "specRevision", kind: "create", after: back.revision },
     );
   } else {
-    const paused = withStatus(service, "paused", `update paused ${because}`, now);
+    const message = `update paused ${because}${obstacle === undefined ? "" : `. ${obstacle}`}`;
+    const paused = withStatus(service, "paused", message, now);
     // After a failure, a canary does not go on by itself.
     const isWaiting = service.canary?.phase === "waiting";
     putService(plan, service, isWaiting ? { ...paused, canary: { phase: "replacing" } } : paused);
   }
   plan.view.update = undefined;
+}
+
+function whyNotBack({ view }: Plan, service: Service): string | undefined {
+  const { spec, previousSpec = spec, previousSpecVersion = 0 } = service;
+  const since = [...view.revisions.values()].filter((one) => one.specVersion > previousSpecVersion);
+  const way = wayOpenedBy(previousSpec, spec, [spec, ...since.map((one) => one.spec)]);
+  const next = "Deploy a version that works, with the present labels and ports";
+  return way && `A rollback would open the site to all, because the previous spec ${way}. ${next}`;
 }
 
 /** Begins with Swarm's words. A rejected task has no log, so its reason follows. */

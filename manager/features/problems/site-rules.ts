@@ -9,7 +9,7 @@ import { usersProblem } from "../sites/rules/report.ts";
 import { type Finding, ownedBy, type Scene, serviceSubject } from "./finding.ts";
 import { sentence } from "./wording.ts";
 
-/** A rollback to a spec with a published port keeps the rules only until its old tasks have ended. */
+/** A way may close by itself, as when the last task on an older node ends. */
 const RULES_MS = 10_000;
 
 export function siteRuleFindings(scene: Scene): readonly Finding[] {

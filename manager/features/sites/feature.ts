@@ -8,7 +8,7 @@ import type { ManagerFeature } from "../../api/feature.ts";
 import { listRoutes, setAccessLog, setTrust } from "./actions.ts";
 import { grantPlaces } from "./claims.ts";
 import { HTTP_ROUTES } from "./routes.ts";
-import { checkIngressMayOpen, checkOldTasks, checkUsersSecret } from "./rules/checks.ts";
+import { checkIngressMayOpen, checkUsersSecret } from "./rules/checks.ts";
 import { checkFirstSite, checkSite } from "./site-check.ts";
 import { startSites } from "./sites-loop.ts";
 
@@ -19,10 +19,7 @@ export const SITES: ManagerFeature = {
   check: checkSite,
   checkSecret: checkUsersSecret,
   checkCluster: checkIngressMayOpen,
-  admit(tx, write) {
-    checkOldTasks(tx, write);
-    return grantPlaces(tx, write);
-  },
+  admit: grantPlaces,
   checkWritten: checkFirstSite,
   actingDuty: startSites,
   routes: HTTP_ROUTES,

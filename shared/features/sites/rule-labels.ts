@@ -1,10 +1,13 @@
 /** The labels that say who may enter a site. */
+import { isHostImage } from "../../domain/host-image.ts";
 import { labelOf } from "../../domain/label-values.ts";
+import { portOf } from "../../domain/published-ports.ts";
 import { type Label, lacks } from "../../domain/service-labels.ts";
 import type { ServiceSpec } from "../../domain/spec.ts";
+import { imageOf } from "../../domain/spec-parts.ts";
 import { parseDuration, respellDuration } from "../../util/duration.ts";
 import type { Unclear } from "../../util/typed-text.ts";
-import { HTTP_LABEL, hasRoutes, TLS_LABEL } from "./labels.ts";
+import { HTTP_LABEL, hasRoutes, TLS_LABEL, taskPortsOf } from "./labels.ts";
 import { MAX_NETWORKS, type Network, parseNetwork, readNetworks } from "./network-list.ts";
 
 export const RULES_LEVEL = 4;
@@ -94,4 +97,27 @@ export function withPresentRules(earlier: ServiceSpec, present: ServiceSpec): Se
   if (kept.length === 0 || !hasRoutes(earlier)) return earlier;
   const rules = kept.map(({ name }) => [name, present.Labels?.[name] ?? ""]);
   return { ...earlier, Labels: { ...earlier.Labels, ...Object.fromEntries(rules) } };
+}
+
+/**
+ * Says which way around a site's rules a failed update would open by going back. A request for that
+ * spec would be refused.
+ * @param since the specs that came after `earlier`, and that the service or a task has
+ */
+export function wayOpenedBy(
+  earlier: ServiceSpec,
+  present: ServiceSpec,
+  since: readonly ServiceSpec[],
+): string | undefined {
+  if (!since.some(hasRules)) return undefined;
+  const routed = [earlier, ...since].flatMap(taskPortsOf);
+  const waysOf = (spec: ServiceSpec): readonly string[] => [
+    ...(spec.EndpointSpec?.Ports ?? [])
+      .map(portOf)
+      .filter(({ protocol, targetPort }) => protocol === "tcp" && routed.includes(targetPort))
+      .map(({ targetPort }) => `publishes the routed port ${targetPort}`),
+    ...(isHostImage(imageOf(spec)) ? ["runs processes, whose ports are open"] : []),
+  ];
+  const known = waysOf(present);
+  return waysOf(earlier).find((way) => !known.includes(way));
 }

@@ -1,9 +1,7 @@
 /** A site's rules through deploys, with the leader's real duties on virtual time. */
 import { describe, expect, test } from "vitest";
 import { siteRuleFindings } from "../../../manager/features/problems/site-rules.ts";
-import { checkOldTasks } from "../../../manager/features/sites/rules/checks.ts";
 import { checkSite } from "../../../manager/features/sites/site-check.ts";
-import { changedService } from "../../../manager/orchestrator/next-spec.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { EDGE_KEY } from "../../../shared/features/sites/sites-topic.ts";
 import { member } from "../../lib/order-cluster.ts";
@@ -88,18 +86,12 @@ describe("a site's rules", () => {
     await cluster.send(site(1, undefined, ALLOW));
     await cluster.run(20);
     const EndpointSpec = { Ports: [{ TargetPort: 80, PublishedPort: 8080 }] };
-    const admit = (spec, isRollback: boolean) => {
-      const stored = cluster.service("web");
-      const { service } = changedService(stored, spec, undefined, 0);
-      return cluster.store.view((tx) => checkOldTasks(tx, { service, stored, isRollback, now: 0 }));
-    };
     const published = site(2, undefined, { EndpointSpec });
-    expect(() => admit(published, false)).toThrow(/skep.http.allow.*port 80 is published/);
-    admit(published, true);
+    await expect(cluster.send(published)).rejects.toThrow(/skep.http.allow.*port 80 is published/);
     await cluster.send(site(2));
-    expect(() => admit(published, false)).toThrow("the old tasks keep this rule");
+    await expect(cluster.send(published)).rejects.toThrow("the old tasks keep this rule");
     await cluster.run(30);
-    admit(published, false);
+    await cluster.send(published);
   });
 
   test("end at once if no task is replaced, and do not return with the next deploy", async () => {

@@ -4,8 +4,7 @@ import {
   ingressAccessOf,
   whyIngressIsOpen,
 } from "../../../../shared/domain/network/ingress-access.ts";
-import type { Node, Service } from "../../../../shared/domain/objects.ts";
-import { portOf } from "../../../../shared/domain/published-ports.ts";
+import type { Node, Port, Service } from "../../../../shared/domain/objects.ts";
 import { isHeld } from "../../../../shared/domain/served-spec.ts";
 import type { ServiceSpec, SwarmSpec } from "../../../../shared/domain/spec.ts";
 import { isTerminal } from "../../../../shared/domain/task-state.ts";
@@ -18,7 +17,8 @@ import {
 } from "../../../../shared/features/sites/rule-labels.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import { overlap, parseCidr } from "../../../../shared/util/ip.ts";
-import type { SecretWrite, ServiceCheck, ServiceWrite } from "../../../api/feature.ts";
+import { portsOf } from "../../../allocator/allocation.ts";
+import type { SecretWrite, ServiceCheck } from "../../../api/feature.ts";
 import { listOfServices, refuseInUse } from "../../../control/in-use.ts";
 import { fieldOf } from "../../../control/respell-labels.ts";
 import { holdAfter } from "../../../orchestrator/hold.ts";
@@ -26,8 +26,7 @@ import { edgesIn } from "../../../store/sites.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import {
-  isProtected,
-  outdatedSpecs,
+  earlierSpecs,
   passwordsIn,
   protectedSitesIn,
   sitesWithUsersIn,
@@ -47,16 +46,15 @@ function waysAround(
   keepsPorts = false,
   nodes: readonly Node[] = [...tx.all("node")],
 ): readonly string[] {
-  const outdated = stored === undefined ? [] : outdatedSpecs(tx, stored, spec).values();
-  const specs = [spec, ...outdated];
+  const earlier = stored === undefined ? [] : earlierSpecs(tx, stored, spec);
+  const specs = [spec, ...earlier];
   const routed = specs.flatMap((one) => taskPortsOf(one));
-  const isRouted = ({ protocol, targetPort }: ReturnType<typeof portOf>): boolean =>
+  const isRouted = ({ protocol, targetPort }: Port): boolean =>
     protocol === "tcp" && routed.includes(targetPort);
-  const published = (spec.EndpointSpec?.Ports ?? []).map(portOf).filter(isRouted);
-  // A task keeps a port in host mode until it ends, whatever the next spec says.
-  const kept = (stored === undefined ? [] : tx.by("task", "service", stored.id))
-    .filter(({ status }) => !isTerminal(status.state))
-    .flatMap(({ endpointPorts }) => endpointPorts)
+  const published = portsOf(spec.EndpointSpec).filter(isRouted);
+  // A task has the host-mode ports of its own spec, whatever the next spec says.
+  const kept = earlier
+    .flatMap((one) => portsOf(one.EndpointSpec))
     .filter((port) => port.publishMode === "host" && isRouted(port));
   const held = keepsPorts ? (stored?.endpoint?.ports ?? []).filter(isRouted) : [];
   const ways = [
@@ -113,13 +111,8 @@ export const checkRules: ServiceCheck = (tx, spec, stored, now) => {
   const removed = hasRoutes(spec) ? has(before).filter((name) => !has(spec).includes(name)) : [];
   const warnings = removed.map((name) => `this update removes the site's rule ${name}`);
   if (!hasRules(spec)) {
-    // Only a rollback gets past `checkOldTasks` with these.
-    const hasOld = stored && isProtected(tx, stored) && outdatedSpecs(tx, stored, spec).size > 0;
-    const ways = hasOld ? waysAround(tx, spec, stored) : [];
-    return [
-      ...warnings,
-      ...ways.map((way) => `the old tasks lose their rules now, because ${way}`),
-    ];
+    if (stored !== undefined) checkOldTasks(tx, spec, stored);
+    return warnings;
   }
   warnings.push(...taskNetworkWarnings(tx, ALLOW_LABEL.name, labelOf(spec, ALLOW_LABEL) ?? []));
   const added = has(spec).find((name) => !has(before).includes(name));
@@ -137,23 +130,16 @@ export const checkRules: ServiceCheck = (tx, spec, stored, now) => {
   return [...warnings, `nobody can enter, because ${passwords.problem}`];
 };
 
-/**
- * Refuses an update that removes the last rule and opens a way to the old tasks, for which the rule
- * stays in force. A rollback may be an emergency, so it gets only a warning.
- */
-export function checkOldTasks(tx: ReadTx, { service, stored, isRollback }: ServiceWrite): void {
-  if (stored === undefined || isRollback || hasRules(service.spec)) return;
-  const [label] = specsInForce(tx, service).keys();
-  if (label === undefined) return;
+/** Refuses a spec without rules that opens a way to the old tasks, for which a rule stays in force. */
+function checkOldTasks(tx: ReadTx, spec: ServiceSpec, stored: Service): void {
+  const [label] = specsInForce(tx, stored).keys();
+  if (label === undefined || earlierSpecs(tx, stored, spec).length === 0) return;
   const known = waysAround(tx, stored.spec, stored);
-  const way = waysAround(tx, service.spec, stored).find((one) => !known.includes(one));
+  const way = waysAround(tx, spec, stored).find((one) => !known.includes(one));
   if (way === undefined) return;
   const problem = `the old tasks keep this rule until they have ended, and visitors could get around it, because ${way}`;
-  refuse(
-    fieldOf(label.name),
-    `${problem}. Or remove the rule in an update of its own first`,
-    "FAILED_PRECONDITION",
-  );
+  const next = "Or open the site first: remove the rule in an update of its own";
+  refuse(fieldOf(label.name), `${problem}. ${next}`, "FAILED_PRECONDITION");
 }
 
 const namesOf = (services: readonly Service[]): readonly string[] =>

@@ -15,8 +15,10 @@ import {
 import type { EntryRules } from "../../../../shared/features/sites/sites-topic.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
 import type { Unclear } from "../../../../shared/util/typed-text.ts";
+import { canaryAfter, previousAfter } from "../../../orchestrator/canary.ts";
 import { compareSpecs } from "../../../orchestrator/dirty.ts";
-import { hasUpdateEnded } from "../../../orchestrator/history.ts";
+import { hasUpdateEnded, historyOf } from "../../../orchestrator/history.ts";
+import { holdAfter } from "../../../orchestrator/hold.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { type Passwords, passwordsOf, userDigestsOf } from "./password-file.ts";
@@ -68,7 +70,7 @@ function specWith(
 }
 
 /** By version: the specs of the tasks that have not ended, and that `spec` replaces. */
-export function outdatedSpecs(
+function outdatedSpecs(
   tx: ReadTx,
   service: Service,
   spec: ServiceSpec,
@@ -84,6 +86,28 @@ export function outdatedSpecs(
       return own !== undefined && compareSpecs(own, spec) === "task" ? [[version, own]] : [];
     }),
   );
+}
+
+/**
+ * Lists the specs that `spec` replaces, and that tasks have or may yet get. Beside a canary, during
+ * a hold and after a failure, a slot gets an earlier spec again, also at the start after a stop.
+ */
+export function earlierSpecs(
+  tx: ReadTx,
+  service: Service,
+  spec: ServiceSpec,
+): readonly ServiceSpec[] {
+  const { id, meta } = service;
+  const since = hasUpdateEnded(service) ? Infinity : (historyOf(service).at(-1) ?? 0);
+  const tasks = tx
+    .by("task", "service", id)
+    .filter(({ status, specVersion }) => !isTerminal(status.state) || specVersion >= since);
+  const ofTasks = [...new Set(tasks.map(({ specVersion }) => specVersion))].flatMap(
+    (version) => tx.get("specRevision", specRevisionId(id, version))?.spec ?? [],
+  );
+  const waits = holdAfter(service, spec, meta.updatedMs) ?? canaryAfter(service, spec);
+  const served = waits && previousAfter(service, spec).previousSpec;
+  return ofTasks.concat(served ?? []).filter((one) => compareSpecs(one, spec) === "task");
 }
 
 /** Returns the full name of the secret that the spec's `skep.http.auth` means. */
