@@ -944,6 +944,8 @@ export namespace skep {
 
             httpPlaces: string[];
 
+            hasAuthExceptions: boolean;
+
             migration?: (skep.v1.Migration.$Properties|null);
 
             stoppedMs: number;
@@ -1004,6 +1006,8 @@ export namespace skep {
                 scale?: (skep.v1.Scale.$Properties|null);
 
                 httpPlaces?: (string[]|null);
+
+                hasAuthExceptions?: (boolean|null);
 
                 migration?: (skep.v1.Migration.$Properties|null);
 

@@ -2782,6 +2782,8 @@ export const skep = $root.skep = (() => {
 
             Service.prototype.httpPlaces = $util.emptyArray;
 
+            Service.prototype.hasAuthExceptions = false;
+
             Service.prototype.migration = null;
 
             Service.prototype.stoppedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
@@ -2857,6 +2859,8 @@ export const skep = $root.skep = (() => {
                 if (message.httpPlaces != null && message.httpPlaces.length)
                     for (let i = 0; i < message.httpPlaces.length; ++i)
                         writer.uint32(/* id 55, wireType 2 =*/442).string(message.httpPlaces[i]);
+                if (message.hasAuthExceptions != null && $Object.hasOwnProperty.call(message, "hasAuthExceptions") && message.hasAuthExceptions !== false)
+                    writer.uint32(/* id 56, wireType 0 =*/448).bool(message.hasAuthExceptions);
                 if (message.migration != null && $Object.hasOwnProperty.call(message, "migration"))
                     $root.skep.v1.Migration.encode(message.migration, writer.uint32(/* id 60, wireType 2 =*/482).fork(), _depth + 1).ldelim();
                 if (message.stoppedMs != null && $Object.hasOwnProperty.call(message, "stoppedMs") && (typeof message.stoppedMs === "object" ? message.stoppedMs.low || message.stoppedMs.high : message.stoppedMs !== 0))
@@ -3082,6 +3086,15 @@ export const skep = $root.skep = (() => {
                             if (!(message.httpPlaces && message.httpPlaces.length))
                                 message.httpPlaces = [];
                             message.httpPlaces.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 56: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasAuthExceptions = value;
+                            else
+                                delete message.hasAuthExceptions;
                             continue;
                         }
                     case 60: {

@@ -6,8 +6,9 @@
 import type { Rows } from "../../../shared/domain/topic.ts";
 import { MAX_WAIT_MS } from "../../../shared/features/sites/application-labels.ts";
 import type { CertificateOrder } from "../../../shared/features/sites/certificates-topic.ts";
+import { parseOrigin } from "../../../shared/features/sites/exception-labels.ts";
 import { type HostName, parseHostName } from "../../../shared/features/sites/host-name.ts";
-import { parseNetwork } from "../../../shared/features/sites/network-list.ts";
+import { type Network, parseNetwork } from "../../../shared/features/sites/network-list.ts";
 import { type HttpRoute, parseRoutePath } from "../../../shared/features/sites/route.ts";
 import { MAX_PERIOD_MS, MAX_REQUESTS } from "../../../shared/features/sites/rule-labels.ts";
 import type { EntryRules, SitesOrder } from "../../../shared/features/sites/sites-topic.ts";
@@ -40,6 +41,9 @@ const TARGET = object({ port: integer(1, 65_535), protocol: choice("http", "h2c"
 const RULES = object({
   allow: list(string),
   users: list(string),
+  except: list(string),
+  origins: list(string),
+  cookies: object({ salt: string, digests: list(string) }),
   rate: object({ requests: integer(1, MAX_REQUESTS), periodMs: integer(1_000, MAX_PERIOD_MS) }),
 });
 
@@ -152,16 +156,27 @@ export function parseSitesOrder(document: unknown, key: string): SitesOrder {
   };
 }
 
-function rulesOf({ allow, users, rate }: TypeOf<typeof RULES> = {}): EntryRules {
+function rulesOf(rules: TypeOf<typeof RULES> = {}): EntryRules {
+  const { allow, users, rate, except, origins, cookies } = rules;
   if (!allow && !users && !rate) refuse("rules", "expected a rule that this edge knows");
+  const networksOf = (texts: readonly string[], field: string): readonly Network[] =>
+    texts.map((one) => parseNetwork(one) ?? refuse(field, `${show(one)}: expected a network`));
+  const digestsOf = (texts: readonly string[], field: string): readonly string[] =>
+    texts.map((one) => matching(one, /^[0-9A-F]{64}$/, field, "a digest"));
   return {
-    ...(allow && {
-      allow: allow.map(
-        (one) => parseNetwork(one) ?? refuse("allow", `${show(one)}: expected a network`),
+    ...(allow && { allow: networksOf(allow, "allow") }),
+    ...(users && { users: digestsOf(users, "users") }),
+    ...(except && { except: networksOf(except, "except") }),
+    ...(origins && {
+      origins: origins.map(
+        (one) => parseOrigin(one) ?? refuse("origins", `${show(one)}: expected an origin`),
       ),
     }),
-    ...(users && {
-      users: users.map((one) => matching(one, /^[0-9A-F]{64}$/, "users", "a digest")),
+    ...(cookies && {
+      cookies: {
+        salt: matching(cookies.salt, /^[0-9A-Za-z]{64}$/, "salt", "64 letters and digits"),
+        digests: digestsOf(cookies.digests ?? [], "digests"),
+      },
     }),
     ...(rate && {
       rate: {

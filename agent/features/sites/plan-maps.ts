@@ -80,7 +80,15 @@ export interface MapsPlan {
 }
 
 /** Each of these is complete before a route needs it, and until no route does. */
-const BEFORE_ROUTES = ["settings", "trust", "allow", "users", "places", "redirects"] as const;
+const BEFORE_ROUTES = [
+  "settings",
+  "trust",
+  "allow",
+  "users",
+  "origins",
+  "places",
+  "redirects",
+] as const;
 
 /**
  * Entries come before others go. Protected routes come first and go last, so that their paths never

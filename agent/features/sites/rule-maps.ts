@@ -10,7 +10,10 @@ import { parseCidr } from "../../../shared/util/ip.ts";
 import { OPEN } from "./haproxy/entry-rules.ts";
 import { SPEAKS } from "./haproxy/visitor.ts";
 
-export type RuleMaps = Record<"trust" | "allow" | "users" | "places", ReadonlyMap<string, string>>;
+export type RuleMaps = Record<
+  "trust" | "allow" | "users" | "origins" | "places",
+  ReadonlyMap<string, string>
+>;
 
 const allowKeys: WeakMap<SiteOrder, readonly string[]> = new WeakMap();
 
@@ -21,18 +24,30 @@ export function ruleMapsOf(
 ): RuleMaps {
   const setOf = (keys: readonly string[], value = "on"): ReadonlyMap<string, string> =>
     new Map(keys.map((key) => [key, value]));
-  const listed = sites.filter(({ rules }) => rules?.allow !== undefined);
+  const listed = sites.filter(({ rules }) => rules?.allow ?? rules?.except);
   return {
     trust: setOf(trust?.networks ?? [], SPEAKS[trust?.proxyProtocol ? "proxyProtocol" : "headers"]),
     allow: setOf(listed.flatMap((site) => cached(allowKeys, site, () => allowKeysOf(site)))),
-    users: setOf(sites.flatMap(({ rules }) => rules?.users ?? [])),
+    users: setOf(
+      sites.flatMap(({ rules }) => [rules?.users ?? [], rules?.cookies?.digests ?? []].flat()),
+    ),
+    origins: setOf(
+      sites.flatMap(({ id, rules }) => rules?.origins?.map((one) => `${id}:${one}`) ?? []),
+    ),
     places: placesOf(sites, sharedHosts),
   };
 }
 
-/** A map of addresses can't tell sites apart, so a network becomes up to 8 prefixes of hex digits. */
+/** Names the second list that a site may have in the map `allow`. */
+export const exceptListOf = (id: SiteOrder["id"]): string => `${id}/except`;
+
 function allowKeysOf({ id, rules }: SiteOrder): readonly string[] {
-  return (rules?.allow ?? []).flatMap((text: Network) => {
+  return [...keysOf(id, rules?.allow), ...keysOf(exceptListOf(id), rules?.except)];
+}
+
+/** A map of addresses can't tell lists apart, so a network becomes up to 8 prefixes of hex digits. */
+function keysOf(list: string, networks: readonly Network[] = []): readonly string[] {
+  return networks.flatMap((text) => {
     const network = parseCidr(text);
     invariant(network !== undefined, "an order's networks are parsed");
     const { bits, width, prefix } = network;
@@ -40,7 +55,7 @@ function allowKeysOf({ id, rules }: SiteOrder): readonly string[] {
     const first = bits >> BigInt(width - 4 * digits);
     return Array.from({ length: 2 ** (4 * digits - prefix) }, (_, step) => {
       const hex = (first + BigInt(step)).toString(16).toUpperCase().padStart(digits, "0");
-      return `${width / 4}:${id}:${hex.slice(0, digits)}`;
+      return `${width / 4}:${list}:${hex.slice(0, digits)}`;
     });
   });
 }

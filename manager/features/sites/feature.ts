@@ -1,6 +1,7 @@
 /** Serves services over HTTPS by label. README.md has the picture. */
 
 import type { Service } from "../../../shared/domain/objects.ts";
+import { EXCEPTION_LABELS } from "../../../shared/features/sites/exception-labels.ts";
 import { HTTP_LABELS, placesOf } from "../../../shared/features/sites/labels.ts";
 import { RULE_LABELS } from "../../../shared/features/sites/rule-labels.ts";
 import { changeOf } from "../../api/event.ts";
@@ -9,17 +10,18 @@ import { listRoutes, setAccessLog, setTrust } from "./actions.ts";
 import { grantPlaces } from "./claims.ts";
 import { HTTP_ROUTES } from "./routes.ts";
 import { checkIngressMayOpen, checkUsersSecret } from "./rules/checks.ts";
+import { grantExceptions } from "./rules/exceptions.ts";
 import { checkFirstSite, checkSite } from "./site-check.ts";
 import { startSites } from "./sites-loop.ts";
 
 const placesText = ({ spec }: Service): string => placesOf(spec).join(",");
 
 export const SITES: ManagerFeature = {
-  labels: [...HTTP_LABELS, ...RULE_LABELS],
+  labels: [...HTTP_LABELS, ...RULE_LABELS, ...EXCEPTION_LABELS],
   check: checkSite,
   checkSecret: checkUsersSecret,
   checkCluster: checkIngressMayOpen,
-  admit: grantPlaces,
+  admit: (tx, write) => grantExceptions(tx, grantPlaces(tx, write)),
   checkWritten: checkFirstSite,
   actingDuty: startSites,
   routes: HTTP_ROUTES,

@@ -1,6 +1,7 @@
 /** Checks a service's routes against the cluster, and warns where no edge could serve them. */
 
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { EXCEPTION_LABELS } from "../../../shared/features/sites/exception-labels.ts";
 import { HTTP_LABEL, hasRoutes, routesOf } from "../../../shared/features/sites/labels.ts";
 import { HTTPS_PORT } from "../../../shared/features/sites/route.ts";
 import { RULE_LABELS } from "../../../shared/features/sites/rule-labels.ts";
@@ -12,14 +13,15 @@ import { checkNewPorts, portConflicts } from "./edge-ports.ts";
 import { EDGE_REPORTS, type EdgeReports } from "./edge-reports.ts";
 import { edgeWarnings, statusOfEdge } from "./edges.ts";
 import { checkRules } from "./rules/checks.ts";
-import { silentEdgeWarnings } from "./rules/report.ts";
+import { exceptionWarnings, silentEdgeWarnings } from "./rules/report.ts";
 
 function setsRoutes(spec: ServiceSpec, before: ServiceSpec | undefined): boolean {
   return hasRoutes(spec) && spec.Labels?.[HTTP_LABEL.name] !== before?.Labels?.[HTTP_LABEL.name];
 }
 
 function changesRules(spec: ServiceSpec, before: ServiceSpec): boolean {
-  const differs = RULE_LABELS.some(({ name }) => spec.Labels?.[name] !== before.Labels?.[name]);
+  const labels = [...RULE_LABELS, ...EXCEPTION_LABELS];
+  const differs = labels.some(({ name }) => spec.Labels?.[name] !== before.Labels?.[name]);
   return differs && hasRoutes(spec) && hasRoutes(before);
 }
 
@@ -53,6 +55,7 @@ export const checkSite: ServiceCheck = (tx, spec, stored, now, views) => {
   if (isSet) {
     warnings.push(...tlsPortWarnings(spec), ...protocolWarnings(spec), ...ofEdges(tx, reports));
   }
+  warnings.push(...exceptionWarnings(tx, spec));
   if (reports !== undefined && changesRules(spec, stored?.spec ?? {})) {
     warnings.push(...silentEdgeWarnings(edgesIn(tx).map((node) => statusOfEdge(node, reports))));
   }

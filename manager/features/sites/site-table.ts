@@ -77,6 +77,8 @@ export class SiteTable {
         return users.length > 0;
       }
       case "cluster":
+        // The cookies' salt follows from the key of the root certificate.
+        for (const { id, rules } of this.#sites.values()) if (rules?.cookies) this.#dirty.add(id);
         return this.#noteAllEdges();
       default:
         return false;

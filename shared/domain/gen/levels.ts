@@ -14,6 +14,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Service.spentVersion","level":3,"path":["spentVersion"]},
     {"name":"the field Service.scale","level":3,"path":["scale"]},
     {"name":"the field Service.httpPlaces","level":3,"path":["httpPlaces"]},
+    {"name":"the field Service.hasAuthExceptions","level":5,"path":["hasAuthExceptions"]},
     {"name":"the field Service.migration","level":3,"path":["migration"]},
     {"name":"the field Service.stoppedMs","level":4,"path":["stoppedMs"]},
     {"name":"the field Service.owner","level":4,"path":["owner"]},

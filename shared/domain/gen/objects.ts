@@ -112,6 +112,8 @@ export interface Service {
   readonly scale?: Scale;
   /** The hosts and paths that the leader accepted with a client's last spec. */
   readonly httpPlaces?: readonly string[];
+  /** An older Skep stores any label. Those below skep.http.auth open the site only once a leader that knows them has accepted a client's spec with one. */
+  readonly hasAuthExceptions?: boolean;
   /** from its import until the engines leave the Swarm */
   readonly migration?: Migration;
   /** from `skep stop` until its start, it gets no tasks */
@@ -146,6 +148,7 @@ export function encodeService(value: Service): skep.v1.Service.$Properties {
   if (value.spentVersion !== undefined) wire.spentVersion = value.spentVersion;
   if (value.scale !== undefined) wire.scale = encodeScale(value.scale);
   if (value.httpPlaces !== undefined) wire.httpPlaces = value.httpPlaces.slice();
+  if (value.hasAuthExceptions !== undefined) wire.hasAuthExceptions = value.hasAuthExceptions;
   if (value.migration !== undefined) wire.migration = encodeMigration(value.migration);
   if (value.stoppedMs !== undefined) wire.stoppedMs = value.stoppedMs;
   if (value.owner !== undefined) wire.owner = value.owner;
@@ -178,6 +181,7 @@ export function decodeService(wire: skep.v1.Service.$Properties): Service {
   if (wire.spentVersion) value.spentVersion = wire.spentVersion;
   if (wire.scale) value.scale = decodeScale(wire.scale);
   if (wire.httpPlaces?.length) value.httpPlaces = decodeList(wire.httpPlaces);
+  if (wire.hasAuthExceptions) value.hasAuthExceptions = wire.hasAuthExceptions;
   if (wire.migration) value.migration = decodeMigration(wire.migration);
   if (wire.stoppedMs) value.stoppedMs = wire.stoppedMs;
   if (wire.owner) value.owner = wire.owner;

@@ -7,8 +7,9 @@ import type { ServiceSpec } from "../../domain/spec.ts";
 import { imageOf } from "../../domain/spec-parts.ts";
 import { parseDuration, respellDuration } from "../../util/duration.ts";
 import type { Unclear } from "../../util/typed-text.ts";
+import { EXCEPTION_LABELS } from "./exception-labels.ts";
 import { HTTP_LABEL, hasRoutes, TLS_LABEL, taskPortsOf } from "./labels.ts";
-import { MAX_NETWORKS, type Network, parseNetwork, readNetworks } from "./network-list.ts";
+import { NETWORKS, type Network } from "./network-list.ts";
 
 export const RULES_LEVEL = 4;
 
@@ -18,17 +19,7 @@ const misplaced = (spec: ServiceSpec): string | undefined => lacks(spec, HTTP_LA
 export const ALLOW_LABEL: Label<readonly Network[]> = {
   name: "skep.http.allow",
   level: RULES_LEVEL,
-  expected: "addresses or networks, with commas between them",
-  examples: ["192.0.2.0/24,2001:db8::/32"],
-  parse: (text) => {
-    const networks = text.split(",").map(parseNetwork);
-    const isValid = networks.every((one) => one !== undefined);
-    return isValid && networks.length <= MAX_NETWORKS ? networks : undefined;
-  },
-  respell: (text) => {
-    const networks = readNetworks(text);
-    return "problem" in networks ? networks : networks.join(",");
-  },
+  ...NETWORKS,
   misplaced,
   otherWords: ["httpallowlist", "httpwhitelist", "httpipallowlist", "httpips", "allowlist"],
   about: "Only visitors from [these networks](../guides/site-rules.md#an-allow-list) may enter.",
@@ -90,13 +81,19 @@ export function hasRules(spec: ServiceSpec): boolean {
 
 /**
  * Returns the spec to which a failed or aborted update goes back. It keeps the present rules,
- * because nobody has asked to open the site.
+ * because nobody has asked to open the site. A password has only its present exceptions.
  */
 export function withPresentRules(earlier: ServiceSpec, present: ServiceSpec): ServiceSpec {
   const kept = RULE_LABELS.filter((label) => labelOf(present, label) !== undefined);
   if (kept.length === 0 || !hasRoutes(earlier)) return earlier;
-  const rules = kept.map(({ name }) => [name, present.Labels?.[name] ?? ""]);
-  return { ...earlier, Labels: { ...earlier.Labels, ...Object.fromEntries(rules) } };
+  const names = [...kept, ...(kept.includes(AUTH_LABEL) ? EXCEPTION_LABELS : [])].map(
+    ({ name }) => name,
+  );
+  const labels = [
+    ...Object.entries(earlier.Labels ?? {}).filter(([name]) => !names.includes(name)),
+    ...Object.entries(present.Labels ?? {}).filter(([name]) => names.includes(name)),
+  ];
+  return { ...earlier, Labels: Object.fromEntries(labels) };
 }
 
 /**

@@ -11,6 +11,7 @@ import type { Topic } from "../../domain/topic.ts";
 import { choice, conform, integer, list, object, refuse, string } from "../../util/document.ts";
 import type { ServiceId, TaskId } from "../../util/ids.ts";
 import { plainLine } from "../../util/plain-text.ts";
+import type { Origin } from "./exception-labels.ts";
 import type { Network } from "./network-list.ts";
 import type { HttpRedirect, HttpRoute } from "./route.ts";
 import type { Rate } from "./rule-labels.ts";
@@ -62,6 +63,26 @@ export interface EntryRules {
    */
   readonly users?: readonly string[];
   readonly rate?: Rate;
+  /**
+   * This field and the next two are exceptions to `users`. An edge of 0.4.0 ignores them, and asks
+   * for the password. Visitors from these networks need none.
+   */
+  readonly except?: readonly Network[];
+  /** The edge answers the preflights of these origins. */
+  readonly origins?: readonly Origin[];
+  readonly cookies?: LoginCookies;
+}
+
+/**
+ * A user's cookie is `SERVICE_ID.USER.PROOF`, with the user in base64url. The proof is the
+ * HMAC-SHA-256 of `PASSWORD_DIGEST:USER:SERVICE_ID`, in capital hex digits. Without the password, a
+ * cookie takes both the secret, which no edge has, and the salt, which no user has.
+ */
+export interface LoginCookies {
+  /** The HMAC's key, as 64 letters and digits of base64. */
+  readonly salt: string;
+  /** Holds the SHA-256 digest of each user's cookie, in capital hex digits. */
+  readonly digests: readonly string[];
 }
 
 export const MAX_USERS = 1_000;

@@ -8,7 +8,7 @@ let tasksMade = 0;
 /**
  * Answers with its id and the request. A path that ends in `/slow` waits for `finish`, and one that
  * ends in `/echo` returns the body as it arrives. `/headers/COUNT/BYTES` answers with such headers.
- * A WebSocket gets its bytes back.
+ * Every origin may read `/cors`. A WebSocket gets its bytes back.
  */
 export class TestTask {
   readonly id = `task${++tasksMade}`;
@@ -24,6 +24,10 @@ export class TestTask {
       if (protocol === "h2c") response.addTrailers({ "grpc-status": "0" });
       const [, count = 0, bytes] = /^\/headers\/(\d+)\/(\d+)$/.exec(url) ?? [];
       for (let at = 0; at < count; at++) response.setHeader(`x-${at}`, "~".repeat(bytes));
+      if (url === "/cors") {
+        response.setHeader("access-control-allow-origin", headers.origin ?? "*");
+        response.setHeader("access-control-allow-credentials", "true");
+      }
       if (url.endsWith("/echo")) request.pipe(response);
       else if (url.endsWith("/slow")) this.waiting.push(end);
       else request.resume().on("end", end);

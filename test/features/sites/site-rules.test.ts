@@ -149,3 +149,76 @@ describe("a site's rules", () => {
     expect(problems()[0].title).toBe("Visitors can get around the rules of s_web");
   });
 });
+
+describe("the exceptions to a password", () => {
+  const AUTH = { "skep.http.auth": "secret:users" };
+  const EXCEPT = { "skep.http.auth.except": "192.0.2.0/24" };
+  const COOKIE = { "skep.http.auth.cookie": "on" };
+  const locked = (version: number, Labels = {}, more = {}) =>
+    site(version, undefined, { Labels: { ...AUTH, ...Labels }, ...more });
+
+  async function serving(spec) {
+    const all = await world();
+    for (const id of ["a", "b", "c"])
+      await all.change(id, id === "a" ? { "skep.edge": "on" } : {}, "0.5.0");
+    await all.cluster.setSecret("s_users", "ada:x\nbob:y");
+    await all.cluster.send(spec);
+    await all.cluster.run(20);
+    return all;
+  }
+
+  test("keep a cookie under a new leader, until its password or the root's key changes", async () => {
+    const { cluster, orderOf, elect } = await serving(locked(1, COOKIE));
+    const { digests } = orderOf().rules.cookies;
+    const kept = async () => {
+      await cluster.run(1);
+      return digests.map((one) => orderOf().rules.cookies.digests.includes(one));
+    };
+    elect();
+    expect(await kept()).toEqual([true, true]);
+    await cluster.setSecret("s_users", "ada:new\nbob:y", true);
+    expect(await kept()).toEqual([false, true]);
+    await cluster.store.update((tx) => {
+      const [stored] = tx.all("cluster");
+      tx.update("cluster", { ...stored, rootCa: { ...stored.rootCa, keyPem: "NEW" } });
+    });
+    expect(await kept()).toEqual([false, false]);
+  });
+
+  test("do not return when the update that has removed them fails", async () => {
+    const { cluster, orderOf } = await serving(locked(1, { ...EXCEPT, ...COOKIE }));
+    expect(orderOf().rules.except).toEqual(["192.0.2.0/24"]);
+    await cluster.send(locked(2, COOKIE, { UpdateConfig: { FailureAction: "rollback" } }));
+    await cluster.run(2);
+    expect(orderOf().rules.except).toBeUndefined();
+    const tasks = cluster.store.view((tx) => [...tx.all("task")]);
+    await cluster.crash(tasks.find((task) => isWanted(task) && task.specVersion > 1));
+    await cluster.run(60);
+    expect(cluster.service("web").updateStatus.state).toBe("rollback_completed");
+    expect(Object.keys(orderOf().rules)).toEqual(["users", "cookies"]);
+  });
+
+  test("that an older Skep has stored open nothing until the next update", async () => {
+    const { cluster, orderOf, list } = await serving(locked(1));
+    await cluster.store.update((tx) => {
+      tx.update("service", { ...cluster.service("web"), spec: locked(1, EXCEPT) });
+    });
+    await cluster.run(1);
+    expect(Object.keys(orderOf().rules)).toEqual(["users"]);
+    expect(list().Routes[0].Rules).toEqual({ auth: "secret:users" });
+    expect(list().Warnings.join()).toContain("skep.http.auth.except has no effect");
+    await cluster.send(locked(1, EXCEPT));
+    await cluster.run(1);
+    expect(orderOf().rules.except).toEqual(["192.0.2.0/24"]);
+  });
+
+  test("are refused beside a manager of 0.4.0, and come with a warning of such an edge", async () => {
+    const { cluster, change, list } = await serving(locked(1));
+    await change("a", { "skep.edge": "on" }, "0.4.0");
+    await cluster.changeNode("a", { role: "manager" });
+    await expect(cluster.send(locked(1, EXCEPT))).rejects.toThrow("needs feature level 5");
+    await cluster.changeNode("a", { role: "worker" });
+    await cluster.send(locked(1, EXCEPT));
+    expect(list().Warnings.join()).toContain("the edge host-a asks every request for the password");
+  });
+});

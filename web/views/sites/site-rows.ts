@@ -65,6 +65,9 @@ function networksText(networks: readonly string[]): string {
 const RULE_TEXTS: Readonly<Record<string, (value: string) => string>> = {
   allow: (value) => `Only from ${networksText(value.split(","))}`,
   auth: (value) => `Password from the ${value.replace(":", " ")}`,
+  except: (value) => `No password from ${networksText(value.split(","))}`,
+  cookie: () => "A cookie proves the password",
+  origins: (value) => `No password for preflights of ${value.replaceAll(",", ", ")}`,
   rate: (value) => `At most ${value.replace("/", " requests in ")} for each visitor`,
   sticky: () => "A visitor stays with one task",
   strip: () => "The task gets the path without this prefix",

@@ -21,6 +21,7 @@ export const MAPS = [
   "trust",
   "allow",
   "users",
+  "origins",
   "places",
 ] as const;
 export type MapName = (typeof MAPS)[number];

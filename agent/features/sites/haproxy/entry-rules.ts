@@ -4,7 +4,7 @@
  */
 import { MAX_PERIOD_MS } from "../../../../shared/features/sites/rule-labels.ts";
 import { HAS_SETTINGS, ROUTE_BACKEND, readSetting } from "./route-entry.ts";
-import { answer, HOST, rules, WILDCARD } from "./terms.ts";
+import { answer, HOST, hasCookieOf, rules, WILDCARD } from "./terms.ts";
 import { IS_PROXIED } from "./visitor.ts";
 
 /** In the map `hosts`, this value marks a host that a protected site shares with another. */
@@ -44,12 +44,14 @@ export const PATH_RULES: string = rules(
   `${UNCLEAR} if { var(txn.guard) -m found } !{ var(txn.guard) -m str -- ${OPEN} } !same-site`,
 );
 
-/** The keys of the map `allow` are `DIGITS:SITE:` and the first hex digits of an address. */
+/** The keys of the map `allow` are `DIGITS:LIST:` and the first hex digits of an address. */
+const isListedIn = (list: string): string =>
+  `src,hex,set-var(txn.digits),length,concat(:,txn.${list},:),concat(,txn.digits),map_beg(allow.map) -m found`;
+
 const ALLOW = rules(
   readSetting("allow", "allow"),
   "acl has-list var(txn.allow) -m found",
-  "http-request set-var(txn.digits) src,hex if has-list",
-  "acl listed var(txn.digits),length,concat(:,txn.allow,:),concat(,txn.digits),map_beg(allow.map) -m found",
+  `acl listed ${isListedIn("allow")}`,
   `${answer(403, "Forbidden", "Your address may not enter this site.")} if has-list !listed`,
 );
 
@@ -77,15 +79,64 @@ export const VISITORS_TABLE: string = `backend visitors
   stick-table type binary len 12 size 200k expire ${MAX_PERIOD_MS} store gpt0,gpc0
 `;
 
-/** The keys of the map `users` are the digests that `EntryRules.users` describes. */
-const AUTH = rules(
+/** The keys of the map `users` are the digests that `EntryRules` and `LoginCookies` describe. */
+const IS_KNOWN = "sha2,hex,map_str(users.map) -m found";
+const LOGIN = "http_auth_pass,sha1,base64,concat(:,txn.claimed,:),concat(,txn.realm)";
+
+/** After these rules, `txn.user` is set only for a visitor who has proved the password. */
+const PASSWORD = rules(
   readSetting("auth", "realm"),
   "acl has-users var(txn.realm) -m found",
-  "http-request set-var(txn.user) http_auth_user if has-users",
-  "acl known http_auth_pass,sha1,base64,concat(:,txn.user,:),concat(,txn.realm),sha2,hex,map_str(users.map) -m found",
-  `${answer(401, "Unauthorized", "This site needs a password.")} hdr www-authenticate 'Basic realm="%[var(txn.realm)]", charset="UTF-8"' if has-users !known`,
-  "http-request del-header authorization if has-users",
-  "http-request add-header x-forwarded-user %[var(txn.user)] if has-users",
+  "acl entered var(txn.user) -m found",
+  "http-request set-var(txn.claimed) http_auth_user if has-users",
+  `http-request set-var(txn.user) var(txn.claimed) if has-users { ${LOGIN},${IS_KNOWN} }`,
+);
+
+/** With this prefix, browsers let no other host set the cookie. */
+const COOKIE_PREFIX = "__Host-skep-";
+
+/**
+ * The right password earns the cookie, and the cookie stands in for it unless the request has
+ * another. No task gets such a cookie, because all services of the host would get each other's.
+ */
+const COOKIE = rules(
+  readSetting("salt", "salt"),
+  "acl has-salt var(txn.salt) -m found",
+  `http-request set-var(txn.shown) var(txn.seen) if has-salt ${hasCookieOf("realm")}`,
+  `http-request set-var-fmt(txn.earned) %[var(txn.realm)].%[var(txn.user),ub64enc].%[${LOGIN},hmac(sha256,txn.salt),hex] if has-salt entered`,
+  "http-request del-header authorization if entered",
+  `http-request set-var(txn.user) var(txn.shown),field(2,.),ub64dec if has-salt !{ var(txn.claimed) -m found } { var(txn.shown),${IS_KNOWN} }`,
+  `acl has-ours req.fhdr(cookie) -m sub ${COOKIE_PREFIX}`,
+  `http-request set-var(txn.others) 'req.fhdr(cookie),regsub("(^|;) *${COOKIE_PREFIX}[^;]*","",g),ltrim("; ")' if has-salt has-ours || ${IS_SHARED} has-ours`,
+  "http-request del-header cookie if { var(txn.others) -m found }",
+  "http-request add-header cookie %[var(txn.others)] if { var(txn.others) -m len gt 0 }",
+  `http-response add-header set-cookie "${COOKIE_PREFIX}%[var(txn.realm)]=%[var(txn.earned)]; Path=/; Secure; HttpOnly; SameSite=None" if { var(txn.earned) -m found } !{ var(txn.earned),strcmp(txn.shown) -m int eq 0 }`,
+);
+
+/** HAProxy leaves out a header without a value, so only a listed origin gets these. */
+const CORS =
+  "hdr access-control-allow-origin %[var(txn.origin)] hdr access-control-allow-credentials %[var(txn.origin),regsub(.+,true)]";
+
+/** No task gets a preflight: anybody can send one, and many applications answer it like a GET. */
+const PREFLIGHT = rules(
+  readSetting("origins", "origins"),
+  "http-request set-var(txn.origin) var(txn.from) if { var(txn.origins) -m found } { req.fhdr(origin),set-var(txn.from) -m found } { var(txn.origins),concat(:,txn.from),map_str(origins.map) -m found }",
+  `http-request return status 204 ${CORS} hdr access-control-allow-methods %[req.fhdr(access-control-request-method)] hdr access-control-allow-headers %[req.fhdr(access-control-request-headers)] hdr access-control-max-age 600 if { var(txn.origin) -m found } METH_OPTIONS { req.hdr(access-control-request-method) -m found }`,
+);
+
+const challenge = (scheme: string, sentence: string): string =>
+  `${answer(401, "Unauthorized", sentence)} hdr www-authenticate '${scheme} realm="%[var(txn.realm)]", charset="UTF-8"' ${CORS}`;
+
+const AUTH = rules(
+  PASSWORD,
+  COOKIE,
+  PREFLIGHT,
+  readSetting("except", "except"),
+  `acl excepted ${isListedIn("except")}`,
+  "# A browser would ask for the password again and again, and send the page's own header instead.",
+  `${challenge("Cookie", "Open this address in the browser, and give the password.")} if has-salt !entered !{ var(txn.claimed) -m found } { req.hdr(authorization) -m found } !excepted`,
+  `${challenge("Basic", "This site needs a password.")} if has-users !entered !excepted`,
+  "http-request add-header x-forwarded-user %[var(txn.user)] if entered",
 );
 
 /** The rate comes before the password, so that it also limits guesses. */
@@ -94,5 +145,5 @@ export const ENTRY_RULES: string = rules(
   RATE,
   AUTH,
   "# A CDN would give what it has cached to anybody.",
-  `http-response add-header cache-control private if ${IS_PROXIED} has-list || ${IS_PROXIED} has-users`,
+  `http-response add-header cache-control private if ${IS_PROXIED} has-list || ${IS_PROXIED} has-users || has-salt`,
 );

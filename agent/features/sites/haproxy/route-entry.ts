@@ -5,7 +5,7 @@
 import { HOST, WILDCARD } from "./terms.ts";
 
 /** The order is that of the fields. A running process reads them by position: add new ones last. */
-const FIELDS = ["allow", "auth", "rate", "sticky", "strip"] as const;
+const FIELDS = ["allow", "auth", "rate", "sticky", "strip", "except", "origins", "salt"] as const;
 type Field = (typeof FIELDS)[number];
 
 /** Each value is a word without a colon. */

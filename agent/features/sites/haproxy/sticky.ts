@@ -4,18 +4,17 @@
  * A cookie only chooses among those entries, so a forged one reaches no other task.
  */
 import { ROUTE_BACKEND, readSetting } from "./route-entry.ts";
+import { hasCookieOf } from "./terms.ts";
 
 const OF_BACKEND = "concat(/,txn.pinned)";
 const PIN = "map_str(pins.map)";
 const has = (name: string): string => `{ var(txn.${name}) -m found }`;
 
-/** No rule can compute a cookie's name, so this goes through all values and stops at the site's. */
-const SITES_COOKIE = "{ req.cook(),set-var(txn.seen),regsub([.].*,),strcmp(txn.site) -m int eq 0 }";
 const OTHER_VERSION = `!{ var(txn.answer),field(2,.),${OF_BACKEND},strcmp(txn.version) -m int eq 0 }`;
 
 export const STICKY: string = `${readSetting("sticky", "site")}
   http-request set-var(txn.pinned) ${ROUTE_BACKEND} if ${has("site")}
-  http-request set-var(txn.cookie) var(txn.seen) if ${has("site")} ${SITES_COOKIE}
+  http-request set-var(txn.cookie) var(txn.seen) if ${has("site")} ${hasCookieOf("site")}
   http-request set-var(txn.version) var(txn.cookie),field(2,.),${OF_BACKEND}
   http-request set-var(txn.count) var(txn.version),${PIN}
   http-request set-var(txn.server) rand,mod(txn.count),concat(/,txn.version),${PIN} if ${has("count")}

@@ -28,6 +28,13 @@ export const NOT_FOUND: string = answer(404, "Not Found", "No site has this addr
 
 export const setting = (key: string): string => `str(${key}),map_str(settings.map)`;
 
+/**
+ * No rule can compute a cookie's name. So this condition goes through all values, stops at the one
+ * that has the variable's text before its first dot, and leaves that value in `txn.seen`.
+ */
+export const hasCookieOf = (variable: string): string =>
+  `{ req.cook(),set-var(txn.seen),regsub([.].*,),strcmp(txn.${variable}) -m int eq 0 }`;
+
 /** Quotes a path of the operator's choice. Nothing is special between single quotes. */
 export function quoted(path: string): string {
   return `'${path.replaceAll("'", "'\\''")}'`;

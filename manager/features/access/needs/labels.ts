@@ -142,6 +142,10 @@ const LABEL_RULES: Readonly<Record<keyof typeof LABELS, LabelRule>> = {
   http: hosts(routesOf),
   httpAllow: FREE,
   httpAuth: namesSecret(AUTH_LABEL, "secret"),
+  // Who may set these may also remove the password.
+  httpAuthCookie: FREE,
+  httpAuthExcept: FREE,
+  httpAuthOrigins: FREE,
   httpCanary: FREE,
   httpRate: FREE,
   httpRedirect: hosts(redirectsOf),

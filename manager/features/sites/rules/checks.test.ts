@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { app, file, shopForTest } from "../../stacks/testing.ts";
 
 const [ALLOW, AUTH, RATE] = ["skep.http.allow", "skep.http.auth", "skep.http.rate"];
+const [EXCEPT, COOKIE, ORIGINS] = ["except", "cookie", "origins"].map((one) => `${AUTH}.${one}`);
 const site = (Labels: object, rest = {}) =>
   app("web", {}, { ...rest, Labels: { "skep.http": "shop.test:80", ...Labels } });
 const publishing = (TargetPort: number, PublishMode = "ingress") => ({
@@ -112,6 +113,40 @@ test("the users' secret must exist, stay, and stay valid", async () => {
   await expect(withUsers("\n")).rejects.toThrow("the new version has no user");
   await expect(ok("DELETE", "/secrets/shop_users")).rejects.toThrow("in use by the following");
   expect((await list()).Routes[0].Rules).toEqual({ auth: "secret:users" });
+});
+
+test("exceptions are stored in one spelling, and need a password and a clear value", async () => {
+  const { stockDeploy, ok, list } = await shop();
+  await ok("POST", "/secrets/create", { Name: "users", Data: btoa("ada:x") });
+  const locked = (Labels: object) => site({ [AUTH]: "secret:users", ...Labels });
+  await stockDeploy(
+    locked({
+      [EXCEPT]: "192.0.2.7; 2001:DB8::/32",
+      [COOKIE]: "True",
+      [ORIGINS]: "App.test, https://b.test:443/ http://localhost:5173",
+    }),
+  );
+  expect((await list()).Routes[0].Rules).toEqual({
+    auth: "secret:users",
+    except: "192.0.2.7/32,2001:db8::/32",
+    cookie: "on",
+    origins: "https://app.test,https://b.test,http://localhost:5173",
+  });
+  const bad = {
+    [EXCEPT]: ["", "github", "0.0.0.0/0", "10.0.0.1/0", "::/0,10.0.0.1", "10.0.0.0/8\nshow info"],
+    [COOKIE]: ["", "session"],
+    [ORIGINS]: ["", "*", "null", "on", "*.a.test", "a.test/app", "a.test:65536", "ftp://a.test"],
+  };
+  for (const [name, values] of Object.entries(bad)) {
+    for (const value of values) {
+      await expect(stockDeploy(locked({ [name]: value })), value).rejects.toThrow(name);
+    }
+  }
+  await expect(stockDeploy(site({ [COOKIE]: "on" }))).rejects.toThrow(`the label ${AUTH} too`);
+  await ok("POST", "/skep/v1/http/trust", { Networks: ["198.51.100.0/24"] });
+  const [{ Status }] = await ok("GET", "/nodes");
+  await stockDeploy(locked({ [EXCEPT]: `198.51.100.7,${Status.Addr}` }));
+  expect((await list()).Warnings.join()).toMatch(/includes trusted proxies.*includes the node/);
 });
 
 test("a stack's rollback gives back no password that was taken away", async () => {

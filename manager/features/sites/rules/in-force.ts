@@ -21,6 +21,7 @@ import { hasUpdateEnded, historyOf } from "../../../orchestrator/history.ts";
 import { holdAfter } from "../../../orchestrator/hold.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import type { ReadTx } from "../../../store/types.ts";
+import { exceptionsOf } from "./exceptions.ts";
 import { type Passwords, passwordsOf, userDigestsOf } from "./password-file.ts";
 
 /** Holds the spec whose value counts, for each rule in force. */
@@ -134,7 +135,7 @@ export function passwordsIn(tx: ReadTx, name: string): Passwords | Unclear {
   return "problem" in found ? { problem: `the secret ${name} ${found.problem}` } : found;
 }
 
-/** Returns undefined for an open site. Without a valid secret, no user may enter. */
+/** Returns undefined for an open site. Without a valid secret, nobody may enter. */
 export function rulesOf(tx: ReadTx, service: Service): EntryRules | undefined {
   const specs = specsInForce(tx, service);
   const inForce = <Value>(label: Label<Value>): Value | undefined => {
@@ -142,11 +143,22 @@ export function rulesOf(tx: ReadTx, service: Service): EntryRules | undefined {
     return spec && labelOf(spec, label);
   };
   const [allow, rate] = [inForce(ALLOW_LABEL), inForce(RATE_LABEL)];
-  const secret = usersSecretOf(tx, specs.get(AUTH_LABEL));
-  const passwords = secret === undefined ? undefined : passwordsIn(tx, secret);
-  const users = passwords && ("problem" in passwords ? [] : userDigestsOf(passwords, service.id));
-  if (!allow && !rate && !users) return undefined;
-  return { ...(allow && { allow }), ...(users && { users }), ...(rate && { rate }) };
+  const auth = passwordRules(tx, service, specs.get(AUTH_LABEL));
+  if (!allow && !rate && !auth) return undefined;
+  return { ...(allow && { allow }), ...auth, ...(rate && { rate }) };
+}
+
+function passwordRules(
+  tx: ReadTx,
+  service: Service,
+  spec: ServiceSpec | undefined,
+): EntryRules | undefined {
+  const secret = usersSecretOf(tx, spec);
+  if (spec === undefined || secret === undefined) return undefined;
+  const passwords = passwordsIn(tx, secret);
+  if ("problem" in passwords) return { users: [] };
+  const users = userDigestsOf(passwords, service.id);
+  return { users, ...exceptionsOf(tx, service, spec, passwords) };
 }
 
 /** Includes a service to whose rules a failed update would go back. */

@@ -1,6 +1,6 @@
 /** Reads the secret that `skep.http.auth` names. No problem quotes its text. */
-import { createHash } from "node:crypto";
-import { MAX_USERS } from "../../../../shared/features/sites/sites-topic.ts";
+import { createHash, createHmac } from "node:crypto";
+import { type LoginCookies, MAX_USERS } from "../../../../shared/features/sites/sites-topic.ts";
 import { isUserName, SHA_PREFIX } from "../../../../shared/features/sites/users.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import type { ServiceId } from "../../../../shared/util/ids.ts";
@@ -63,14 +63,29 @@ function digestOf(password: string): string | undefined {
     .digest("base64");
 }
 
+const sha256 = (text: string): string =>
+  createHash("sha256").update(text).digest("hex").toUpperCase();
+
 const digests: WeakMap<Passwords, Map<ServiceId, readonly string[]>> = new WeakMap();
 
 /** Returns `EntryRules.users`. Each change of a task plans its site again, so the result is kept. */
 export function userDigestsOf(passwords: Passwords, site: ServiceId): readonly string[] {
   const bySite = cached(digests, passwords, () => new Map<ServiceId, readonly string[]>());
   return cached(bySite, site, () =>
-    [...passwords].map(([user, digest]) =>
-      createHash("sha256").update(`${digest}:${user}:${site}`).digest("hex").toUpperCase(),
-    ),
+    [...passwords].map(([user, digest]) => sha256(`${digest}:${user}:${site}`)),
   );
+}
+
+const cookies: WeakMap<Passwords, Map<string, LoginCookies>> = new WeakMap();
+
+/** @param rootKey is the key of the cluster's CA, from which each leader derives the same salt */
+export function cookiesOf(passwords: Passwords, site: ServiceId, rootKey: string): LoginCookies {
+  const salt = createHmac("sha256", rootKey).update(`login cookies of ${site}`).digest("hex");
+  const bySalt = cached(cookies, passwords, () => new Map<string, LoginCookies>());
+  const cookieOf = ([user, digest]: readonly [string, string]): string => {
+    const hmac = createHmac("sha256", Buffer.from(salt, "base64"));
+    const proof = hmac.update(`${digest}:${user}:${site}`).digest("hex").toUpperCase();
+    return `${site}.${Buffer.from(user).toString("base64url")}.${proof}`;
+  };
+  return cached(bySalt, salt, () => ({ salt, digests: [...passwords].map(cookieOf).map(sha256) }));
 }

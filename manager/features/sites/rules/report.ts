@@ -3,8 +3,14 @@ import { levelOf, releasesWith } from "../../../../shared/domain/feature-level.t
 import { hostnameOf } from "../../../../shared/domain/hostname.ts";
 import { labelOf, labelProblems } from "../../../../shared/domain/label-values.ts";
 import { STICKY_LABEL } from "../../../../shared/domain/network/labels.ts";
-import type { Service } from "../../../../shared/domain/objects.ts";
+import type { Node, Service } from "../../../../shared/domain/objects.ts";
 import { servedSpec } from "../../../../shared/domain/served-spec.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import {
+  EXCEPT_LABEL,
+  EXCEPTION_LABELS,
+  EXCEPTIONS_LEVEL,
+} from "../../../../shared/features/sites/exception-labels.ts";
 import type { EdgeStatus } from "../../../../shared/features/sites/http-report.ts";
 import { HTTP_LABELS } from "../../../../shared/features/sites/labels.ts";
 import {
@@ -13,13 +19,14 @@ import {
   RULES_LEVEL,
 } from "../../../../shared/features/sites/rule-labels.ts";
 import { TRUST_LEVEL, type TrustReport } from "../../../../shared/features/sites/trust.ts";
-import { contains, parseCidr, parseIp } from "../../../../shared/util/ip.ts";
+import { contains, overlap, parseCidr, parseIp } from "../../../../shared/util/ip.ts";
 import { bareAddress } from "../../../api/json.ts";
 import { managersLevel } from "../../../store/managers-level.ts";
 import { edgesIn } from "../../../store/sites.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { openWays, taskNetworkWarnings } from "./checks.ts";
+import { exceptionLabelsOf } from "./exceptions.ts";
 import { isProtected, passwordsIn, specsInForce, usersSecretOf } from "./in-force.ts";
 
 /** The report has fields of their own for the older labels. */
@@ -30,8 +37,11 @@ const OPTION_LABELS = [
 
 /** Returns `RouteReport.Rules`. */
 export function shownRules(tx: ReadTx, service: Service): Record<string, string> | undefined {
+  const specs = specsInForce(tx, service);
+  const excepting = (service.hasAuthExceptions && specs.get(AUTH_LABEL)) || {};
   const shown = [
-    ...[...specsInForce(tx, service)].map(([label, spec]) => ({ label, spec })),
+    ...[...specs].map(([label, spec]) => ({ label, spec })),
+    ...EXCEPTION_LABELS.map((label) => ({ label, spec: excepting })),
     ...OPTION_LABELS.map((label) => ({ label, spec: servedSpec(service) })),
   ].flatMap(({ label, spec }) => {
     const text = labelOf(spec, label) === undefined ? undefined : spec.Labels?.[label.name];
@@ -52,9 +62,14 @@ export function usersProblem(tx: ReadTx, service: Service): string | undefined {
 /** No request can cause these, but a label that 0.3.0 has stored can, or a node that has joined. */
 export function ruleWarnings(tx: ReadTx, service: Service): readonly string[] {
   const { spec } = service;
-  const warnings = [...labelProblems(spec, RULE_LABELS)].map(
+  const warnings = [...labelProblems(spec, [...RULE_LABELS, ...EXCEPTION_LABELS])].map(
     ([name, problem]) => `${name} has no effect: ${problem}`,
   );
+  if (service.hasAuthExceptions) warnings.push(...exceptionWarnings(tx, spec));
+  else {
+    const until = "an older Skep has stored it, and it counts from the service's next update";
+    warnings.push(...exceptionLabelsOf(spec).map(({ name }) => `${name} has no effect: ${until}`));
+  }
   if (isProtected(tx, service)) {
     const around = openWays(tx, service);
     warnings.push(...around.map((way) => `visitors can get around its rules, because ${way}`));
@@ -64,6 +79,27 @@ export function ruleWarnings(tx: ReadTx, service: Service): readonly string[] {
     }
   }
   return warnings.map((warning) => `${spec.Name}: ${warning}`);
+}
+
+/** Names the edges that make no exception, and who else needs no password. */
+export function exceptionWarnings(tx: ReadTx, spec: ServiceSpec): readonly string[] {
+  if (exceptionLabelsOf(spec).length === 0) return [];
+  const except = labelOf(spec, EXCEPT_LABEL) ?? [];
+  const networks = except.flatMap((text) => parseCidr(text) ?? []);
+  const proxies = trustOf(tx)?.Networks.find((text) => {
+    const trusted = parseCidr(text);
+    return trusted !== undefined && networks.some((network) => overlap(network, trusted));
+  });
+  const node = nodeIn(tx, except);
+  const others = [
+    ...(proxies ? [`trusted proxies of ${proxies}, so requests that name no visitor`] : []),
+    ...(node ? [`the node ${hostnameOf(node)}, so its tasks`] : []),
+  ];
+  return [
+    ...olderEdges(tx, EXCEPTIONS_LEVEL, "asks every request for the password"),
+    ...others.map((who) => `${EXCEPT_LABEL.name} includes ${who} need no password`),
+    ...taskNetworkWarnings(tx, EXCEPT_LABEL.name, except),
+  ];
 }
 
 /** HAProxy serves on while its skepd is stopped or cut off. */
@@ -86,12 +122,16 @@ export function trustWarnings(tx: ReadTx): readonly string[] {
 }
 
 /** A task's connections leave its machine with that machine's address. */
-export function trustedNodeWarnings(tx: ReadTx): readonly string[] {
-  const networks = (trustOf(tx)?.Networks ?? []).flatMap((text) => parseCidr(text) ?? []);
-  const node = [...tx.all("node")].find(({ status }) => {
+function nodeIn(tx: ReadTx, list: readonly string[]): Node | undefined {
+  const networks = list.flatMap((text) => parseCidr(text) ?? []);
+  return [...tx.all("node")].find(({ status }) => {
     const address = parseIp(bareAddress(status.addr));
     return address !== undefined && networks.some((network) => contains(network, address));
   });
+}
+
+export function trustedNodeWarnings(tx: ReadTx): readonly string[] {
+  const node = nodeIn(tx, trustOf(tx)?.Networks ?? []);
   if (node === undefined) return taskNetworkWarnings(tx, "this list", trustOf(tx)?.Networks ?? []);
   const claim = "so its tasks can claim any visitor's address. Name only the proxies, if you can";
   return [`these networks include the node ${hostnameOf(node)}, ${claim}`];
