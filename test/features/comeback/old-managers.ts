@@ -24,7 +24,7 @@ import {
 
 const force = (node: TestNode) => node.skepOk("init", "--force-new-cluster", ...addressFlags(node));
 
-async function expectStopped(node: TestNode, successor: string): Promise<void> {
+export async function expectStopped(node: TestNode, successor: string): Promise<void> {
   const said = await errorOf(node);
   expect(said).toContain("This node has stopped managing");
   expect(said).toContain(successor);
