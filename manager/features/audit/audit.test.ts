@@ -199,7 +199,9 @@ test("removes the records whose time is over", async () => {
   await turnOn();
   expireRecords({ store: gateway.store, clock, logger: silentLogger }, life.signal);
   await passes(0);
-  await passes(89 * DAY_MS);
+  // The loop's timers for three months would take many seconds.
+  clock.freeze(88 * DAY_MS);
+  await passes(DAY_MS);
   expect(await records()).toHaveLength(1);
   await passes(2 * DAY_MS);
   expect(await records()).toEqual([]);
