@@ -16,7 +16,14 @@ const tags = [
 ];
 
 const BUILT = ["**/node_modules/**", "**/dist/**"];
-const SIM = ["test/sim/**/*.test.ts"];
+const SIM = [
+  "test/sim/*.test.ts",
+  "**/*.sim.test.ts",
+  // These play long stories of a feature on a simulated cluster.
+  "test/features/{problems,run,start-order,*volume*}/**/*.test.ts",
+  "manager/features/problems/{cluster,handovers,services,stalled,stalls,verdicts}.test.ts",
+  "cli/features/migration/move/group-loop.test.ts",
+];
 const PROCESSES = ["local-cluster", "node-life", "skep-cli"].map(
   (name) => `test/e2e/${name}.test.ts`,
 );
@@ -37,11 +44,14 @@ const experimental =
 const inOneProcess = {
   tags,
   execArgv: ["--import", "tsx"],
+  setupFiles: [oneSeed],
   experimental,
   server: { deps: { external: [/(?<!\.test)\.tsx?$/] } },
   // They keep nothing in modules, so that files can share a process and what it has loaded.
   isolate: false,
   maxWorkers: availableParallelism(),
+  hookTimeout: 120_000,
+  expect: { poll: { timeout: 20_000 } },
 };
 
 /** Tests of one process: they need nothing but Node. */
@@ -53,16 +63,13 @@ const unit = {
     include: ["**/*.test.ts"],
     exclude: [...BUILT, ...SIM, ...INTEGRATION],
     ...inOneProcess,
-    setupFiles: [oneSeed],
     // Properties have many examples, and `npm test` runs them at a low priority.
     testTimeout: 240_000,
-    hookTimeout: 120_000,
-    expect: { poll: { timeout: 20_000 } },
     sequence: { groupOrder: 0 },
   },
 };
 
-/** The whole cluster on virtual time, many seeds: minutes of one processor. */
+/** Clusters on virtual time take minutes of one processor, so verify runs them. */
 const sim = {
   resolve: { alias },
   test: {

@@ -7,25 +7,26 @@ import { promisify } from "node:util";
 import { IS_LONG } from "./lib/later.ts";
 import { cannotInstall, skipBecause } from "./lib/machine.ts";
 import { withoutScenarios } from "./programs/catalog.ts";
-import { type AfterNpmTest, type OtherNode, verifyLanes } from "./runner/batches.ts";
+import {
+  type AfterNpmTest,
+  type OtherNode,
+  verifyLanes,
+  WITH_SIMULATIONS,
+} from "./runner/batches.ts";
 import { touchesNode, wrapsNode } from "./runner/node-apis.ts";
 import { Queue, refreshed } from "./runner/queue.ts";
-import {
-  EMPTY_REPORT,
-  type RunReport,
-  strayError,
-  unfinishedFiles,
-  withoutLeftOut,
-} from "./runner/report.ts";
+import { EMPTY_REPORT, type RunReport, unfinishedFiles, withoutLeftOut } from "./runner/report.ts";
+import { staticChecks } from "./runner/static-checks.ts";
 import { Steps } from "./runner/steps.ts";
 import {
   conclude,
   DURATIONS,
   filesOf,
+  LONG_DURATIONS,
   prepareDebian,
   RUN_FOLDER,
+  runCheck,
   runForReport,
-  runHere,
   runTests,
   STOP,
   say,
@@ -35,20 +36,8 @@ import {
 const NEWEST_NODE = "node@latest";
 const INSTALL_TIMEOUT_MS = 600_000;
 /** Copy it to test/runner to refresh the recorded durations. */
-const NEW_DURATIONS = "dist/test/durations.json";
-
-const CHECKS: Readonly<Record<string, readonly string[]>> = {
-  "generated code is fresh": ["npm", "run", "--silent", "proto", "--", "--check"],
-  lint: ["npm", "run", "--silent", "lint"],
-  "unused files and packages": ["npx", "knip", "--include", "files,dependencies,unlisted"],
-};
-
-/** Runs a command whose tests, if it has any, another step counts. */
-async function check(command: readonly string[]): Promise<RunReport> {
-  const code = await runHere(command);
-  if (code === 0) return EMPTY_REPORT;
-  return strayError(`${command.join(" ")} ended with code ${code}`);
-}
+const NEW_DURATIONS = `dist/test/${IS_LONG ? "long-" : ""}durations.json`;
+const RECORDED = IS_LONG ? LONG_DURATIONS : DURATIONS;
 
 async function installNewestNode(folder: string): Promise<OtherNode> {
   const run = promisify(execFile);
@@ -66,12 +55,14 @@ async function npmTest(
 ): Promise<AfterNpmTest | undefined> {
   let after: AfterNpmTest | undefined;
   await steps.run("npm test", async () => {
-    const report = await runForReport("npm test", ["npm", "test", "--silent"]);
+    const command = ["npm", "test", "--silent", "--", WITH_SIMULATIONS];
+    const report = await runForReport("npm test", command);
     // A test may quote code whose imports lead nowhere.
     const read = (path: string): string => (existsSync(path) ? readFileSync(path, "utf8") : "");
-    const repeated = (await filesOf("unit")).filter(
-      (path) => (IS_LONG || wrapsNode(path)) && touchesNode(path, read),
-    );
+    const files = await Promise.all([filesOf("unit"), filesOf("sim")]);
+    const repeated = files
+      .flat()
+      .filter((path) => (IS_LONG || wrapsNode(path)) && touchesNode(path, read));
     after = { unfinished: unfinishedFiles(report), newest: await newest, repeated };
     return withoutLeftOut(report);
   });
@@ -89,13 +80,13 @@ async function otherTests(after: AfterNpmTest, debian: Promise<boolean>): Promis
   const before = processorMs();
   const files = await filesOf("integration");
   // The release check runs the long form of the others as scenarios.
-  const queue = new Queue(IS_LONG ? await withoutScenarios(files) : files, DURATIONS);
+  const queue = new Queue(IS_LONG ? await withoutScenarios(files) : files, RECORDED);
   const lanes = verifyLanes(after, queue, cannotInstall() === undefined);
   const report = await runTests(lanes, debian);
   const { all, busy } = processorMs();
   const percent = Math.round((100 * (busy - before.busy)) / (all - before.all));
   mkdirSync(dirname(NEW_DURATIONS), { recursive: true });
-  const durations = refreshed(DURATIONS, files, report.files);
+  const durations = refreshed(RECORDED, files, report.files);
   writeFileSync(NEW_DURATIONS, `${JSON.stringify(durations, undefined, 2)}\n`);
   say(`the processors were ${percent} % busy; the files' durations are in ${NEW_DURATIONS}`);
   return report;
@@ -107,18 +98,14 @@ async function execOn(newest: Promise<OtherNode>, debian: Promise<boolean>): Pro
   await debian;
   // The hosts run skepd with the Node that runs the test.
   const scenario = ["test/programs/main.ts", "scenario", "swarm", "--only", "daemon: exec"];
-  return check([(await newest).program, "--import", "tsx", ...scenario, "--no-build"]);
+  return runCheck([(await newest).program, "--import", "tsx", ...scenario, "--no-build"]);
 }
 
 async function verify(steps: Steps): Promise<void> {
   // The downloads go on beside the first steps. A step that needs one reports its failure.
   const [debian, newest] = [prepareDebian(), installNewestNode(join(RUN_FOLDER, "node"))];
   const downloads = Promise.allSettled([debian, newest]);
-  await steps.run("types and build", () => check(["npm", "run", "--silent", "build"]));
-  // No cluster runs yet: these get no second try, and their failures should show soon.
-  await Promise.all(
-    Object.entries(CHECKS).map(([name, command]) => steps.run(name, () => check(command))),
-  );
+  await staticChecks(steps);
   // The cluster mostly waits, and unit tests yield the processor to it.
   const [after] = await Promise.all([
     npmTest(steps, newest),

@@ -11,7 +11,7 @@ export const program = declare({
     const files = projectFiles(process.cwd()).filter(
       (file) => file.endsWith(".test.ts") && readFileSync(file, "utf8").includes('"fast-check"'),
     );
-    const args = ["--project=unit", "--maxWorkers=1", ...files];
+    const args = ["--project=unit", "--project=sim", "--maxWorkers=1", ...files];
     return runVitest(run, args, only, { PROPERTY_SEED: seed });
   },
 });

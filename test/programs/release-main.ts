@@ -1,7 +1,7 @@
 /** `npm run release-check` runs what CI has no time for. See README.md. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, mkdirSync, mkdtempSync, openSync, writeSync } from "node:fs";
+import { closeSync, mkdirSync, mkdtempSync, openSync, writeFileSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
@@ -15,7 +15,7 @@ import {
   whole,
   words,
 } from "../lib/options.ts";
-import { durationOf } from "../runner/report.ts";
+import { durationOf, type FileResult } from "../runner/report.ts";
 import { load } from "./catalog.ts";
 import { build, provide } from "./needs.ts";
 import { MOST_CLUSTERS, type Part, releaseParts, runParts } from "./release-parts.ts";
@@ -55,6 +55,9 @@ for (const needs of new Set(programs.map((one) => one.needs))) await provide(nee
 const folder = options.logs ?? mkdtempSync(join(tmpdir(), "skep-release-check-"));
 mkdirSync(folder, { recursive: true });
 const results = new Map<string, { readonly isOk: boolean; readonly line: string }>();
+const files: FileResult[] = [];
+/** `npm run check` reads a report, in which each part counts as one test. */
+const { SKEP_TEST_REPORT: reportFile, SKEP_TEST_RUN: _folderOfCheck, ...environment } = process.env;
 const running = new Set<ChildProcess>();
 let isInterrupted = false;
 
@@ -73,7 +76,7 @@ async function runPart(name: string, { args, minutes, onlyComputes }: Part): Pro
     {
       stdio: ["ignore", log, log],
       // A test that lacks a program then fails, instead of being skipped.
-      env: { ...process.env, CI: "true", NO_COLOR: "1" },
+      env: { ...environment, CI: "true", NO_COLOR: "1" },
       timeout: 60_000 * (PATIENCE * minutes + SPARE_MINUTES),
     },
   );
@@ -82,10 +85,22 @@ async function runPart(name: string, { args, minutes, onlyComputes }: Part): Pro
   const [code] = await once(child, "exit");
   running.delete(child);
   if (isInterrupted) return;
-  const took = durationOf((performance.now() - since) / 1000).padStart(12);
+  const seconds = (performance.now() - since) / 1000;
+  const took = durationOf(seconds).padStart(12);
   const why = code === 0 ? "" : `  ${child.killed ? "took too long: " : ""}${file}`;
   const line = `${code === 0 ? "passed" : "FAILED"}  ${name.padEnd(17)}${took}${why}`;
   results.set(name, { isOk: code === 0, line });
+  files.push({
+    path: `scenario ${name}`,
+    hasProcesses: !onlyComputes,
+    passed: code === 0 ? 1 : 0,
+    failed: code === 0 ? 0 : 1,
+    skipped: [],
+    leftOut: [],
+    leftToRelease: 0,
+    seconds,
+    error: why.trim(),
+  });
   console.log(line);
 }
 
@@ -105,6 +120,7 @@ if (open.length > 0) {
   const same = `--seed ${seed} --soak-minutes ${soakMinutes}`;
   console.log(`to go on: npm run release-check -- ${same} ${open.join(" ")}`);
 }
+if (reportFile !== undefined) writeFileSync(reportFile, JSON.stringify({ files, strayErrors: [] }));
 const passed = parts.length - open.length;
 console.log(`${passed} passed, ${results.size - passed} failed`);
 process.exit(isInterrupted ? 130 : open.length > 0 ? 1 : 0);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import config from "../../vitest.config.ts";
-import { type Batch, chosenLanes, EARLY_LANES, type Lane, verifyLanes } from "./batches.ts";
+import { type Batch, chosenLanes, earlyLanes, type Lane, verifyLanes } from "./batches.ts";
 import { Queue } from "./queue.ts";
 
 const AFTER = { unfinished: ["a"], newest: { program: "node", version: "v26" }, repeated: ["b"] };
@@ -43,11 +43,16 @@ function coveredBy(lanes: readonly Lane[]): readonly string[] {
 
 test.each([true, false])("verify runs every test once, with a Debian: %s", (hasDebian) => {
   const lanes = verifyLanes(AFTER, queue(), hasDebian);
-  expect(coveredBy([...EARLY_LANES, ...lanes])).toEqual(EVERYTHING);
+  expect(coveredBy([...earlyLanes(true), ...lanes])).toEqual(EVERYTHING);
 });
 
 test.each([true, false])("so does npm test with paths, with a Debian: %s", (hasDebian) => {
   expect(coveredBy(chosenLanes(["a"], queue(), hasDebian))).toEqual(EVERYTHING);
+});
+
+test("a plain npm test leaves out only the simulations", () => {
+  const others = coveredBy(earlyLanes(true)).filter((piece) => !piece.startsWith("sim "));
+  expect(coveredBy(earlyLanes(false))).toEqual(others);
 });
 
 test("one lane has all files that use the machine's network", () => {
@@ -65,6 +70,6 @@ test("without a Debian, one lane has all integration tests", () => {
 });
 
 test("npm test needs the tests' Debian only for chosen integration tests", () => {
-  const lanes = play([...EARLY_LANES, ...chosenLanes(["a"], new Queue([], {}), false)]);
+  const lanes = play([...earlyLanes(true), ...chosenLanes(["a"], new Queue([], {}), false)]);
   expect(lanes.flat().filter(({ inDebian }) => inDebian)).toEqual([]);
 });

@@ -44,7 +44,12 @@ const DOWNLOADS = /^test\/e2e\/(package(-from-git)?|tutorial)\.test\.ts$/;
 const LIGHT = /^test\/(conformance|page)\//;
 
 /** `npm test` needs no root and installs nothing. */
-export const EARLY_LANES: readonly Lane[] = lanesOnThisMachine("early", []);
+export function earlyLanes(withSimulations: boolean): readonly Lane[] {
+  return lanesOnThisMachine(withSimulations ? ["unit", "sim"] : ["unit"], "early", []);
+}
+
+/** Verify gives `npm test` this option, so that the simulations run before the clusters start. */
+export const WITH_SIMULATIONS = "--simulations";
 
 /**
  * `npm test -- PATH…` runs every test of the chosen files.
@@ -57,7 +62,7 @@ export function chosenLanes(
   hasDebian: boolean,
 ): readonly Lane[] {
   const others = hasDebian ? [integration(queue, isOffline)] : [];
-  return [...lanesOnThisMachine("all", paths), integration(queue), ...others];
+  return [...lanesOnThisMachine(["unit", "sim"], "all", paths), integration(queue), ...others];
 }
 
 /**
@@ -78,7 +83,7 @@ export function verifyLanes(
     const projects = ["unit", "sim", "processes"] as const;
     const inDebian = "with its own network";
     yield { projects, tests: "later", paths: unfinished, inDebian, isNiced: true };
-    yield { projects: ["unit"], tests: "all", paths: repeated, repeatsOn, isNiced: true };
+    yield { projects: ["unit", "sim"], tests: "all", paths: repeated, repeatsOn, isNiced: true };
     if (hasDebian) yield* integration(queue, (path) => LIGHT.test(path));
   }
   const offline = hasDebian ? [integration(queue, isOffline), integration(queue, isOffline)] : [];
@@ -89,11 +94,12 @@ function isOffline(path: string): boolean {
   return !DOWNLOADS.test(path);
 }
 
-function lanesOnThisMachine(tests: Batch["tests"], paths: readonly string[]): readonly Lane[] {
-  return [
-    [{ projects: ["unit", "sim"], tests, paths, isNiced: true }],
-    [{ projects: ["processes"], tests, paths }],
-  ];
+function lanesOnThisMachine(
+  projects: readonly Project[],
+  tests: Batch["tests"],
+  paths: readonly string[],
+): readonly Lane[] {
+  return [[{ projects, tests, paths, isNiced: true }], [{ projects: ["processes"], tests, paths }]];
 }
 
 /** Each file is a batch, and gets a Debian of its own. */

@@ -5,7 +5,7 @@ const IMPORT = /^(?:import|export) (?!type )[^;]*?from "([^"]+)"|\bimport\("([^"
 /** These only compute. */
 const PURE = /^(vitest|fast-check|raft-ts|protobufjs|node:(assert|events|path))\b/;
 /** These search Skep's own logic with many examples, which a second Node would only replay. */
-const SEARCH = /\.(prop|sim)\.test\.ts$/;
+const SEARCH = /\.(prop|sim)\.test\.ts$|^test\/sim\//;
 /** The tests' own tools are no part of Skep. */
 const TOOLS = /^test\/(lib|programs|runner)\//;
 
@@ -16,13 +16,24 @@ const TOOLS = /^test\/(lib|programs|runner)\//;
  */
 export function touchesNode(test: string, read: (path: string) => string): boolean {
   if (SEARCH.test(test) || TOOLS.test(test)) return false;
-  const importsOf = (path: string): readonly string[] =>
-    [...read(path).matchAll(IMPORT)].map(([, plain, lazy]) => plain ?? lazy ?? "");
-  const isOwn = (name: string): boolean => name.startsWith(".");
-  const modules = importsOf(test)
+  return [test, ...ownImportsOf(test, read)]
+    .flatMap((path) => importsOf(read(path)))
+    .some((name) => !isOwn(name) && !PURE.test(name));
+}
+
+/** Returns the paths of the project's modules whose values a file imports. */
+export function ownImportsOf(path: string, read: (path: string) => string): readonly string[] {
+  return importsOf(read(path))
     .filter(isOwn)
-    .map((name) => join(dirname(test), name));
-  return [test, ...modules].flatMap(importsOf).some((name) => !isOwn(name) && !PURE.test(name));
+    .map((name) => join(dirname(path), name));
+}
+
+function importsOf(text: string): readonly string[] {
+  return [...text.matchAll(IMPORT)].map(([, plain, lazy]) => plain ?? lazy ?? "");
+}
+
+function isOwn(name: string): boolean {
+  return name.startsWith(".");
 }
 
 /** CI repeats only the tests of Skep's layer over Node's APIs. The release check repeats all. */

@@ -94,6 +94,10 @@ export function withoutLeftOut({ files, strayErrors }: RunReport): RunReport {
   return { files: files.map((file) => ({ ...file, leftOut: [] })), strayErrors };
 }
 
+export function withoutFiles(report: RunReport, paths: readonly string[]): RunReport {
+  return { ...report, files: report.files.filter(({ path }) => !paths.includes(path)) };
+}
+
 /** A run that fails without a failed test counts one failure, so that its last line shows it. */
 export function judge({ files, strayErrors }: RunReport, seconds: number): Verdict {
   const passed = files.reduce((sum, file) => sum + file.passed, 0);

@@ -1,7 +1,7 @@
 /** Starts vitest and the other programs of a test run. */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { promisify } from "node:util";
 import { prepareInside, runInside } from "../lib/hosts/inside.ts";
@@ -9,7 +9,14 @@ import { sayWhatIsMissing } from "../lib/machine.ts";
 import { argumentsOf, type Batch, type Lane, type Project } from "./batches.ts";
 import { runLanes, type Stop } from "./lanes.ts";
 import type { Durations } from "./queue.ts";
-import { hasFailure, joinReports, judge, type RunReport, strayError } from "./report.ts";
+import {
+  EMPTY_REPORT,
+  hasFailure,
+  joinReports,
+  judge,
+  type RunReport,
+  strayError,
+} from "./report.ts";
 import { ensureRunFolder, stopIn } from "./run-folder.ts";
 
 const VITEST = "node_modules/vitest/vitest.mjs";
@@ -18,19 +25,39 @@ const NICE = ["nice", "-n", "5"];
 
 export const RUN_FOLDER: string = ensureRunFolder();
 export const STOP: Stop = stopIn(RUN_FOLDER);
-export const DURATIONS: Durations = JSON.parse(
-  readFileSync(new URL("./durations.json", import.meta.url), "utf8"),
-);
+export const DURATIONS: Durations = readDurations("durations.json");
+/** With the long tests. */
+export const LONG_DURATIONS: Durations = readDurations("long-durations.json");
+
+function readDurations(name: string): Durations {
+  return JSON.parse(readFileSync(new URL(name, import.meta.url), "utf8"));
+}
 
 export function say(line: string): void {
   console.log(`test: ${line}`);
 }
 
 /** Runs a command on this terminal, and returns its exit code. */
-export async function runHere([command = "", ...args]: readonly string[]): Promise<number> {
+async function runHere([command = "", ...args]: readonly string[]): Promise<number> {
   const child = spawn(command, args, { stdio: "inherit" });
   const [code] = (await once(child, "exit")) as [number | null];
   return code ?? 1;
+}
+
+/** Runs a command whose tests, if it has any, another step counts. */
+export async function runCheck(command: readonly string[]): Promise<RunReport> {
+  const code = await runHere(command);
+  if (code === 0) return EMPTY_REPORT;
+  return strayError(`${command.join(" ")} ended with code ${code}`);
+}
+
+/** Builds, unless another process of this run has. */
+export async function ensureBuild(): Promise<RunReport> {
+  const sign = join(RUN_FOLDER, "built");
+  if (existsSync(sign)) return EMPTY_REPORT;
+  const report = await runCheck(["npm", "run", "--silent", "build"]);
+  if (!hasFailure(report)) writeFileSync(sign, "");
+  return report;
 }
 
 /** Builds the tests' own Debian. Returns false, and says why, if this machine cannot. */

@@ -16,7 +16,7 @@ export interface PlantedBug {
   readonly run: Omit<SimulationOptions, "seed">;
   /** Any of these may fail first. */
   readonly breaks: readonly string[];
-  /** True if many seeds pass before one shows the bug. `npm test` leaves such a search to verify. */
+  /** True if many seeds pass before one shows the bug. CI leaves such a search to the release check. */
   readonly isRare?: true;
   /** Returns a function that removes the bug. */
   readonly plant?: () => () => void;

@@ -1,9 +1,9 @@
-/** Declares a test for each seed, and divides the seeds between `npm test` and the release check. */
+/** Declares a test for each seed, and divides the seeds between CI and the release check. */
 import { test } from "vitest";
 import { LONG } from "../lib/later.ts";
 
 export interface Seeds {
-  /** `npm test` plays these. */
+  /** `npm run verify` plays these. */
   readonly early: readonly number[];
   /** `npm run release-check` plays these too. */
   readonly later: readonly number[];

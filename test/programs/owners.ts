@@ -1,0 +1,165 @@
+/** Says which tests and scenarios `npm run check` runs for each feature, and for the core. */
+
+export interface Owner {
+  /** Vitest's files. A feature also owns those in its own folders that `npm test` leaves. */
+  readonly tests?: readonly string[];
+  /** Parts of the release check. */
+  readonly scenarios?: readonly string[];
+  /** A change of a file whose path starts like this chooses the owner. */
+  readonly paths?: readonly string[];
+}
+
+export interface Feature extends Owner {
+  /** A text in the source of one of its tests on hosts, which shows that the test uses it. */
+  readonly onHosts: string;
+}
+
+const testsIn =
+  (folder: string) =>
+  (...names: readonly string[]): readonly string[] =>
+    names.map((name) => `test/${folder}/${name}.test.ts`);
+const [e2e, sim, conformance, page, security] = [
+  "e2e",
+  "sim",
+  "conformance",
+  "page",
+  "security",
+].map(testsIn);
+
+/** By the name of the folders `features/NAME`. */
+export const FEATURES: Readonly<Record<string, Feature>> = {
+  access: {
+    onHosts: "a login deploys its stack",
+    scenarios: ["teams"],
+    tests: [...e2e("access-routes"), ...page("team")],
+  },
+  addresses: { onHosts: "skep.publish.address", tests: e2e("networks") },
+  "api-sockets": { onHosts: "skep.api", scenarios: ["api-sockets"] },
+  audit: { onHosts: "skep audit", tests: e2e("teams") },
+  autoscale: {
+    onHosts: "skep.scale",
+    scenarios: ["autoscale"],
+    tests: [...sim("autoscale"), ...conformance("signal-sources/redis")],
+  },
+  "cluster-backups": {
+    onHosts: "restore a local backup",
+    scenarios: ["recover"],
+    tests: [...e2e("cluster-backups", "backup"), ...conformance("volumes/restic-cluster")],
+  },
+  comeback: { onHosts: "a worker returns with its volume", scenarios: ["comeback"] },
+  cron: {
+    onHosts: "skep.cron",
+    scenarios: ["recover"],
+    tests: [...e2e("schedules"), ...sim("schedules")],
+  },
+  daily: { onHosts: "daily-verbs", scenarios: ["daily", "stacks"] },
+  devices: { onHosts: "skep.device=", scenarios: ["stacks"], tests: e2e("modern-engine") },
+  "image-volumes": { onHosts: '"image-volume"', scenarios: ["stacks", "sequences"] },
+  live: {
+    onHosts: "[data-verdict",
+    scenarios: ["problems"],
+    tests: [...e2e("live", "web-page"), ...security("web-page")],
+  },
+  logs: { onHosts: '"logs"', scenarios: ["logs"], tests: [...e2e("logs"), ...page("logs")] },
+  migration: {
+    onHosts: '"migrate"',
+    scenarios: ["migration", "migration-import", "migration-mesh"],
+  },
+  notify: { onHosts: '"notify", "add"', scenarios: ["problems"] },
+  plan: { onHosts: '"plan"', tests: e2e("plan", "volumes") },
+  problems: {
+    onHosts: "[data-problem]",
+    scenarios: ["problems", "sim-verdict"],
+  },
+  rebalance: {
+    onHosts: '"rebalance"',
+    scenarios: ["volume-moves"],
+    tests: e2e("order-and-balance"),
+  },
+  run: { onHosts: "skep run", scenarios: ["run"] },
+  "secret-rollouts": { onHosts: '"secret", "set"', scenarios: ["sites"] },
+  settings: { onHosts: '"diff", "--exit-code"', scenarios: ["stacks"], tests: e2e("plan") },
+  setup: { onHosts: '"retire"', scenarios: ["setup"], paths: ["docs/start/tutorial.md"] },
+  sites: {
+    onHosts: "skep.http",
+    scenarios: ["sites"],
+    tests: [
+      ...conformance("acme/pebble", "keepalived/keepalived"),
+      ...testsIn("conformance/haproxy")("applications", "life", "proxies", "requests"),
+      ...testsIn("conformance/haproxy")("rules", "sticky"),
+    ],
+  },
+  stacks: { onHosts: "project.up()", scenarios: ["stacks"], tests: sim("stacks") },
+  "start-order": {
+    onHosts: '"migrate-again"',
+    scenarios: ["stacks"],
+    tests: [...e2e("order-and-balance"), ...sim("update-order")],
+  },
+  stop: { onHosts: 'skepOk("stop")', scenarios: ["stacks", "daily"] },
+  succession: { onHosts: "stop for a new cluster", scenarios: ["comeback"] },
+  swarm: { onHosts: "passes input, output and the exit code", scenarios: ["swarm"] },
+  "volume-backups": {
+    onHosts: "skep.backup",
+    scenarios: ["volume-backups", "data-model"],
+    tests: conformance("volumes/restic"),
+  },
+  "volume-copies": { onHosts: '"volume", "ls"', scenarios: ["sequences", "data-model"] },
+  "volume-moves": {
+    onHosts: '"volume", "move"',
+    scenarios: ["volume-moves", "data-model"],
+    tests: [...sim("volume-moves"), ...conformance("volumes/transfer")],
+  },
+  volumes: {
+    onHosts: "the task waits for a home that reboots",
+    scenarios: ["entrusted", "sequences", "data-model"],
+    tests: [...e2e("volumes"), ...sim("entrusted")],
+  },
+};
+
+/** What is no feature. A change of any code that has no other owner chooses `core`. */
+export const AREAS: Readonly<Record<string, Owner>> = {
+  core: {
+    scenarios: ["chaos", "entrusted"],
+    tests: e2e("services", "no-request-lost", "rolling-upgrade"),
+  },
+  containers: {
+    tests: e2e("containers", "engines", "images", "reach-processes", "restarts", "short-lives"),
+  },
+  managers: {
+    tests: [
+      ...e2e("ca-rotation", "chaos", "gaps", "heartbeat-gap", "operations", "task-limit"),
+      ...security("lying-worker", "many-agents"),
+    ],
+  },
+  networks: {
+    scenarios: ["sim-churn"],
+    tests: [
+      ...e2e("networks", "encrypted-networks", "names", "several-subnets"),
+      ...conformance("nftables/nftables"),
+      ...security("overlay-networks"),
+      ...sim("network-churn"),
+    ],
+  },
+  packages: {
+    paths: ["deploy/package/", "deploy/systemd/", "docs/start/installing.md"],
+    tests: e2e("package", "package-from-git"),
+  },
+  page: {
+    paths: ["web/"],
+    tests: [
+      ...page("console", "logs", "map", "overview", "service", "shell", "sites", "stacks"),
+      ...page("team", "usage"),
+      ...e2e("web-page"),
+      ...security("web-page"),
+    ],
+  },
+  releases: {
+    tests: [...e2e("releases", "rolling-upgrade", "mixed-levels"), ...sim("mixed-levels")],
+  },
+  seeds: { scenarios: ["properties", "sim", "sim-tests"], tests: sim("bugs", "restarts", "sim") },
+  soaks: { scenarios: ["soak", "raft-soak"] },
+  start: {
+    paths: ["cli/local/", "docs/start/cluster.md", "docs/start/production.md"],
+    tests: e2e("quickstart", "hosts"),
+  },
+};
