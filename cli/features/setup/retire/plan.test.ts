@@ -294,6 +294,13 @@ describe("after the drain", () => {
       expect(obstacles(list({ state: "down", isOk: false }))).toHaveLength(1);
     });
 
+    test("so it does if that copy is the only one, as when the new home is empty", () => {
+      const now = short("crash-loop", 0);
+      expect(obstacles(now, { IsUnique: true })).toHaveLength(1);
+      const baseline = baselineOf(moved, list({}), copiesOf({ IsUnique: true }));
+      expect(awaitedAfterDrain(baseline, moved, now)).toContain("db is");
+    });
+
     test("a service that is well, another volume's copy and a discarded one keep nothing", () => {
       expect(obstacles(list({}))).toEqual([]);
       expect(obstacles(short("crash-loop"), { Volume: "other" })).toEqual([]);

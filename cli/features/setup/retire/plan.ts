@@ -42,7 +42,7 @@ export function planRetirement(
   ];
   if (hasTwin(facts)) return { facts, rehearsal, obstacles, left: [], oldCopies: [] };
   const oldCopies = holdings.copies.filter(
-    ({ Role, IsUnique, State }) => Role === "old" && !IsUnique && State !== "being deleted",
+    ({ Role, State }) => Role === "old" && State !== "being deleted",
   );
   return { facts, rehearsal, obstacles, left: leftData(facts, holdings), oldCopies };
 }
