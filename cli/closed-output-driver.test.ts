@@ -10,9 +10,11 @@ import { tempFolder } from "../test/lib/temp-folder.ts";
 /** The commands of a small `skep`. A pipe takes less than what they print. */
 const PROGRAM = `
 import { writeFileSync } from "node:fs";
+import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { CliError } from "./exit.ts";
+import { runAttached } from "./features/run/attach-driver.ts";
 import { runDocker } from "./features/stacks/compose/docker-driver.ts";
 import { runProgram } from "./run-program.ts";
 
@@ -31,6 +33,22 @@ runProgram((context) => {
   program.command("follow <to>").action((to) => {
     context.endWithReader();
     return print(context[to], Infinity);
+  });
+  program.command("bad-disk").action(() => {
+    context.endWithReader();
+    process.stdout.destroy(Object.assign(new Error("i/o error"), { code: "EIO" }));
+  });
+  program.command("run <to>").action((to) => {
+    const frame = Buffer.from("\\0\\0\\0\\0\\0\\0\\0\\x05line\\n").fill(Number(to), 0, 1);
+    async function* lines(line) {
+      for (;; await sleep(1)) yield line;
+    }
+    const state = { State: "ready", Reason: "" };
+    const api = {
+      call: async (path) => (path.endsWith("/start") ? void (state.State = "running") : sleep(1, state)),
+      stream: async () => Readable.from(lines(frame)),
+    };
+    return runAttached({ ...context, api: () => api }, { IsProcess: true }, {});
   });
   return program;
 }, process.argv.slice(2)).then((code) => (process.exitCode = code));`;
@@ -55,7 +73,7 @@ async function run(line: string) {
   const cwd = tempFolder();
   writeFileSync(join(cwd, "skep.cjs"), program);
   writeFileSync(join(cwd, "docker"), DOCKER, { mode: 0o755 });
-  const script = `PATH=$PWD:$PATH; timeout 100 "$0" skep.cjs ${line}; echo "\${PIPESTATUS[0]}"`;
+  const script = `PATH=$PWD:$PATH; timeout -s KILL 100 "$0" skep.cjs ${line}; echo "\${PIPESTATUS[0]}"`;
   const { stdout } = await promisify(execFile)("bash", ["-c", script, process.execPath], { cwd });
   return { shown: stdout.trim().split("\n"), isDone: existsSync(join(cwd, "done")) };
 }
@@ -82,3 +100,15 @@ test.each(["follow raw | head -n 1", "follow rawNote 2>&1 | head -n 1"])(
     expect((await run(line)).shown).toEqual(["line", "0"]);
   },
 );
+
+test.each(["run 1 | head -n 1", "run 2 2>&1 | head -n 1"])(
+  "`skep %s` ends with its reader, which is no success",
+  async (line) => {
+    expect((await run(`</dev/null ${line}`)).shown).toEqual(["line", "141"]);
+  },
+);
+
+test("a disk's I/O error is no reader that has left", async () => {
+  const { shown } = await run("bad-disk 2>&1 >dump.sql");
+  expect(shown).toEqual([expect.stringContaining("cannot write to standard output"), "1"]);
+});

@@ -3,9 +3,9 @@ import { fstatSync } from "node:fs";
 import { reasonOf } from "./errors/system-errors.ts";
 import { EXIT } from "./exit.ts";
 
-/** A pipe, a terminal and a socket each have a code of their own for it. */
-export function isReaderGone({ code = "" }: NodeJS.ErrnoException): boolean {
-  return ["EPIPE", "EIO", "ECONNRESET"].includes(code);
+/** A pipe, a socket and a terminal each have a code for it. A failing disk has the terminal's. */
+function isReaderGone({ code }: NodeJS.ErrnoException, to: NodeJS.WriteStream): boolean {
+  return code === "EPIPE" || code === "ECONNRESET" || (code === "EIO" && to.isTTY === true);
 }
 
 /**
@@ -14,26 +14,25 @@ export function isReaderGone({ code = "" }: NodeJS.ErrnoException): boolean {
  *
  * @returns `endWithReader` of the context
  */
-export function outliveReaders(): () => void {
-  let endsWithReader = false;
+export function outliveReaders(): (exitCode?: number) => void {
+  let end: (() => void) | undefined;
   let isLost = false;
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-    if (!isReaderGone(error) && !isLost) {
+    if (!isReaderGone(error, process.stdout) && !isLost) {
       isLost = true;
       process.stderr.write(`skep: cannot write to standard output: ${reasonOf(error)}\n`);
       process.on("exit", (code) => {
         process.exitCode = code || EXIT.failed;
       });
     }
-    if (endsWithReader) process.exit();
+    end?.();
   });
   process.stderr.on("error", (error: NodeJS.ErrnoException) => {
+    if (end === undefined || !isReaderGone(error, process.stderr)) return;
     // In `skep logs -f 2>&1 | head`, a service may write only to standard error.
-    if (endsWithReader && isReaderGone(error) && fstatSync(1).ino === fstatSync(2).ino) {
-      process.exit();
-    }
+    if (fstatSync(1).ino === fstatSync(2).ino) end();
   });
-  return () => {
-    endsWithReader = true;
+  return (exitCode) => {
+    end = () => process.exit((isLost ? undefined : exitCode) ?? process.exitCode);
   };
 }

@@ -32,8 +32,10 @@ export interface CliContext {
   /**
    * Makes the process exit when its output has lost its reader. A command that prints without end
    * calls it. Any other goes on unread, so that it leaves no change half done.
+   *
+   * @param exitCode for a command that has not succeeded if it ends in this way
    */
-  readonly endWithReader?: () => void;
+  readonly endWithReader?: (exitCode?: number) => void;
   readonly now: () => number;
 }
 

@@ -61,7 +61,7 @@ function contextFor(
   options: () => GlobalOptions,
   signal: AbortSignal,
   finishFirst: () => void,
-  endWithReader: () => void,
+  endWithReader: (exitCode?: number) => void,
 ): CliContext {
   let client: ApiClient | undefined;
   let notice: string | undefined;

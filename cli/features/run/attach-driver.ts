@@ -13,7 +13,6 @@ import {
 } from "../../../shared/features/run/api.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { isReaderGone } from "../../closed-output-driver.ts";
 import { type CliContext, warn } from "../../context.ts";
 import { asCliError, CliError, EXIT, isBrokenOff } from "../../exit.ts";
 import { framesOf } from "../../frames.ts";
@@ -68,9 +67,7 @@ export async function runAttached(
   const over = new AbortController();
   const session = { context, run, watch, over: over.signal };
   // The command may print without end. The end of this process stops it, which is no success.
-  process.stdout.prependListener("error", (error: NodeJS.ErrnoException) => {
-    if (isReaderGone(error)) process.exit(BROKEN_PIPE);
-  });
+  context.endWithReader?.(BROKEN_PIPE);
   let witness: IncomingMessage | undefined;
   let exitCode: number;
   let isBroken: boolean;
@@ -150,7 +147,7 @@ async function start({ context, run, over }: Session): Promise<void> {
 async function copyOutput(output: Readable, isMultiplexed: boolean): Promise<void> {
   for await (const { error, data } of framesOf(output, isMultiplexed)) {
     const to = error ? process.stderr : process.stdout;
-    // A standard error that is closed must not end the run.
+    // The run goes on if only standard error is closed.
     if (!to.write(data) && to.writable) await once(to, "drain").catch(() => {});
   }
 }
