@@ -6,6 +6,7 @@ import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { restoreFolder } from "../../../agent/features/cluster-backups/recover/folder-driver.ts";
 import { backUp } from "../../../agent/features/volume-backups/back-up-driver.ts";
 import { Restic } from "../../../agent/features/volume-backups/restic-driver.ts";
 import { snapshotFiller } from "../../../agent/features/volume-backups/restore-driver.ts";
@@ -98,6 +99,25 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
     expect(ids()).toEqual([good.id, snapshots[0].id]);
     const next = await withDump(21, { acceptedSnapshot: snapshots[0].id });
     expect([next.drops, ids()]).toEqual([[], [next.snapshots[0].id]]);
+  });
+
+  test("of another service never passes for restored in a folder that has the first one's", async () => {
+    const [first] = (await backUpData()).snapshots;
+    shell(volume, "echo second > file");
+    const [second] = (await backUpData({ series: "t" })).snapshots;
+    const path = join(root, "srv");
+    const recover = (service, snapshot, origin = "n1") => {
+      const place = { name: `${service}:${path}`, path, notes: join(root, "notes"), origin };
+      return restoreFolder(host(), { ...place, access: access(), snapshot, without: [] }, signal);
+    };
+    await recover("app", first);
+    await recover("app", first);
+    await expect(recover("web", second)).rejects.toThrow(`skep volume forget web:${path}`);
+    await expect(recover("web", second, "n2")).rejects.toThrow("the folder of another node");
+    expect(readFileSync(join(path, "file"), "utf8")).toBe("first\n");
+    rmSync(path, { recursive: true });
+    await recover("web", second);
+    expect(readFileSync(join(path, "file"), "utf8")).toBe("second\n");
   });
 
   test("does not create a repository that has held backups", async () => {

@@ -169,6 +169,15 @@ test("no backup is used where a node has a newer copy", async () => {
   await expect(restore()).rejects.toThrow("host-b has a copy that may be newer than the backup");
 });
 
+test("a bound folder has one path, however its volume spells it", async () => {
+  const Options = { type: "none", o: "bind", device: "/srv//b/" };
+  const bound = { ...BOUND, VolumeOptions: { DriverConfig: { Options } } };
+  await cluster.create("db", mounting([bound], { Labels: BACKUPS, TaskTemplate: ON_A }));
+  await recover();
+  const { volumes } = cluster.store.view((tx) => inventoryOf(tx, "0.4.0"));
+  expect(volumes).toMatchObject([{ path: "/srv/b" }]);
+});
+
 test("the inventory names each volume's node, services and repository", async () => {
   await cluster.create("db", mounting(["data", BOUND], { Labels: BACKUPS, TaskTemplate: ON_A }));
   await recover();

@@ -8,7 +8,11 @@ import { createHash } from "node:crypto";
 import { mkdir, readdir, rename, rm } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
 import { isInFolder } from "../../../../shared/domain/api-access.ts";
-import type { Snapshot } from "../../../../shared/features/volume-backups/backups-topic.ts";
+import { shownName } from "../../../../shared/domain/folders.ts";
+import {
+  type Snapshot,
+  shortSnapshotId,
+} from "../../../../shared/features/volume-backups/backups-topic.ts";
 import type { RepositoryAccess } from "../../../../shared/features/volume-backups/repository.ts";
 import { hostRoot } from "../../../../shared/node/host-root.ts";
 import { shellWord } from "../../../../shared/util/plain-text.ts";
@@ -21,6 +25,8 @@ import { Restic, type ResticHost } from "../../volume-backups/restic-driver.ts";
 import { restoreSnapshot, unwrap } from "../../volume-backups/restore-driver.ts";
 
 export interface FolderRestore {
+  /** Of the awaited volume or folder. Several may have one path. */
+  readonly name: string;
   readonly path: string;
   readonly access: RepositoryAccess;
   readonly snapshot: Pick<Snapshot, "id" | "bytes">;
@@ -82,15 +88,20 @@ export async function restoreFolder(
     throw refusal(`${path} on this machine holds the folder of another node. ${remedy}`);
   }
   // Also the snapshot of another service with this path has other files.
+  const earlier = note?.snapshot;
   if (note?.snapshot !== snapshot.id) note = undefined;
   const entries = await entriesOf(place, signal);
   const hasFiles = entries?.some((one) => one !== STAGING && one !== "lost+found") === true;
   const isStaged = note !== undefined && ((await entriesOf(note.staging, signal)) ?? []).length > 0;
   if (note === undefined && hasFiles) {
-    const remedy = `Move them away, or go on with them: \`skep volume forget ${shellWord(path)}\``;
-    throw refusal(
-      `${path} has files on this machine, which may be newer than the backup, or from another snapshot. ${remedy}`,
-    );
+    // A path would stand for the home of the service that has got its files too.
+    const name = earlier === undefined ? shownName(job.name) : job.name;
+    const forget = `go on with them: \`skep volume forget ${shellWord(name)}\``;
+    const what =
+      earlier === undefined
+        ? `which may be newer than the backup. Move them away, or ${forget}`
+        : `from snapshot ${shortSnapshotId(earlier)}, and another service may run on them. Stop it and move them away, or ${forget}`;
+    throw refusal(`${path} has files on this machine, ${what}`);
   }
   if (note === undefined || !(isStaged || hasFiles)) {
     await HOST_DISK.removeFile(noteFile);

@@ -273,6 +273,6 @@ async function recoverFolder(
     notes: join(notes, `${restored?.atMs}`),
     origin: nodeIds.toSorted().join(" "),
   };
-  await restoreFolder(host, { path, access, snapshot, without, ...identity }, signal);
+  await restoreFolder(host, { name, path, access, snapshot, without, ...identity }, signal);
   return {};
 }

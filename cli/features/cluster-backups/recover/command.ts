@@ -17,7 +17,14 @@ import { CliError, EXIT } from "../../../exit.ts";
 import { usageError } from "../../../units.ts";
 import { UNLOCK_KEY_NOTE } from "../backup-file.ts";
 import { warnOfRestoredLogins } from "../restored-logins.ts";
-import { checkChoices, type NodeChoices, type NodePlan, planNodes, planVolumes } from "./plan.ts";
+import {
+  checkChoices,
+  type NodeChoices,
+  type NodePlan,
+  planNodes,
+  planVolumes,
+  withOwnBackups,
+} from "./plan.ts";
 import { bringVolumesBack, callRecovery } from "./volumes-driver.ts";
 import { closingText, managerObstacle, namesOf, planText } from "./words.ts";
 
@@ -152,7 +159,7 @@ async function recover(context: CliContext, options: RecoverOptions): Promise<vo
   context.write(planText(survey, agreed, shown, context.now()));
   if (DryRun) {
     context.write("Nothing was changed.\n");
-    if (survey.Volumes.some(({ IsFaulty }) => IsFaulty))
+    if (withOwnBackups(shown).some(({ volume }) => volume.IsFaulty))
       throw new CliError(
         EXIT.failed,
         "the backups of some volumes can't be read, or lack snapshots",

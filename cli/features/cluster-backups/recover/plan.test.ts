@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { checkChoices, planNodes, planVolumes, sourceOf } from "./plan.ts";
+import { checkChoices, planNodes, planVolumes, sourceOf, withOwnBackups } from "./plan.ts";
 import { bringVolumesBack } from "./volumes-driver.ts";
-import { managerObstacle } from "./words.ts";
+import { managerObstacle, planText } from "./words.ts";
 
 const node = (ID: string, State = "silent", WasManager = false) => ({
   ID,
@@ -108,4 +108,31 @@ test.each([
 test("a folder of two services stays empty until a person has chosen for the one in doubt", () => {
   const Volumes = [folder("/srv"), volume("web:/srv", { Path: "/srv", Choices: [Snapshot] })];
   expect(kinds([node("a")], Volumes)).toEqual(["wait", "ask"]);
+});
+
+function planned(Volumes, isTaken) {
+  const survey = { Nodes: [node("a")], Volumes, Unsaved: [] };
+  const nodes = planNodes(survey.Nodes, {});
+  const steps = planVolumes(survey, nodes, isTaken);
+  return { steps, text: planText(survey, nodes, steps, Date.parse(Snapshot.Time)) };
+}
+const shared = (service: string, more = {}) => volume(`${service}:/srv`, { Path: "/srv", ...more });
+
+test("the plan promises one restore of a shared folder, and names it to every other service", () => {
+  const { text } = planned([shared("app"), shared("web"), shared("cron")]);
+  expect(text.match(/restore$/gm)).toHaveLength(1);
+  expect(text.match(/use the files of app:\/srv$/gm)).toHaveLength(2);
+});
+
+test("a snapshot that is named by the path is no fault of the other service's backups", () => {
+  const lacking = { Snapshot: undefined, IsFaulty: true, Note: "no snapshot begins with 5c" };
+  const { steps, text } = planned([shared("app", lacking), shared("web")], () => true);
+  expect(withOwnBackups(steps)).toMatchObject([{ kind: "folder", volume: { Name: "web:/srv" } }]);
+  expect(text).not.toMatch(/can't be read|no snapshot/);
+});
+
+test("of two snapshots that are named for one folder, none is restored", () => {
+  const { steps } = planned([shared("app"), shared("web")], () => true);
+  const waits = { kind: "wait", reason: expect.stringContaining("Name only one") };
+  expect(steps).toMatchObject([waits, waits]);
 });

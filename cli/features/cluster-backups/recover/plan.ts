@@ -114,9 +114,13 @@ export function planVolumes(
     const doubted = twins.find(({ Choices }) => Choices?.length);
     if (doubted !== undefined && !isChosen && !isTaken(volume))
       return wait(`${doubted.Name} has the same path, and needs your choice of a snapshot`);
-    const inside = sorted
-      .slice(0, at)
-      .findLast((other) => hasBackups(other) && holds(other, volume))?.Name;
+    const named = [volume, ...twins].filter((one) => isTaken(one) && one.Snapshot !== undefined);
+    if (named.length > 1) {
+      const names = named.map(({ Name }) => Name).join(" and ");
+      return wait(`--take names snapshots of ${names}, which are one folder. Name only one`);
+    }
+    const around = sorted.slice(0, at).filter((other) => hasBackups(other) && holds(other, volume));
+    const inside = (around.find((one) => twins.includes(one)) ?? around.at(-1))?.Name;
     if (volume.Snapshot !== undefined && volume.Path === undefined)
       return { volume, kind: "restore" };
     if (volume.Snapshot !== undefined) {
@@ -131,9 +135,19 @@ export function planVolumes(
   });
 }
 
+/** Names the other folder at the same path whose backup is restored in place of this one's. */
+export function twinOf(step: VolumeStep, all: readonly VolumeStep[]): string | undefined {
+  const inside = "inside" in step ? step.inside : undefined;
+  const outer = all.find(({ volume }) => volume.Name === inside)?.volume;
+  return outer?.Path === step.volume.Path ? inside : undefined;
+}
+
+/** Leaves out the twins. `--take PATH=ID` names a snapshot that their repositories can't have. */
+export function withOwnBackups(steps: readonly VolumeStep[]): readonly VolumeStep[] {
+  return steps.filter((step) => twinOf(step, steps) === undefined);
+}
+
 /** Names the other folder whose backup brings this one's files: one around it, or at the same path. */
 export function sourceOf(step: VolumeStep, all: readonly VolumeStep[]): string | undefined {
-  if (step.kind !== "folder") return step.kind === "part" ? step.inside : undefined;
-  const outer = all.find(({ volume }) => volume.Name === step.inside)?.volume;
-  return outer?.Path === step.volume.Path ? step.inside : undefined;
+  return step.kind === "part" ? step.inside : twinOf(step, all);
 }

@@ -13,7 +13,7 @@ import { askPatiently, progressPrinter } from "../../../commands/follow-progress
 import type { CliContext } from "../../../context.ts";
 import { EXIT, RefusalError } from "../../../exit.ts";
 import { MOVES_PATH } from "../../volume-moves/follow-move.ts";
-import { sourceOf, type VolumeStep } from "./plan.ts";
+import { sourceOf, twinOf, type VolumeStep } from "./plan.ts";
 import { choiceText, dumpText, type Waiting } from "./words.ts";
 
 /** A restore takes as long as its data need. skepd ends one that makes no progress. */
@@ -61,10 +61,10 @@ export async function bringVolumesBack(
   return [...waiting.values()];
 }
 
-/** @param source see `sourceOf` */
-function doneText({ kind, volume: { Name, Snapshot } }: VolumeStep, source?: string): string {
-  if (kind === "folder" && source !== undefined)
-    return `Restored ${titleOf(Name)} with the backup of ${source}, which has the same path.`;
+/** @param twin see `twinOf` */
+function doneText({ kind, volume: { Name, Snapshot } }: VolumeStep, twin?: string): string {
+  if (twin !== undefined)
+    return `Restored ${titleOf(Name)} with the backup of ${twin}, which has the same path.`;
   if (kind === "dump") return `The tasks of ${titleOf(Name)} may start.`;
   if (kind === "read-only") return `This machine has ${titleOf(Name)}.`;
   const from =
@@ -116,7 +116,7 @@ async function take(
     const error = await follow(context, volume, Move ?? (await tell<MoveReport>()).ID);
     if (error !== undefined) return error;
   } else isHeld = (await tell<{ readonly IsHeld?: boolean }>()).IsHeld === true;
-  context.write(`${escapedLine(doneText(step, From))}\n`);
+  context.write(`${escapedLine(doneText(step, twinOf(step, job.steps)))}\n`);
   return isHeld ? dumpText(volume) : undefined;
 }
 

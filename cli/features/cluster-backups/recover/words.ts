@@ -10,7 +10,7 @@ import { escapedLine, shellWord } from "../../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { joinLines, table } from "../../../output.ts";
 import { formatAgo } from "../../../units.ts";
-import type { NodePlan, VolumeStep } from "./plan.ts";
+import { type NodePlan, twinOf, type VolumeStep, withOwnBackups } from "./plan.ts";
 
 export interface Waiting {
   readonly volume: MissingVolume;
@@ -91,14 +91,23 @@ export function planText(
       Plan: nodes.awaited.includes(node) ? "wait for it" : gone,
     };
   });
-  const volumeRows = steps.map(({ kind, volume: { Name, NodeIDs, Snapshot, IsFaulty } }) => ({
-    Name: shownName(Name),
-    Node: namesOf(Nodes.filter(({ ID }) => NodeIDs.includes(ID))),
-    Age: Snapshot ? formatAgo(Snapshot.Time, now) : IsFaulty ? "can't be read" : "none",
-    Size: Snapshot ? formatBytes(Snapshot.Bytes) : "",
-    Plan: PLANS[kind],
-  }));
-  const notes = steps.flatMap(({ volume: { Name, Note, Dump } }) =>
+  const volumeRows = steps.map((step) => {
+    const { Name, NodeIDs, Snapshot, IsFaulty } = step.volume;
+    const twin = twinOf(step, steps);
+    const place = {
+      Name: shownName(Name),
+      Node: namesOf(Nodes.filter(({ ID }) => NodeIDs.includes(ID))),
+    };
+    if (twin !== undefined)
+      return { ...place, Age: "", Size: "", Plan: `use the files of ${twin}` };
+    return {
+      ...place,
+      Age: Snapshot ? formatAgo(Snapshot.Time, now) : IsFaulty ? "can't be read" : "none",
+      Size: Snapshot ? formatBytes(Snapshot.Bytes) : "",
+      Plan: PLANS[step.kind],
+    };
+  });
+  const notes = withOwnBackups(steps).flatMap(({ volume: { Name, Note, Dump } }) =>
     [
       Note,
       Dump === "saved" && "only its dump is reliable, so its tasks will wait for --start",

@@ -1,4 +1,5 @@
 /** Finds all data that a cluster keeps on its nodes, and makes a recovered cluster await them. Pure. */
+import { plainPath } from "../../../../shared/domain/api-access.ts";
 import { isSystemPath, parseFolderName } from "../../../../shared/domain/folders.ts";
 import {
   boundFolderOf,
@@ -55,7 +56,9 @@ function pathOf(name: string, [first]: readonly Mounter[]): string | undefined {
   const driver = service.spec.TaskTemplate?.ContainerSpec?.Mounts?.find(
     (mount) => volumeOfMount(service, mount, slot)?.name === name,
   )?.VolumeOptions?.DriverConfig;
-  return boundFolderOf(driver?.Name, driver?.Options);
+  const device = boundFolderOf(driver?.Name, driver?.Options);
+  // Another service may spell the same folder differently.
+  return device && plainPath(device);
 }
 
 /** The earlier nodes of a volume that binds a folder have older data. */
