@@ -1,6 +1,6 @@
 /** Remembers the containers that somebody told to end, as with `docker kill` or `docker stop`. */
 import type { TaskId } from "../../shared/util/ids.ts";
-import type { Observed } from "./runtime.ts";
+import type { Exit, Observed } from "./runtime.ts";
 
 /** Other signals, such as HUP, ask a program to reload, and explain no later crash. */
 const ENDING = /^(2|3|9|15|(SIG)?(INT|QUIT|KILL|TERM))$/i;
@@ -14,8 +14,11 @@ export class Kills {
   }
 
   mark(observed: Observed): Observed {
-    const wasKilled = observed.state === "exited" && this.#tasks.has(observed.taskId);
-    return wasKilled ? { ...observed, wasKilled } : observed;
+    return observed.state === "exited" ? this.markExit(observed.taskId, observed) : observed;
+  }
+
+  markExit<Of extends Exit>(taskId: TaskId, exit: Of): Of {
+    return this.#tasks.has(taskId) ? { ...exit, wasKilled: true } : exit;
   }
 
   forget(taskId: TaskId): void {

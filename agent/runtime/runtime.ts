@@ -105,8 +105,11 @@ export interface Observed {
   readonly ports: readonly Port[];
 }
 
+export type Exit = Pick<Observed, "exitCode" | "wasKilled">;
+
 export type RuntimeEvent =
-  | { readonly kind: "changed"; readonly taskId: TaskId }
+  /** `exit` is for a container that somebody may remove before the agent has inspected it. */
+  | { readonly kind: "changed"; readonly taskId: TaskId; readonly exit?: Exit }
   | {
       readonly kind: "health";
       readonly taskId: TaskId;

@@ -2,7 +2,7 @@
  * Chooses the next step for one task. States and messages are Swarm's: errors reject a task before
  * STARTING, and fail it from then on. An exited container never starts again.
  */
-import { INTERRUPTED, KILLED } from "../../shared/domain/interrupted.ts";
+import { INTERRUPTED, KILLED, NO_CONTAINER } from "../../shared/domain/interrupted.ts";
 import type { DesiredState, TaskState } from "../../shared/domain/task-state.ts";
 import { isTerminal, taskStateNumber } from "../../shared/domain/task-state.ts";
 import type { Observed } from "../runtime/runtime.ts";
@@ -72,7 +72,6 @@ const WAIT: TaskStep = { kind: "wait" };
 const OUT_OF_MEMORY = "out of memory";
 export const UNHEALTHY = "dockerexec: unhealthy container";
 export const ENGINE_ENDED = "the container engine stopped it as it ended";
-export const NO_CONTAINER = "No such container";
 
 export function nextStep(view: TaskView): TaskStep {
   const { state, desired, observed, gone } = view;

@@ -21,6 +21,11 @@ class PrunedRuntime extends FakeRuntime {
   volumeIdentity = async () => this.volume;
   folderIdentity = async () => this.folder;
 
+  override watch(onEvent) {
+    this.tell = onEvent;
+    return super.watch(onEvent);
+  }
+
   override async prepare(task, signal) {
     await task.beforeCreate?.();
     this.duringCreate();
@@ -125,6 +130,39 @@ test("after a restart, a task that the managers know as started never runs again
   await world.restart(world.prune);
   await world.assign("running", "starting");
   expect([world.status.state, world.runtime.created.length]).toEqual(["failed", 1]);
+});
+
+test.each([
+  [{ exitCode: 0 }, { state: "complete", container: { exitCode: 0 } }],
+  [{ exitCode: 3 }, { state: "failed", message: "started", container: { exitCode: 3 } }],
+  [
+    { exitCode: 137, wasKilled: true },
+    { state: "failed", message: "killed" },
+  ],
+  [
+    { exitCode: 0, wasKilled: true },
+    { state: "failed", err: "No such container" },
+  ],
+  [undefined, { state: "failed", err: "No such container" }],
+])("a container that is gone before its inspection, with the event %j", async (exit, status) => {
+  const world = await setUp();
+  await world.assign("running");
+  void world.prune();
+  world.runtime.tell({ kind: "changed", taskId: "t", exit });
+  await world.wait();
+  expect(world.status).toMatchObject(status);
+  expect(world.runtime.starts).toBe(1);
+});
+
+test("a command that is gone before its start has answered has its result", async () => {
+  const world = await setUp();
+  world.runtime.afterStart = async () => {
+    await world.prune();
+    world.runtime.tell({ kind: "changed", taskId: "t", exit: { exitCode: 0 } });
+    throw new Error("No such container");
+  };
+  await world.assign("running");
+  expect([world.status.state, world.runtime.starts]).toEqual(["complete", 1]);
 });
 
 const VOLUME = { Mounts: [{ Type: "volume", Source: "data", Target: "/d" }] };

@@ -13,10 +13,16 @@ import {
   isTerminal,
 } from "../../shared/domain/task-state.ts";
 import { type Backoff, backoffMs } from "../../shared/util/backoff.ts";
-import type { Instant, Timer } from "../../shared/util/clock.ts";
+import type { Timer } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
-import { type HealthStatus, type Observed, PartRemoved, TaskRejected } from "../runtime/runtime.ts";
+import {
+  type Exit,
+  type HealthStatus,
+  type Observed,
+  PartRemoved,
+  TaskRejected,
+} from "../runtime/runtime.ts";
 import {
   type EngineStep,
   nextStep,
@@ -47,6 +53,9 @@ export class TaskLoop {
   #status: TaskStatus;
   #desired: DesiredState;
   #observed: Observed | undefined | "unasked" = "unasked";
+  #lastSeen: Observed | undefined;
+  /** What the engine's event has said of the container's end. */
+  #exit: Exit | undefined;
   #unhealthy: boolean;
   #gone = false;
   #stale = false;
@@ -62,6 +71,9 @@ export class TaskLoop {
   readonly #untilClosed = new AbortController();
   #retry: Timer | undefined;
   #slowStart: Timer | undefined;
+  /** Undefined until the task is known to wait for its health. */
+  #mayBeSlow: boolean | undefined;
+  #startTimeout: Timer | undefined;
   #unstartedStop: Timer | undefined;
   /** True if no earlier agent can have started the task, so that its status tells whether it has. */
   isNew = false;
@@ -140,7 +152,9 @@ export class TaskLoop {
     this.#reconsider();
   }
 
-  look(): void {
+  look(exit?: Exit): void {
+    // The engine's own end may have sent the signal, and only an inspection could tell.
+    if (exit !== undefined && !(exit.wasKilled && exit.exitCode === 0)) this.#exit = exit;
     this.#stale = true;
     this.#giveUpConnecting();
     this.pump();
@@ -151,9 +165,19 @@ export class TaskLoop {
     if (this.#operation === undefined && observed !== "unasked") this.#see(observed);
   }
 
-  #see(observed: Observed | undefined): void {
+  /** A prune may take an exited container before its inspection. The task's result is still known. */
+  get #pruned(): Observed | undefined {
+    const { state } = this.#status;
+    if (this.#gone || (state !== "starting" && state !== "running")) return undefined;
+    if (this.#exit === undefined || this.#lastSeen === undefined) return undefined;
+    return { ...this.#lastSeen, ...this.#exit, state: "exited", pid: 0, ports: [] };
+  }
+
+  #see(found: Observed | undefined): void {
+    const observed = found ?? this.#pruned;
     this.#observed = observed;
     if (observed === undefined) return;
+    this.#lastSeen = observed;
     this.#mayHaveRun = observed.state !== "created";
     this.#imageId ??= observed.imageId;
   }
@@ -217,12 +241,13 @@ export class TaskLoop {
         this.#stale = false;
         this.#observed = "unasked";
       }
+      this.#mayBeSlow ??= this.#beginStartTimeout();
       const step = nextStep({
         state: this.#status.state,
         desired: this.#desired,
         observed: this.#observed,
         unhealthy: this.#unhealthy,
-        mayBeSlow: this.#host.clock.now() < this.#healthyBy,
+        mayBeSlow: this.#mayBeSlow === true,
         gone: this.#gone,
         networking: this.#steps.networking,
         withdrawn: this.#status.withdrawn === true || !this.#steps.hasNetworks,
@@ -237,6 +262,7 @@ export class TaskLoop {
         return;
       }
       if (step.kind === "forget") {
+        this.#startTimeout?.cancel();
         this.#host.onForgotten(this.id);
         return;
       }
@@ -246,12 +272,23 @@ export class TaskLoop {
     }
   }
 
-  /** The time counts from the container's start, so that a restart of the agent adds none. */
-  get #healthyBy(): Instant {
-    const startedMs = this.#status.state === "starting" ? this.observed?.startedMs : undefined;
-    if (startedMs === undefined || startedMs === null) return 0;
-    const timeoutMs = labelOf(this.#host.attachable(this.id)?.spec ?? {}, START_TIMEOUT_LABEL);
-    return timeoutMs === undefined ? 0 : startedMs + timeoutMs;
+  /**
+   * Returns whether any time is left. It counts from the container's start, so that a restart of the
+   * agent adds none. A timer ends it, because the clock may jump.
+   */
+  #beginStartTimeout(): boolean | undefined {
+    const { startedMs = null, health = "none" } = this.observed ?? {};
+    if (this.#status.state !== "starting" || startedMs === null || health === "none")
+      return undefined;
+    const { clock } = this.#host;
+    const timeoutMs = labelOf(this.#host.attachable(this.id)?.spec ?? {}, START_TIMEOUT_LABEL) ?? 0;
+    const leftMs = timeoutMs - Math.max(0, clock.now() - startedMs);
+    if (leftMs <= 0) return false;
+    this.#startTimeout = clock.after(leftMs, () => {
+      this.#mayBeSlow = false;
+      this.pump();
+    });
+    return true;
   }
 
   /** The managers would take a long start period for a start that hangs. */
@@ -267,8 +304,6 @@ export class TaskLoop {
   }
 
   #awaitHealth(): void {
-    const { clock } = this.#host;
-    this.#slowStart = clock.after(Math.max(0, this.#healthyBy - clock.now()), () => this.pump());
     if (this.#status.err === NOT_HEALTHY_YET) return;
     this.#become({ state: "starting", message: "starting", err: NOT_HEALTHY_YET });
   }
@@ -283,6 +318,7 @@ export class TaskLoop {
     const ports = this.#steps.portsOf(observed);
     const { volumes } = this.#steps;
     if (verdict.state !== this.#status.state) this.#removals = 0;
+    if (verdict.state !== "starting") this.#startTimeout?.cancel();
     this.#status = {
       ...verdict,
       timestampMs: this.#host.clock.now(),
@@ -364,6 +400,7 @@ export class TaskLoop {
   close(): void {
     this.#unstartedStop?.cancel();
     this.#slowStart?.cancel();
+    this.#startTimeout?.cancel();
     this.#cancelRetry();
     this.#operation?.abort.abort(this.#host.stopped.reason);
   }

@@ -277,6 +277,21 @@ describe("a task with skep.start.timeout", () => {
     expect(last.get(id)?.state).toBe("failed");
   });
 
+  test.each([3_600_000, -3_600_000])(
+    "keeps its time when the clock jumps by %d ms",
+    async (byMs) => {
+      const { clock, runtime, last } = await slow();
+      const now = clock.now.bind(clock);
+      clock.now = () => now() + byMs;
+      runtime.setHealth(id, "starting");
+      runtime.setHealth(id, "unhealthy");
+      await clock.advance(25_000);
+      expect(last.get(id)?.state).toBe("starting");
+      await clock.advance(25_000);
+      expect(last.get(id)?.state).toBe("failed");
+    },
+  );
+
   test("ends when the time since its start has passed, also with a new agent", async () => {
     const { clock, last, dir, kill, worker: start } = await slow();
     await kill();

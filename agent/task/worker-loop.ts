@@ -373,7 +373,7 @@ export class TaskWorker {
   }
 
   #hear(event: RuntimeEvent): void {
-    if (event.kind === "changed") this.#loops.get(event.taskId)?.look();
+    if (event.kind === "changed") this.#loops.get(event.taskId)?.look(event.exit);
     else if (event.kind === "engine-ended") this.#options.onEngine?.("ended");
     else if (event.kind === "resync") {
       for (const loop of this.#loops.values()) loop.look();

@@ -144,7 +144,7 @@ export class OrchestratorView {
 
   /** The service's view, which is about to change. */
   #open(id: ServiceId): ServiceView {
-    const view = this.services.get(id) ?? new ServiceView(id);
+    const view = this.services.get(id) ?? new ServiceView(id, (service) => this.isAwaited(service));
     this.services.set(id, view);
     this.dirty.add(id);
     return view;

@@ -1,6 +1,6 @@
 /** Reads policies from specs, with Swarm's defaults. Times are in milliseconds. */
 
-import { isOwnFailure } from "../../shared/domain/interrupted.ts";
+import { hasUnseenExit, isOwnFailure } from "../../shared/domain/interrupted.ts";
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
@@ -8,7 +8,7 @@ import { wantedReplicas } from "../../shared/domain/replica-range.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import { orderOf } from "../../shared/domain/update-order.ts";
-import { roleOf } from "../../shared/domain/verdict/facts.ts";
+import { isConnectedTo, roleOf } from "../../shared/domain/verdict/facts.ts";
 import { isScheduled } from "../features/cron/labels.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
 import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
@@ -59,17 +59,27 @@ export interface RestartRules {
   readonly maxAttempts: number;
   /** 0: all restarts count. */
   readonly windowMs: number;
+  /** An exit with 0 may be the end of its work. False for a server, whose second run does no harm. */
+  readonly mayBeCommand: boolean;
 }
 
-export function restartRulesOf(spec: ServiceSpec): RestartRules {
+/** @param isAwaited another service waits for this one to complete */
+export function restartRulesOf(spec: ServiceSpec, isAwaited = false): RestartRules {
   const policy = spec.TaskTemplate?.RestartPolicy;
   const condition = policy?.Condition ?? DEFAULTS.restart.Condition;
+  const isAJob = isJob(modeOf(spec));
   return {
-    condition: condition === "any" && isJob(modeOf(spec)) ? "on-failure" : condition,
+    condition: condition === "any" && isAJob ? "on-failure" : condition,
     delayMs: (policy?.Delay ?? DEFAULTS.restart.Delay) / NANOS_A_MS,
     maxAttempts: policy?.MaxAttempts ?? (isScheduled(spec) ? DEFAULT_RUN_RESTARTS : 0),
     windowMs: (policy?.Window ?? 0) / NANOS_A_MS,
+    mayBeCommand: isAJob || (condition !== "any" && (isAwaited || !isConnectedTo(spec))),
   };
+}
+
+/** True if a replacement could repeat a command that has succeeded. Only a person can tell. */
+export function mayHaveDoneTheWork({ status }: Task, rules: RestartRules): boolean {
+  return rules.mayBeCommand && hasUnseenExit(status);
 }
 
 export function endedByItself({ status }: Task): boolean {
@@ -81,7 +91,7 @@ export function endedByItself({ status }: Task): boolean {
  * is no failure, and needs no attempt.
  */
 export function shouldRestart(task: Task, slot: readonly Task[], rules: RestartRules): boolean {
-  if (rules.condition === "none") return false;
+  if (rules.condition === "none" || mayHaveDoneTheWork(task, rules)) return false;
   if (rules.condition === "on-failure" && task.status.state === "complete") return false;
   if (rules.maxAttempts === 0 || !endedByItself(task)) return true;
   const since = rules.windowMs === 0 ? 0 : task.status.timestampMs - rules.windowMs;

@@ -3,7 +3,7 @@
  * changed. A slot's key is its number, or its node for global services.
  */
 
-import { INTERRUPTED } from "../../shared/domain/interrupted.ts";
+import { hasUnseenExit, INTERRUPTED } from "../../shared/domain/interrupted.ts";
 import type { Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import { wantedReplicas } from "../../shared/domain/replica-range.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -67,9 +67,11 @@ export class ServiceView {
   update: UpdateRun | undefined;
   /** The last plan left slots alone until tasks of other slots are prepared: see outgoing.ts. */
   awaitsTasks = false;
+  readonly #isAwaited: (service: Service) => boolean;
 
-  constructor(id: ServiceId) {
+  constructor(id: ServiceId, isAwaited: (service: Service) => boolean) {
     this.id = id;
+    this.#isAwaited = isAwaited;
   }
 
   setService(service: Service | undefined): void {
@@ -181,7 +183,9 @@ export class ServiceView {
   /** A task follows the service's present policy, unless an update has yet to replace it. */
   restartRules(service: Service, task: Task): RestartRules {
     const isOutdated = changeSince(service, task, this.specOf) === "task";
-    return restartRulesOf((isOutdated ? this.specOf(task.specVersion) : undefined) ?? service.spec);
+    const spec = (isOutdated ? this.specOf(task.specVersion) : undefined) ?? service.spec;
+    // The question reads all services, and its answer matters only for such a task.
+    return restartRulesOf(spec, hasUnseenExit(task.status) && this.#isAwaited(service));
   }
 
   isDirty(task: Task, nodes: Nodes): boolean {

@@ -408,7 +408,10 @@ export class DockerRuntime implements Runtime {
     };
     const pass = (event: RuntimeEvent): void => {
       if (event.kind === "resync") this.#life.connected();
-      if (event.kind !== "changed" || !this.#starting.has(event.taskId)) onEvent(event);
+      if (event.kind !== "changed") onEvent(event);
+      else if (event.exit)
+        onEvent({ ...event, exit: this.#kills.markExit(event.taskId, event.exit) });
+      else if (!this.#starting.has(event.taskId)) onEvent(event);
     };
     return this.#pausedHealth.watch((listener) => watchEvents(options, listener), pass);
   }

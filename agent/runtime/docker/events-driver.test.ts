@@ -52,6 +52,15 @@ test("reports a healthy container without waiting for the probe's output", async
   ]);
 });
 
+test("reports the exit code of a container that has died", async () => {
+  const { Actor } = engineEvent("die");
+  const events = ["0", "3", ""].map((exitCode) =>
+    engineEvent("die", { Actor: { ...Actor, Attributes: { ...Actor.Attributes, exitCode } } }),
+  );
+  const seen = await eventsOf(events, () => {}, 4);
+  expect(seen.slice(1).map(({ exit }) => exit?.exitCode)).toEqual([0, 3, undefined]);
+});
+
 test.each([
   ["Docker", engineEvent("health_status: unhealthy")],
   ["Podman", engineEvent("health_status", { HealthStatus: "unhealthy" })],

@@ -131,6 +131,10 @@ async function translate(
     onKill(taskId, event.Actor?.Attributes?.["signal"]);
     return undefined;
   }
+  const code = event.Actor?.Attributes?.["exitCode"] ?? "";
+  if (action === "die" && /^\d+$/.test(code)) {
+    return { kind: "changed", taskId, exit: { exitCode: Number(code) } };
+  }
   if (!action.startsWith("health_status")) return { kind: "changed", taskId };
   // Docker writes "health_status: healthy"; Podman has a field.
   const status = healthFrom(action.split(":")[1]?.trim() || event.HealthStatus);

@@ -8,7 +8,7 @@ import { isConnectedTo } from "../../../shared/domain/verdict/facts.ts";
 import { describeGap, type Gap } from "../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
-import { isJob, restartRulesOf } from "../../orchestrator/policy.ts";
+import { isJob, mayHaveDoneTheWork, restartRulesOf } from "../../orchestrator/policy.ts";
 import { causeOf, readLogs } from "./failure-cause.ts";
 import { failureOf, upMsOf } from "./streak.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
@@ -22,6 +22,31 @@ const SERVER_MS = 600_000;
 
 function tasksOf({ tx }: ServiceScene, gaps: readonly Gap[]): readonly Task[] {
   return gaps.flatMap(({ task }) => tx.get("task", task.id as TaskId) ?? []);
+}
+
+/** A command's container was gone before its node saw the exit code. */
+export function unseenExitTrouble(scene: ServiceScene): Trouble | undefined {
+  const { tx, service, word, facts, replicas, verdicts } = scene;
+  const gaps = isShort(replicas) ? replicas.gaps.filter(({ kind }) => kind === "abandoned") : [];
+  if (gaps.length === 0) return undefined;
+  const rules = restartRulesOf(service.spec, verdicts.isAwaited(tx, service));
+  const task = tasksOf(scene, gaps).find((one) => mayHaveDoneTheWork(one, rules));
+  if (task === undefined) return undefined;
+  return {
+    kind: isJob(facts.mode) ? "failed-job" : "missing-replicas",
+    says: ["has ended, and its result is unknown"],
+    cause:
+      "Its container was removed, as by `docker system prune`, before its node saw the exit code. " +
+      "It may have done its work, so it is not restarted.",
+    sinceMs: task.meta.updatedMs,
+    needsAction: true,
+    next: {
+      text: "Check whether the work is done. If it isn't, or a second run does no harm, start it again.",
+      command: `skep service restart ${word}`,
+    },
+    evidence: { task: task.id },
+    nodeId: task.nodeId,
+  };
 }
 
 /** A task has failed or was stopped, and the restart policy allows no other. */

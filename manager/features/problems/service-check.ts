@@ -6,7 +6,12 @@ import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { isJob } from "../../orchestrator/policy.ts";
 import { homedVolumesOf } from "../../volumes/policy.ts";
-import { endedTrouble, failedWakeTrouble, givenUpTrouble } from "./ended-tasks.ts";
+import {
+  endedTrouble,
+  failedWakeTrouble,
+  givenUpTrouble,
+  unseenExitTrouble,
+} from "./ended-tasks.ts";
 import { isLoop, loopTrouble, scheduleTrouble, slowRecoveryTrouble } from "./failing-tasks.ts";
 import { stalledTrouble } from "./stalled.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
@@ -37,7 +42,8 @@ export function checkService(scene: ServiceScene): CheckedService | undefined {
   }
   const ofTasks =
     service.schedule === undefined
-      ? (loopTrouble(scene) ??
+      ? (unseenExitTrouble(scene) ??
+        loopTrouble(scene) ??
         givenUpTrouble(scene) ??
         waiting ??
         slowRecoveryTrouble(scene) ??

@@ -307,6 +307,26 @@ describe("a failure without a restart", () => {
     expect(cluster.news.map(([sign]) => sign)).toEqual(["+", "-"]);
   });
 
+  test("of a job whose exit nobody has seen says so, and lasts until it runs again", async () => {
+    const cluster = await ProblemCluster.withManagers();
+    await cluster.add("web", on("d", { Mode: { ReplicatedJob: {} } }));
+    const machine = cluster.machine("d");
+    machine.endAll(0);
+    machine.containers.clear();
+    await cluster.run(60);
+    expect(cluster.problems()).toMatchObject([
+      {
+        kind: "failed-job",
+        title: "web has ended, and its result is unknown",
+        next: { command: "skep service restart web" },
+      },
+    ]);
+    expect(machine.running).toEqual([]);
+    await cluster.restart("web");
+    await cluster.run(10);
+    expect(cluster.news.map(([sign]) => sign)).toEqual(["+", "-"]);
+  });
+
   test("of a scheduled job lasts until a run succeeds", async () => {
     const cluster = await ProblemCluster.withManagers();
     cluster.crashEvery("d", 1_000, 4);

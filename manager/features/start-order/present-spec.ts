@@ -40,7 +40,7 @@ export function meetsNow(tx: ReadTx, service: Service, condition: StartCondition
 /** Returns the last failed task of a slot that the restart policy has given up, if there is one. */
 export function failedForGood(tx: ReadTx, service: Service): Task | undefined {
   if (isHeld(service) || isSkipped(service) || service.schedule !== undefined) return undefined;
-  const rules = restartRulesOf(service.spec);
+  const rules = restartRulesOf(service.spec, true);
   for (const tasks of presentSlots(tx, service)) {
     const last = tasks.at(-1);
     if (last === undefined || tasks.some(isWanted) || last.status.state === "complete") continue;

@@ -1,5 +1,6 @@
 /** Says in a few words what a task waits for, or how it ended. */
 
+import { NO_CONTAINER } from "../interrupted.ts";
 import { NOT_HEALTHY_YET } from "../start-timeout.ts";
 import { isTerminal } from "../task-state.ts";
 import type { TaskFacts } from "./facts.ts";
@@ -30,6 +31,7 @@ export function isUnhealthy({ message = "" }: Pick<Told, "message">): boolean {
 export function describeEnd({ state, message = "" }: Omit<Told, "desired">): string {
   if (state === "complete") return "exited with code 0";
   if (isUnhealthy({ message })) return "failed its health check";
+  if (message === NO_CONTAINER) return "lost its container before its exit code was seen";
   const [, code, cause = ""] = /^task: non-zero exit \((-?\d+)\)(.*)$/s.exec(message) ?? [];
   if (code !== undefined) return `exited with code ${code}${cause}`;
   if (message === "") return state === "failed" ? "failed" : "was stopped";

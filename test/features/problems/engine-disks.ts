@@ -181,6 +181,37 @@ async function volumesAreNotMadeAgain(): Promise<void> {
   });
 }
 
+/** A skepd that is only slow reads the exit code in the engine's event. A stopped one never sees it. */
+async function prunedJobsRunOnce(): Promise<void> {
+  async function endAndPrune(host: Host, name: string): Promise<void> {
+    const id = await host.engine("ps", "-q", "--filter", `name=${name}`);
+    await host.engine("exec", "-d", id, "touch", "/done");
+    await host.engine("wait", id);
+    await host.engine("container", "prune", "-f");
+  }
+  for (const host of hosts.nodes.toReversed()) {
+    const [slow, away] = [`slow-${host.name}`, `away-${host.name}`];
+    const job = ["--mode", "replicated-job", "--label", "skep.failover=never"];
+    for (const name of [slow, away]) {
+      await create(name, host, "until [ -e /done ]; do sleep 0.2; done", ...job);
+      await taskIn("Running", name);
+    }
+    host.kill("SIGSTOP");
+    await endAndPrune(host, slow).finally(() => host.kill("SIGCONT"));
+    await taskIn("Complete", slow);
+    await host.stop();
+    await endAndPrune(host, away);
+    await host.start();
+    await eventually(`${away} is a problem`, WAIT_MS, async () =>
+      (await hosts.first.skep("status")).stdout.includes(`skep service restart ${away}`),
+    );
+    expect(await tasksOf(slow)).toHaveLength(1);
+    expect(await tasksOf(away)).toEqual([expect.stringMatching(/Failed.*No such container/)]);
+    await skep("service", "restart", "--detach", away);
+    await taskIn("Running", away);
+  }
+}
+
 const dataOf = (host: Host): string => join(host.folder, "engine", "data");
 
 export function describeEngineDisks(): void {
@@ -205,5 +236,6 @@ export function describeEngineDisks(): void {
     test("a full disk names who uses it", fullDisksAreExplained, TEST_MS);
     test("a volume that is gone is not made again", volumesAreNotMadeAgain, TEST_MS);
     test("clean-up commands fail no task that waits", cleanUpsFailNoTask, TEST_MS);
+    test("a job whose container is pruned runs once", prunedJobsRunOnce, TEST_MS);
   });
 }

@@ -1,6 +1,7 @@
 /** Decides whether one service of a deploy has arrived, is on its way, or has failed. */
 
 import { LABELS } from "../../../../shared/domain/gen/labels.ts";
+import { NO_CONTAINER } from "../../../../shared/domain/interrupted.ts";
 import { rangeOf } from "../../../../shared/domain/replica-range.ts";
 import { isPerNode } from "../../../../shared/domain/service-mode.ts";
 import type { StackChange } from "../../../../shared/domain/stack.ts";
@@ -169,9 +170,11 @@ function held(input: Input): Judgement | undefined {
 
 function abandoned(input: Input): Judgement | undefined {
   const { Spec: spec } = input.service;
-  const gap = input.rollout.replicas.gaps.find(({ kind }) =>
-    kind === "ended" ? !restartsAlways(spec) : kind === "abandoned" && mayGiveUp(spec),
-  );
+  const gap = input.rollout.replicas.gaps.find(({ kind, task }) => {
+    if (kind !== "ended" && kind !== "abandoned") return false;
+    const mayBeDone = kind === "ended" || task.message === NO_CONTAINER;
+    return mayBeDone ? !restartsAlways(spec) : mayGiveUp(spec);
+  });
   const task = taskOf(input, gap?.task.id);
   if (task === undefined || isTooEarly(input)) return undefined;
   return { state: "failed", text: `${endOf(task)}, and is not restarted`, task };

@@ -89,6 +89,7 @@ test.each<Row>([
   ["a task that is not restarted", () => [service("app", [crashed("t")], restart({ Condition: "none" }))], 2, "code 3, and is not restarted"],
   ["a server that exits with 0", () => [service("web", [task("t", "complete")], { ...restart({ Condition: "on-failure" }), EndpointSpec: { Ports: [{}] } })], 2, "code 0, and is not restarted"],
   ["a job that has used up its attempts", () => [service("job", [crashed("a"), crashed("b")], { ...JOB, ...restart({ MaxAttempts: 1 }) })], 2, "is not restarted", "none"],
+  ["a job whose container was pruned", () => [service("job", [crashed("a", { Message: "interrupted", Err: "No such container" })], JOB)], 2, "before its exit code was seen, and is not restarted", "none"],
   ["a paused update", () => [service("web", [crashed("c0"), task("old", "running", { Slot: 2, ...OLD })], TWO, PAUSED)], 0, "paused: a new task exited with code 3", "update"],
   ["a paused start-first update", () => [service("web", [task("old", "running", OLD), crashed("c0")], {}, PAUSED)], 0, "paused", "update"],
   ["a rollback during the wait", (s) => [s < 3 ? service("web", [task("t", "starting")]) : service("web", [crashed("t", OLD), task("back", "running")], {}, update("rollback_started"))], 3, "rolled back: a new task exited with code 3", "update"],
