@@ -132,6 +132,8 @@ export class TestNode {
 
   kill(signal: NodeJS.Signals): void {
     if (this.pid !== undefined) process.kill(this.pid, signal);
+    // nsenter stops with its child, and would never notice that child's end.
+    if (signal === "SIGCONT") this.#running?.process.kill(signal);
   }
 
   /** Kills skepd and its manager; tasks keep running. */
