@@ -88,8 +88,8 @@ export class Plan {
   }
 
   /**
-   * Returns when a wait began that counts from the last of these times. It begins again after a jump
-   * of the clock. A time in the future is from before that jump, or from an earlier leader.
+   * Returns when a wait began that counts from the last of these times. It begins again after a
+   * jump of the clock. A time in the future is from before that jump, or from an earlier leader.
    */
   waitingSince(...times: readonly Instant[]): Instant {
     const { now, leadingSince, jumpedAt = 0 } = this.context;
