@@ -2,12 +2,19 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
+import type { Host } from "../../lib/hosts.ts";
 import { LONG } from "../../lib/later.ts";
 import { releaseProgram, releaseUnavailable } from "../../lib/release.ts";
 import { eventually } from "../../lib/wait.ts";
 import { BYSTANDER, on, proxiesOf, WAIT_MS, type World } from "./world.ts";
 
 const SITE = "staging.example.com";
+
+async function restart(host: Host, program: string): Promise<void> {
+  await host.stop();
+  host.program = program;
+  await host.start();
+}
 
 export function rules(use: () => World): void {
   afterEach(() => use().removeServices());
@@ -89,6 +96,54 @@ export function rules(use: () => World): void {
     );
   });
 
+  test.skipIf(releaseUnavailable("0.4.0"))(
+    "a password's exceptions hold on both edges, and no rollback or older edge opens the site",
+    { ...LONG, timeout: 300_000 },
+    async () => {
+      const world = use();
+      const { manager, edge } = world;
+      const file = join(world.hosts.folder, "staff");
+      writeFileSync(file, "ada:one");
+      await world.docker("secret", "create", "staff", file);
+      await world.create("staging", `${SITE}:8080`, "--publish=8097:8080", ...on(world.worker));
+      await answer(200);
+      const labels = ["auth=secret:staff", "auth.cookie=on"];
+      const adding = labels.map((one) => `--label-add=skep.http.${one}`);
+      await world.update("staging", "--publish-rm=8080", ...adding);
+      await answer(401);
+      const { stderr } = await manager.docker("service", "rollback", "-d", "staging");
+      expect(stderr).toContain("the routed port 8080 is published");
+
+      const password = { authorization: `Basic ${btoa("ada:one")}` };
+      await answer(200, password);
+      const { headers } = await world.get(SITE, edge, { headers: password });
+      const token = { authorization: "Bearer token" };
+      const proved = { ...token, cookie: String(headers["set-cookie"]).split(";")[0] };
+      expect([await statuses(token), await statuses(proved)]).toEqual(["401,401", "200,200"]);
+      const except = `skep.http.auth.except=${world.hosts.outsider.address}`;
+      await world.update("staging", `--label-add=${except}`);
+      await answer(200, token);
+
+      const { program } = edge;
+      try {
+        await restart(edge, await releaseProgram("0.4.0"));
+        await world.listed(/the edge host-2 asks every request for the password/);
+        const isClosed = async () => (await statuses(proved)) === "200,401";
+        await eventually("the older edge makes no exception", 4 * WAIT_MS, isClosed);
+        await answer(200, password);
+      } finally {
+        await restart(edge, program);
+      }
+      await answer(200, token);
+      await world.update("staging", "--label-rm=skep.http.auth.except");
+      await answer(401, token);
+      await answer(200, proved);
+      writeFileSync(file, "ada:two");
+      await manager.skepOk("secret", "set", "staff", file);
+      await answer(401, proved);
+    },
+  );
+
   test("no spelling of a protected path reaches the open site beside it", LONG, async () => {
     const world = use();
     await world.create("staging", `${SITE}:8080`);
@@ -131,13 +186,8 @@ export function rules(use: () => World): void {
         await expect(fetch(`http://${address}:8080/`), host.name).rejects.toThrow();
       }
 
-      const restartWith = async (program: string) => {
-        await worker.stop();
-        worker.program = program;
-        await worker.start();
-      };
       const { program } = worker;
-      await restartWith(await releaseProgram("0.3.0"));
+      await restart(worker, await releaseProgram("0.3.0"));
       try {
         await eventually("the managers know its version", WAIT_MS, async () =>
           /host-3 .*0\.3\.0/.test(await manager.skepOk("node", "ls")),
@@ -153,7 +203,7 @@ export function rules(use: () => World): void {
         expect([seen.has(503), seen.has(200)]).toEqual([true, false]);
       } finally {
         await world.docker("node", "update", "--label-rm=skep.edge", worker.name);
-        await restartWith(program);
+        await restart(worker, program);
         await eventually(
           "its HAProxy has ended",
           4 * WAIT_MS,
