@@ -1,6 +1,7 @@
 /** Brings back the services, secrets and configs of an earlier version, as a new version. */
 
 import { isHostImage } from "../../../shared/domain/host-image.ts";
+import { labelOf } from "../../../shared/domain/label-values.ts";
 import type {
   Service,
   StackFile,
@@ -17,6 +18,7 @@ import {
   withReplicasOf,
 } from "../../../shared/domain/spec-parts.ts";
 import type { StackRollback } from "../../../shared/domain/stack.ts";
+import { AUTH_LABEL } from "../../../shared/features/sites/rule-labels.ts";
 import { conform, object, uint64 } from "../../../shared/util/document.ts";
 import type { ClusterAct, ClusterAction } from "../../api/action.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
@@ -25,7 +27,7 @@ import { checkManagersKnow } from "../../store/managers-level.ts";
 import { KINDS } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { withPresentVolumes } from "../../volumes/lasting-mounts.ts";
-import { sitesWithUsersIn } from "../sites/rules/in-force.ts";
+import { sitesWithUsersIn, usersSecretOf } from "../sites/rules/in-force.ts";
 import { differenceOf } from "./difference.ts";
 import { failingIn } from "./failing.ts";
 import { reviveFile } from "./file-writes.ts";
@@ -41,7 +43,7 @@ import {
   writeServices,
 } from "./service-writes.ts";
 import { finishWrite, storesVersions } from "./version-writes.ts";
-import { historyOfStack, isOwnFile, specIn } from "./versions.ts";
+import { historyOfStack, isOwnFile, type StackHistory, specIn } from "./versions.ts";
 
 const ARGUMENTS = object({ To: uint64 });
 
@@ -86,9 +88,10 @@ function apply(write: StackWrite, to: number | undefined): StackRollback {
     outcome.attempt("network", nameOf(network), () => ensureNetwork(write, network.spec));
   }
   const files = version.files.flatMap(
-    (file) => outcome.attempt(file.kind, file.name, () => fileAfter(write, file)) ?? [],
+    (file) => outcome.attempt(file.kind, file.name, () => fileAfter(write, history, file)) ?? [],
   );
   const wanted = version.services
+    .map((one) => withPresentUsers(write, history, one))
     .filter(({ spec }) => !filesOf(spec).some(({ kind, name }) => outcome.isRefused(kind, name)))
     .flatMap(
       (one) =>
@@ -106,16 +109,40 @@ function apply(write: StackWrite, to: number | undefined): StackRollback {
   return { ...outcome.result(next), To: version.version };
 }
 
-/** A site's users stay as they are, so that no rollback gives back a password that was taken away. */
-function fileAfter(write: StackWrite, file: StackFile): StackFile {
+/**
+ * A site's users stay as they are, so that no rollback gives back a password that was taken away.
+ * The site of any version counts, because this rollback or a later one may bring it back.
+ */
+function fileAfter(write: StackWrite, { versions }: StackHistory, file: StackFile): StackFile {
+  const { tx } = write;
   const { kind, name } = file;
-  const [newest] = kind === "secret" ? write.tx.by(kind, "name", name) : [];
-  const isUsers = newest !== undefined && sitesWithUsersIn(write.tx, name).length > 0;
-  if (!isUsers || newest.id === file.id) return reviveFile(write, file);
+  const [newest] = kind === "secret" ? tx.by(kind, "name", name) : [];
+  if (newest === undefined || newest.id === file.id) return reviveFile(write, file);
+  const isUsers =
+    sitesWithUsersIn(tx, name).length > 0 ||
+    versions.some(({ services }) => services.some(({ spec }) => usersSecretOf(tx, spec) === name));
+  if (!isUsers) return reviveFile(write, file);
   write.outcome.warn(kind, name, [
     `the secret ${name} has a site's users, so it keeps its newest data`,
   ]);
   return reviveFile(write, { ...file, id: newest.id });
+}
+
+/** A secret with a new name takes passwords away too. */
+function withPresentUsers(
+  { tx, outcome }: StackWrite,
+  { versions }: StackHistory,
+  then: StackService,
+): StackService {
+  const present = specIn(versions.at(-1), nameOf(then)) ?? {};
+  const [was, is] = [usersSecretOf(tx, then.spec), usersSecretOf(tx, present)];
+  if (was === undefined || is === undefined || was === is) return then;
+  const users = `secret:${labelOf(present, AUTH_LABEL)}`;
+  outcome.warn("service", nameOf(then), [
+    `the site keeps the users of ${users}, although that version has those of ${was}`,
+  ]);
+  const Labels = { ...then.spec.Labels, [AUTH_LABEL.name]: users };
+  return { ...then, spec: { ...then.spec, Labels } };
 }
 
 function wantedService(write: StackWrite, target: Target, then: StackService): WantedService {

@@ -1,6 +1,7 @@
 /** The refusals around a site's rules and the trusted proxies, through the API. */
-import { expect, test } from "vitest";
-import { app, file, shopForTest } from "../../stacks/testing.ts";
+import { describe, expect, test } from "vitest";
+import { app, file, replicas, shopForTest } from "../../stacks/testing.ts";
+import { passwordsIn, usersSecretOf } from "./in-force.ts";
 
 const [ALLOW, AUTH, RATE] = ["skep.http.allow", "skep.http.auth", "skep.http.rate"];
 const [EXCEPT, COOKIE, ORIGINS] = ["except", "cookie", "origins"].map((one) => `${AUTH}.${one}`);
@@ -158,6 +159,55 @@ test("a stack's rollback gives back no password that was taken away", async () =
   expect(JSON.stringify(result)).toContain("keeps its newest data");
   const [{ data }] = store.view((tx) => tx.by("secret", "name", "shop_users"));
   expect(Buffer.from(data).toString()).toBe("ada:x");
+});
+
+describe("a stack's rollback gives back no password", () => {
+  const locked = (users: string, rest = {}) => site({ [AUTH]: `secret:${users}` }, rest);
+  const other = app("other");
+  const GLOBAL = { Mode: { Global: {} } };
+
+  async function without(bob: object, ...later: object[]) {
+    const all = await shop();
+    const Secrets = [file("users", "ada:x\nbob:y")];
+    await all.deploy({ Services: [other], Secrets });
+    await all.deploy({ Services: [other, locked("users")], Secrets });
+    for (const spec of [bob, ...later]) await all.deploy(spec, { Prune: true });
+    const users = () =>
+      all.store.view((tx) => {
+        const secret = usersSecretOf(tx, all.service("shop_web").spec);
+        return [...passwordsIn(tx, secret).keys()];
+      });
+    return { ...all, users };
+  }
+  const changed = { Services: [other, locked("users")], Secrets: [file("users", "ada:x")] };
+
+  test.for([
+    ["was removed", [{ Services: [other] }]],
+    ["was open", [{ Services: [other, site({})] }]],
+    ["had another mode", [{ Services: [other] }, { Services: [other, locked("users", GLOBAL)] }]],
+  ])("to a site that %s meanwhile", async ([, later]) => {
+    const { rollBack, users } = await without(changed, ...later);
+    await rollBack(2);
+    expect(users()).toEqual(["ada"]);
+  });
+
+  test("by way of a version without the site", async () => {
+    const { rollBack, users } = await without(changed);
+    await rollBack(1);
+    await rollBack(3);
+    expect(users()).toEqual(["ada"]);
+  });
+
+  test("of a secret that the site has left", async () => {
+    const Services = [other, locked("staff", replicas(2))];
+    const { rollBack, users, service } = await without({
+      Services,
+      Secrets: [file("staff", "ada:x")],
+    });
+    expect(JSON.stringify(await rollBack(2))).toContain("keeps the users of secret:staff");
+    expect(users()).toEqual(["ada"]);
+    expect(service("shop_web").spec.Mode).not.toEqual(replicas(2).Mode);
+  });
 });
 
 test("the trusted proxies are replaced as a whole, and a bad value changes nothing", async () => {
