@@ -38,7 +38,7 @@ export function isPower(need: Need): boolean {
   return !["port", "host", "label"].includes(kindOf(need));
 }
 
-function reachesNode(need: Need): boolean {
+export function reachesNode(need: Need): boolean {
   const isOfNode = ["path", "socket", "device", "capability", "allow"].includes(kindOf(need));
   return isOfNode || need.grant === undefined || need.grant === "network=host";
 }

@@ -24,6 +24,7 @@ import { checkRelabelling, type Guard, ownerOfNew } from "./guard.ts";
 import { hidingOthers } from "./hide-others.ts";
 import { judgeService, originOf, withoutStoredLogin } from "./services.ts";
 import {
+  carriedWarnings,
   checkNewVersion,
   claimVolumes,
   ownerByLabel,
@@ -66,8 +67,10 @@ export function guardWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: Write
 /** Judges a spec before the other features do, whose refusals could quote another stack's secret. */
 export const checkFirst: ServiceCheck = (tx, spec, stored) => {
   const guard = guards.get(tx);
-  if (guard === undefined)
-    return tx.count("ownedVolume") > 0 ? sharingWarnings(tx, spec, stored) : [];
+  if (guard === undefined) {
+    if (tx.count("ownedVolume") === 0) return [];
+    return [...sharingWarnings(tx, spec, stored), ...carriedWarnings(tx, spec, stored)];
+  }
   judgeService(guard, spec, stored && originalOf(guard, stored.id));
   return [];
 };

@@ -150,6 +150,25 @@ test("the volume that Skep gives to a service that reaches its node gets no writ
   }
 });
 
+test.for(["skep.lasting", "skep.migrate.kept"])(
+  "an admin who gives access to a node hears of the team's mount that %s keeps",
+  async (label) => {
+    const { admin, jane } = await teamsForTest();
+    const VolumeOptions = { Labels: { [label]: "image" } };
+    const Mounts = [{ ...volume("shop_new"), Target: "/bin", VolumeOptions }];
+    await ok(jane.deploy({ Services: [app("agent", { Mounts })] }));
+    const warnings = async (container: object, rest = {}) =>
+      (await ok(admin.deploy({ Services: [app("agent", container, rest)] }))).Warnings.map(
+        ({ Message }) => Message,
+      );
+    expect(await warnings({}, PORT)).toEqual([]);
+    expect(await warnings({ Mounts: [bind("/srv")] })).toEqual([
+      expect.stringContaining("keeps the volume shop_new at /bin, which the logins"),
+    ]);
+    expect(await warnings({ Mounts: [bind("/srv")], Env: ["A=1"] })).toEqual([]);
+  },
+);
+
 test("an admin's name leads to a team's upload only within the team's grants", async () => {
   const { admin, client, login } = await teamsForTest();
   const Image = `proxy:3@sha256:${ANONYMOUS}`;

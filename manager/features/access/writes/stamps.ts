@@ -1,13 +1,16 @@
 /** Gives new objects and volumes their owner, also when an admin writes them. */
-import { isEngineName } from "../../../../shared/domain/image-volumes.ts";
+import { isEngineName, isLasting } from "../../../../shared/domain/image-volumes.ts";
 import type { Config, Secret, Service } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { isKept, targetOf } from "../../../../shared/features/migration/kept-mounts.ts";
 import { stackOrRunsStack } from "../../../../shared/features/run/label.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import { mayBeSame, recordOfVolume } from "../../../store/volume-patterns.ts";
 import { stackOf } from "../../stacks/members.ts";
+import { reachesNode } from "../needs/entry.ts";
+import { needsOfService } from "../needs/needs.ts";
 import { hasOptions, isClaimable, reachedVolumes, volumesOf } from "../needs/volumes.ts";
 
 export function withOwner<Of extends { readonly owner?: string }>(
@@ -80,4 +83,33 @@ export function sharingWarnings(
       ? `${spec.Name}: the volume ${name} belongs to the logins of the stack ${stack}`
       : [];
   });
+}
+
+/**
+ * Tells an admin who gives a team's service access to its node of the mounts that stay without a
+ * line in the file. The team has chosen their paths, by a label or by an image's `VOLUME`.
+ */
+export function carriedWarnings(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  stored: Service | undefined,
+): readonly string[] {
+  if (stored?.owner === undefined) return [];
+  const had = volumesOf(stored.spec).map(({ name }) => name);
+  const carried = volumesOf(spec).filter(
+    ({ name, mount }) => (isLasting(mount) || isKept(mount)) && had.includes(name),
+  );
+  if (carried.length === 0) return [];
+  const stack = stackOfOwner(tx, stored.owner) ?? "";
+  const accessOf = (one: ServiceSpec): readonly string[] =>
+    needsOfService({ tx, spec: one, stack, isOwn: (other) => other === stored.owner })
+      .filter(reachesNode)
+      .map(({ grant, value }) => grant ?? value);
+  const before = accessOf(stored.spec);
+  if (accessOf(spec).every((one) => before.includes(one))) return [];
+  return carried.map(
+    ({ name, mount }) =>
+      `${spec.Name}: it gets access to its node, and keeps the volume ${name} at ${targetOf(mount)}, ` +
+      `which the logins of the stack ${stack} may have written. Check that it has no code of theirs`,
+  );
 }
