@@ -86,7 +86,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     tests: [
       ...conformance("acme/pebble", "keepalived/keepalived"),
       ...testsIn("conformance/haproxy")("applications", "life", "proxies", "requests"),
-      ...testsIn("conformance/haproxy")("rules", "sticky"),
+      ...testsIn("conformance/haproxy")("rules", "sticky", "exceptions"),
     ],
   },
   stacks: { onHosts: "project.up()", scenarios: ["stacks"], tests: sim("stacks") },
