@@ -3,7 +3,7 @@
  * that worked, whether the crash comes before or after the update's failure.
  */
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { isTerminal } from "../../shared/domain/task-state.ts";
+import { isOnNode, isTerminal } from "../../shared/domain/task-state.ts";
 import { hasRun, wasReady } from "../volumes/home.ts";
 import type { Plan } from "./context.ts";
 import { hasUpdateEnded } from "./history.ts";
@@ -16,6 +16,13 @@ import { isJob, isPaused, shouldRestart, updateRulesOf } from "./policy.ts";
 export function isOnTrial({ context }: Plan, service: Service, task: Task): boolean {
   if (task.replaces !== undefined || task.status.state === "complete") return false;
   return !wasReady(task) && updateRulesOf(service, context.waitsForVolumes).startFirst;
+}
+
+/** True if `next` may never get ready, so that the spec of `old` comes back beside it. */
+export function isUnsureSuccessor(plan: Plan, service: Service, next: Task, old: Task): boolean {
+  const isOld = (task: Task): boolean => plan.view.isDirty(task, plan.context.nodes);
+  if (!isOld(old) || isOld(next) || !isOnNode(next)) return false;
+  return isOnTrial(plan, service, next) && fallbackFor(plan, service, old) !== undefined;
 }
 
 /**

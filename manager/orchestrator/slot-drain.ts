@@ -6,12 +6,13 @@
 import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
 import { isUnreachable } from "../../shared/domain/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { isOnNode, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
+import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { orderOf } from "../../shared/domain/update-order.ts";
+import { wasReady } from "../volumes/home.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
-import { fallbackFor, isOnTrial } from "./fallback.ts";
+import { isOnTrial, isUnsureSuccessor } from "./fallback.ts";
 import { desire } from "./orchestrator-actions.ts";
 import { endedByItself, furthest, isLost, restartRulesOf } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
@@ -42,40 +43,35 @@ export function planHandover(plan: Plan, service: Service, slot: Slot, task: Tas
   plan.act({ table: "task", kind: "create", after });
 }
 
-/**
- * Whether another task of the slot will run instead. An update's task that is on trial may never get
- * ready, so the spec that worked comes back beside it.
- */
+/** Whether another task of the slot will run instead. */
 export function hasSuccessor(plan: Plan, service: Service, slot: Slot, task: Task): boolean {
   const isAwaited = (other: Task): boolean =>
     plan.isOutOfTouch(other) && !plan.isGivenUp(service, other);
-  const isOld = (one: Task): boolean => plan.view.isDirty(one, plan.context.nodes);
-  const isUnsure = (other: Task): boolean =>
-    isOld(task) &&
-    !isOld(other) &&
-    isOnNode(other) &&
-    isOnTrial(plan, service, other) &&
-    fallbackFor(plan, service, task) !== undefined;
-  return slot.tasks.some(
-    (other) => other !== task && (stays(plan, other) || isAwaited(other)) && !isUnsure(other),
-  );
+  const counts = (other: Task): boolean =>
+    (stays(plan, other) || isAwaited(other)) && !isUnsureSuccessor(plan, service, other, task);
+  return slot.tasks.some((other) => other !== task && counts(other));
 }
 
 /**
  * Ends a replacement whose slot has two tasks of one spec, because the first one's node is back.
- * The older task stays, unless the newer one has come further.
+ * The older task stays, unless the newer one has come further. Of two outdated specs, one that was
+ * only on trial goes.
  * @returns whether a task goes
  */
-export function planSurplus(plan: Plan, slot: Slot, goal: Goal): boolean {
+export function planSurplus(plan: Plan, service: Service, slot: Slot, goal: Goal): boolean {
   if (slot.tasks.length < 2) return false;
   const isDone = (task: Task): boolean =>
     goal === "complete" && isWanted(task) && task.status.state === "complete";
   const staying = slot.tasks.filter((task) => stays(plan, task) || isDone(task));
   if (staying.length < 2) return false;
   const isDirty = (task: Task): boolean => plan.view.isDirty(task, plan.context.nodes);
+  const hasWorked = (task: Task): boolean =>
+    slot.tasks.some((one) => one.specVersion === task.specVersion && wasReady(one));
+  const isDoubtful = (task: Task): boolean =>
+    isDirty(task) && isOnTrial(plan, service, task) && !hasWorked(task);
   const surplus = [staying.filter(isDirty), staying.filter((task) => !isDirty(task))].flatMap(
     (alike) => {
-      const kept = furthest(alike);
+      const kept = furthest(alike.filter((task) => !isDoubtful(task))) ?? furthest(alike);
       return alike.filter((task) => task !== kept);
     },
   );

@@ -434,18 +434,21 @@ describe("a stop-first rollback to the spec of a task whose node is down", () =>
     TaskTemplate: { ContainerSpec: { Image } },
   });
 
-  /** The task of the second spec never starts, and later ones never become healthy. */
+  /** The task of the second spec gets no node, and later ones never become healthy. */
   async function rolledBack() {
     const spec = { ...replicas(1), ...failover("3s"), UpdateConfig: { Order: "start-first" } };
     const scene = await running(image("web:1")(spec));
     const { model, silence, seconds } = scene;
-    model.fate = ({ specVersion, status: { state } }) =>
-      ["running", specVersion === 2 ? "preparing" : "starting"].includes(state) ? state : undefined;
+    model.fate = ({ status: { state } }) =>
+      ["running", "starting"].includes(state) ? state : undefined;
+    model.schedules = false;
     await model.changeNode("n1", () => ({ spec: { Availability: "pause" } }));
     await model.changeService("s", image("web:2"));
     await seconds(1);
     await silence(4);
     await model.changeService("s", (one) => ({ ...image("web:1")(one), UpdateConfig: {} }));
+    await seconds(1);
+    model.schedules = true;
     return scene;
   }
 

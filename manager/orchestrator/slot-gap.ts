@@ -7,6 +7,7 @@ import { isWanted } from "../../shared/domain/task-state.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
 import { failsOverAt, keptUntil } from "./failover.ts";
+import { isUnsureSuccessor } from "./fallback.ts";
 import { desire } from "./orchestrator-actions.ts";
 import { endedByItself, isPerNode, shouldRestart } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
@@ -28,8 +29,10 @@ export function planGap(plan: Plan, service: Service, slot: Slot, task: Task, go
     return;
   }
   // Of several tasks on lost nodes the newest decides, so that the slot gets one replacement.
-  const isNewest = slot.tasks.findLast(isWanted) === task;
-  const isAlone = isNewest && others.every((other) => plan.isGivenUp(service, other));
+  const counts = (other: Task): boolean =>
+    isWanted(other) && (plan.isOutOfTouch(other) || !isUnsureSuccessor(plan, service, other, task));
+  const isNewest = slot.tasks.findLast(counts) === task;
+  const isAlone = isNewest && others.filter(counts).every((one) => plan.isGivenUp(service, one));
   // A task of one node has no other place, and a scheduled run must not start twice.
   if (!isAlone || isPerNode(view.mode) || service.schedule !== undefined) return;
   if (!mayReplace(plan, service, slot, task)) return;

@@ -45,7 +45,7 @@ export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): 
   if (planResume(plan, service, slot, goal) || planMove(plan, service, slot)) return;
   const { nodes } = plan.context;
   // The next plan sees what is left.
-  if (planSurplus(plan, slot, goal)) return;
+  if (planSurplus(plan, service, slot, goal)) return;
   for (const task of slot.tasks) {
     if (!isWanted(task) || (goal === "complete" && task.status.state === "complete")) continue;
     const node = nodes.get(task.nodeId);

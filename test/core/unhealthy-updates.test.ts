@@ -83,6 +83,38 @@ describe.each([
   });
 });
 
+test("the spec that worked comes back when its node is lost during a broken deploy", async () => {
+  const { cluster } = await running(mounting([], START_FIRST));
+  const lost = cluster.nodeOf("s");
+  breakNewSpecs(cluster);
+  await cluster.setAvailability(lost, "pause");
+  await cluster.restart("s");
+  await cluster.run();
+  await cluster.setState(lost, "down");
+  await cluster.run(10);
+  expect(cluster.tasks("s")).toHaveLength(2);
+  await cluster.run(30);
+  expect(cluster.tasks("s").filter(isWanted)).toMatchObject([
+    { specVersion: 2, status: { state: "starting" } },
+    { specVersion: 1, status: { state: "running" } },
+  ]);
+});
+
+test("a second broken deploy spares the spec that worked while that restarts", async () => {
+  const { cluster } = await running(mounting([], START_FIRST));
+  const machine = cluster.machine(cluster.nodeOf("s"));
+  breakNewSpecs(cluster);
+  await cluster.setAvailability(cluster.nodeOf("s"), "pause");
+  await cluster.restart("s");
+  await cluster.run();
+  machine.endAll(1);
+  await cluster.run(1);
+  expect(versions(cluster)).toEqual([]);
+  await cluster.restart("s");
+  await cluster.run(30);
+  expect(versions(cluster)).toEqual([1]);
+});
+
 test("a power cut does not bring back a spec that was never healthy either", async () => {
   const cluster = await VolumeCluster.start();
   breakNewSpecs(cluster, { engineEndedSince: true }, 0);
