@@ -28,7 +28,9 @@ export async function reasonToWait({ cluster, terminal }: Operator): Promise<str
   const tasks = (await api.call<ApiTask[]>("/tasks"))
     .filter(({ ServiceID }) => ServiceID === service.ID)
     .filter(({ DesiredState }) => ["ready", "running"].includes(DesiredState));
-  return tasks.find(({ Status }) => Status.Err)?.Status.Err ?? "";
+  // A task on a node that is down stays beside its replacement, which says what the slot waits for.
+  const withReason = tasks.filter(({ Status }) => Status.Err);
+  return (withReason.find(({ NodeID }) => !NodeID) ?? withReason[0])?.Status.Err ?? "";
 }
 
 /** A command that only shows something is no advice yet, but its output may have some. */
