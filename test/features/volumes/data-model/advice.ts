@@ -1,5 +1,6 @@
 /** The third invariant: the first command in a waiting task's error brings it the newest data. */
 import type { ApiService, ApiTask } from "../../../../cli/commands/api-types.ts";
+import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
 import {
   MIGRATING_PATH,
   type MigratingService,
@@ -65,6 +66,15 @@ function survivorsOf({ cluster: { hosts, programs } }: Operator): readonly Copy[
   );
 }
 
+/** Leaves out a forgotten volume, unless a later command has brought back its home or a dispute. */
+async function wantedVolumes({ cluster, terminal, volumes }: Operator): Promise<readonly string[]> {
+  const rows = await terminal.api.call<VolumeReport[]>("/skep/v1/volumes");
+  const isForgotten = (volume: string): boolean =>
+    cluster.ledger.allowsAnyStart(volume) &&
+    rows.some(({ Name, State }) => Name === volume && State === "no home yet");
+  return volumes.filter((volume) => !isForgotten(volume));
+}
+
 /** Skep stops no container of `docker run`, so a text that names one is advice too. */
 function stopOwnContainer(operator: Operator, text: string): boolean {
   const [, name] =
@@ -97,10 +107,10 @@ async function awaitAdvice(operator: Operator): Promise<[string, string | undefi
 
 /** Waits as a patient person would, then does what Skep says, and judges the outcome. */
 export async function followAdvice(operator: Operator): Promise<void> {
-  const { cluster, volumes } = operator;
-  const { ledger, hosts, clock } = cluster;
+  const { ledger, hosts, clock } = operator.cluster;
   const first = await awaitAdvice(operator);
   if (first === undefined) return;
+  const volumes = await wantedVolumes(operator);
   const askedMs = clock.now();
   const left = survivorsOf(operator).flatMap(({ writes }) => [...writes]);
   const expected = volumes.map((volume) => ({

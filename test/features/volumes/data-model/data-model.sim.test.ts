@@ -14,6 +14,7 @@ test.each([
   "plain: drain",
   "plain: move c, drain b, off c",
   "two-volumes: move away, backup, off",
+  "two-volumes: backup away 5, stack-rm, move a, off b, deploy, forget home 1",
   "swarm: migrate-move, move away, crash home 0 0, migrate-back",
   "swarm: migrate-move, backup-cluster, migrate-back, restore-cluster",
   "plain: backup-cluster, backup, destroy, restore-cluster",

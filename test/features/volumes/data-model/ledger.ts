@@ -91,6 +91,11 @@ export class Ledger {
     return () => void this.#wishes.delete(wish);
   }
 
+  /** True if a command lets the volume's next task start with whatever it finds. */
+  allowsAnyStart(volume: string): boolean {
+    return [...this.#wishes].some((wish) => wish.volume === volume && wish.content === "any");
+  }
+
   /** The contents that a command has chosen for the volume, and that no task has got yet. */
   choicesFor(volume: string): readonly Writes[] {
     return [...this.#wishes].flatMap(({ volume: name, content }) =>
