@@ -46,10 +46,8 @@ export function stalledTrouble(scene: ServiceScene): Trouble | undefined {
     if (task === undefined || isExplained(scene, task)) return [];
     // The slot is watched, and not its task: a task that is replaced again and again gets nowhere.
     const followsStop = follows(scene, gap, task);
-    const isRetry = gap.kind === "failed";
-    const progress = progressOf(scene, task, isRetry);
-    const mark = `${gap.slot} ${service.specVersion} ${followsStop} ${progress}`;
-    const limitMs = STALL_MS + declaredMs(scene, task, followsStop, isRetry);
+    const mark = `${gap.slot} ${service.specVersion} ${followsStop} ${progressOf(scene, task)}`;
+    const limitMs = STALL_MS + declaredMs(scene, task, followsStop);
     return scene.hasStalled(service.id, limitMs, mark) ? { gap, task } : [];
   });
   return stalled === undefined
@@ -80,14 +78,12 @@ function isExplained(scene: ServiceScene, task: Task): boolean {
 }
 
 /** The text changes whenever something advances that the task waits for. */
-function progressOf(scene: ServiceScene, task: Task, isRetry: boolean): string {
+function progressOf(scene: ServiceScene, task: Task): string {
   const { err } = task.status;
   if (scene.tasks.pulls.startsOver(task)) return "starts over";
   if (err?.startsWith(PULLING)) return err;
   const progress = task.nodeId === "" ? moveOf(scene, task)?.progress : undefined;
   if (progress !== undefined) return `${progress.versionIndex} ${progress.bytesDone}`;
-  // A retry only repeats the steps of the task before it.
-  if (isRetry) return `again ${scene.tasks.mostReady}`;
   // The tasks of a large service queue behind each other.
   const isQueued = err === undefined && task.status.state !== "starting";
   return `${scene.service.waitsFor === undefined} ${isQueued ? scene.tasks.mostReady : ""}`;
@@ -101,19 +97,14 @@ function follows(scene: ServiceScene, { kind, before }: Gap, task: Task): boolea
 }
 
 /** Returns how long the service, or its image, says that this step may take. */
-function declaredMs(
-  { tx }: ServiceScene,
-  task: Task,
-  followsStop: boolean,
-  isRetry: boolean,
-): number {
+function declaredMs({ tx }: ServiceScene, task: Task, followsStop: boolean): number {
   const { state, err = "" } = task.status;
   if (err === UNPACKING) return UNPACKING_MS;
   const spec = specOfTask(tx, task);
   const { Healthcheck, StopGracePeriod = DEFAULTS.container.StopGracePeriod } =
     spec.TaskTemplate?.ContainerSpec ?? {};
   if (followsStop) return StopGracePeriod / NANOS_PER_MS;
-  if (state !== "starting" && !isRetry) return 0;
+  if (state !== "starting") return 0;
   const { StartPeriod = 0, Interval = 0 } = Healthcheck ?? {};
   const timeoutMs = labelOf(spec, START_TIMEOUT_LABEL) ?? 0;
   return Math.max((StartPeriod + Interval) / NANOS_PER_MS, startPeriodIn(err), timeoutMs);
