@@ -25,6 +25,11 @@ export function isUnsureSuccessor(plan: Plan, service: Service, next: Task, old:
   return isOnTrial(plan, service, next) && fallbackFor(plan, service, old) !== undefined;
 }
 
+/** Of a slot's tasks, returns the one that shows which spec has the slot. */
+export function lastProven(plan: Plan, service: Service, tasks: readonly Task[]): Task | undefined {
+  return tasks.findLast((task) => hasRun(task) && !isOnTrial(plan, service, task));
+}
+
 /**
  * Returns the slot's last task that has started, if an unfinished update has yet to replace it. A
  * task that had ended before the update does not count: the update may be the repair. Nor does a
@@ -35,7 +40,7 @@ export function lastWorking(plan: Plan, slotKey: string): Task | undefined {
   const { service } = view;
   if (service === undefined || isJob(view.mode) || hasUpdateEnded(service)) return undefined;
   const started = view.slots.get(slotKey)?.tasks.filter(hasRun) ?? [];
-  const holder = started.findLast((one) => !isOnTrial(plan, service, one)) ?? started.at(-1);
+  const holder = lastProven(plan, service, started) ?? started.at(-1);
   const task = started.findLast(({ specVersion }) => specVersion === holder?.specVersion);
   if (task === undefined || task.desiredState === "remove") return undefined;
   if (!view.isDirty(task, context.nodes)) return undefined;

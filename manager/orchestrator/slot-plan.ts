@@ -20,7 +20,7 @@ import { isLostRun } from "../features/cron/scheduled-job.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
 import { AT_ONCE, NEVER } from "./failover.ts";
-import { fallbackFor, lastWorking } from "./fallback.ts";
+import { fallbackFor, lastProven, lastWorking } from "./fallback.ts";
 import { desire } from "./orchestrator-actions.ts";
 import {
   historyLimitOf,
@@ -181,7 +181,8 @@ export function planReaping(plan: Plan, slot: Slot): void {
   // The last one tells that it must not be restarted.
   const past = kept.slice(0, -1).filter((task) => isPast(task) && isOver(task));
   const working = past.length === 0 ? undefined : lastWorking(plan, slot.key);
-  const ended = past.filter((task) => task !== working && !task.runsAgain);
+  const proof = working && lastProven(plan, service, slot.tasks);
+  const ended = past.filter((task) => task !== working && task !== proof && !task.runsAgain);
   const limit = historyLimitOf(service.spec, plan.context.historyLimit);
   for (const task of ended.slice(0, Math.max(0, ended.length + 1 - limit))) remove(task);
 }

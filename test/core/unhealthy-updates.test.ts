@@ -115,6 +115,19 @@ test("a second broken deploy spares the spec that worked while that restarts", a
   expect(versions(cluster)).toEqual([1]);
 });
 
+test("the spec that worked outlasts more interrupted starts than the history holds", async () => {
+  const { cluster } = await running(mounting([], START_FIRST));
+  breakNewSpecs(cluster, { engineEndedSince: true }, 0);
+  await cluster.restart("s");
+  await cluster.run();
+  for (let cut = 0; cut < 8; cut++) {
+    for (const id of NODES) cluster.machine(id).endAll(255);
+    await cluster.run(10);
+  }
+  const wanted = cluster.tasks("s").filter(isWanted);
+  expect(wanted.map(({ specVersion }) => specVersion).sort()).toEqual([1, 2]);
+});
+
 test("a power cut does not bring back a spec that was never healthy either", async () => {
   const cluster = await VolumeCluster.start();
   breakNewSpecs(cluster, { engineEndedSince: true }, 0);
