@@ -76,6 +76,29 @@ describe("a start that does not advance", () => {
     expect(cluster.manager().verdicts()).toMatchObject([{ state: "down", ready: 0, wanted: 1 }]);
   });
 
+  test.each([
+    [0, 2, 4],
+    [180, 5, 7],
+  ])("is a problem if its tasks keep being killed, after %s s more", async (period, calm, told) => {
+    const { cluster, machine } = await withMachine();
+    neverHealthy(machine);
+    const inspect = machine.inspect.bind(machine);
+    machine.inspect = async (id) => {
+      const observed = await inspect(id);
+      const ending = { wasKilled: true, health: "starting" };
+      return observed?.state === "exited" ? { ...observed, ...ending } : observed;
+    };
+    const Healthcheck = { Test: ["CMD", "check"], StartPeriod: period * SECOND_NS };
+    const TaskTemplate = { ContainerSpec: { Image: "app", Healthcheck } };
+    await cluster.create("web", on("d", { TaskTemplate }));
+    for (let minute = 1; minute <= told; minute++) {
+      await cluster.run(60);
+      if (minute === calm) expect(cluster.news).toEqual([]);
+      machine.endAll(137);
+    }
+    expect(cluster.news).toEqual([STALLED]);
+  });
+
   test("offers to give up the move that it waits for", async () => {
     const { cluster } = await withMachine();
     await cluster.add("db", mounting(["data"]));

@@ -1,5 +1,6 @@
 /** Finds every start that does not advance, whatever its cause. */
 
+import { INTERRUPTED, KILLED } from "../../../shared/domain/interrupted.ts";
 import { labelOf } from "../../../shared/domain/label-values.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../../shared/domain/spec.ts";
@@ -15,6 +16,7 @@ import { shellWord } from "../../../shared/util/plain-text.ts";
 import { awaitedOf } from "../../orchestrator/hold.ts";
 import { restartRulesOf } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
+import { hasRun, wasReady } from "../../volumes/home.ts";
 import { canGiveUp } from "../volume-moves/steps.ts";
 import { readLogs } from "./failure-cause.ts";
 import { specOfTask } from "./service-tasks.ts";
@@ -46,8 +48,10 @@ export function stalledTrouble(scene: ServiceScene): Trouble | undefined {
     if (task === undefined || isExplained(scene, task)) return [];
     // The slot is watched, and not its task: a task that is replaced again and again gets nowhere.
     const followsStop = follows(scene, gap, task);
-    const mark = `${gap.slot} ${service.specVersion} ${followsStop} ${progressOf(scene, task)}`;
-    const limitMs = STALL_MS + declaredMs(scene, task, followsStop);
+    const isStarting = task.status.state === "starting" || repeatsStart(scene, gap);
+    const progress = progressOf(scene, task, isStarting);
+    const mark = `${gap.slot} ${service.specVersion} ${followsStop} ${progress}`;
+    const limitMs = STALL_MS + declaredMs(scene, task, followsStop, isStarting);
     return scene.hasStalled(service.id, limitMs, mark) ? { gap, task } : [];
   });
   return stalled === undefined
@@ -77,15 +81,22 @@ function isExplained(scene: ServiceScene, task: Task): boolean {
   );
 }
 
+/** A start that was cut short is no crash. The next task only repeats its steps. */
+function repeatsStart({ tx }: ServiceScene, { kind, task, before = task }: Gap): boolean {
+  const ended = kind === "failed" ? tx.get("task", before.id as TaskId) : undefined;
+  if (ended === undefined || !hasRun(ended) || wasReady(ended)) return false;
+  return ended.status.message === KILLED || ended.status.message === INTERRUPTED;
+}
+
 /** The text changes whenever something advances that the task waits for. */
-function progressOf(scene: ServiceScene, task: Task): string {
+function progressOf(scene: ServiceScene, task: Task, isStarting: boolean): string {
   const { err } = task.status;
   if (scene.tasks.pulls.startsOver(task)) return "starts over";
   if (err?.startsWith(PULLING)) return err;
   const progress = task.nodeId === "" ? moveOf(scene, task)?.progress : undefined;
   if (progress !== undefined) return `${progress.versionIndex} ${progress.bytesDone}`;
   // The tasks of a large service queue behind each other.
-  const isQueued = err === undefined && task.status.state !== "starting";
+  const isQueued = err === undefined && !isStarting;
   return `${scene.service.waitsFor === undefined} ${isQueued ? scene.tasks.mostReady : ""}`;
 }
 
@@ -97,14 +108,19 @@ function follows(scene: ServiceScene, { kind, before }: Gap, task: Task): boolea
 }
 
 /** Returns how long the service, or its image, says that this step may take. */
-function declaredMs({ tx }: ServiceScene, task: Task, followsStop: boolean): number {
-  const { state, err = "" } = task.status;
+function declaredMs(
+  { tx }: ServiceScene,
+  task: Task,
+  followsStop: boolean,
+  isStarting: boolean,
+): number {
+  const { err = "" } = task.status;
   if (err === UNPACKING) return UNPACKING_MS;
   const spec = specOfTask(tx, task);
   const { Healthcheck, StopGracePeriod = DEFAULTS.container.StopGracePeriod } =
     spec.TaskTemplate?.ContainerSpec ?? {};
   if (followsStop) return StopGracePeriod / NANOS_PER_MS;
-  if (state !== "starting") return 0;
+  if (!isStarting) return 0;
   const { StartPeriod = 0, Interval = 0 } = Healthcheck ?? {};
   const timeoutMs = labelOf(spec, START_TIMEOUT_LABEL) ?? 0;
   return Math.max((StartPeriod + Interval) / NANOS_PER_MS, startPeriodIn(err), timeoutMs);
