@@ -68,8 +68,9 @@ export function replicasOf(
   nodeOf: NodeOf,
 ): Replicas {
   const isPerNode = service.mode.startsWith("global");
-  const kept = tasks.filter(({ desired }) => desired !== "remove");
-  const slots = groupBy(kept, (task) => (isPerNode ? task.node : String(task.slot)));
+  const slots = groupBy(tasks.filter(isKept), (task) =>
+    isPerNode ? task.node : String(task.slot),
+  );
   const isAway = ({ node }: TaskFacts): boolean =>
     node !== "" && (nodeOf(node)?.state ?? "down") === "down";
   const isReady = (task: TaskFacts): boolean =>
@@ -113,13 +114,13 @@ export function countOwedNodes(
   nodeOf: NodeOf,
 ): number {
   // A global job does not run on a node that comes after its start.
-  const hasBegun = mode === "global-job" && tasks.length > 0;
+  const placed = mode === "global-job" ? tasks.filter(isKept).map(({ node }) => node) : [];
   const takesPart = (id: string): boolean => {
     const { availability, state, traits } = nodeOf(id) ?? {};
     if (availability !== "active" || state === "down") return false;
     return traits !== undefined && nodeMeets(constraints, traits);
   };
-  const owed = (hasBegun ? tasks.map(({ node }) => node) : nodeIds).filter(takesPart);
+  const owed = (placed.length > 0 ? placed : nodeIds).filter(takesPart);
   // A task on a paused node does not stand in for one that another node lacks.
   return new Set([...owed, ...tasks.filter(isWanted).map(({ node }) => node)]).size;
 }
@@ -197,6 +198,11 @@ export function describeGap({ kind, task, before }: Gap, nodeOf: NodeOf): string
   const text = describeWait(task, hostname);
   // Most errors of the scheduler and of the engine are no predicates.
   return task.message === undefined || /^(waits|does|is) /.test(text) ? `its task ${text}` : text;
+}
+
+/** A task that is being removed says nothing of its service. */
+function isKept({ desired }: TaskFacts): boolean {
+  return desired !== "remove";
 }
 
 function isWanted({ desired }: TaskFacts): boolean {

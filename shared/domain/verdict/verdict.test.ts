@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { roleOf } from "./facts.ts";
-import { replicasOf } from "./replicas.ts";
+import { countOwedNodes, replicasOf } from "./replicas.ts";
 import { describeVerdict, headlineOf, verdictOf } from "./verdict.ts";
 
 const NODES = {
@@ -82,6 +82,15 @@ describe("a service is as it should be", () => {
     const problems = ["failed-backup", "lost-node", "update"].map((kind) => problem(kind));
     expect(judge(back, ["1 running"], problems)).toMatchObject({ state: "well", isOk: true });
   });
+});
+
+test.each([
+  ["has only tasks that are being removed", "remove", 2],
+  ["has begun", "shutdown", 0],
+])("counts the nodes of a global job that %s", (_, desired, owed) => {
+  const tasks = [{ node: "drained", state: "ready", desired }];
+  const withTraits = (id) => ({ ...nodeOf(id), traits: {} });
+  expect(countOwedNodes({ mode: "global-job" }, tasks, Object.keys(NODES), withTraits)).toBe(owed);
 });
 
 test.each([
