@@ -128,13 +128,14 @@ function fileAfter(write: StackWrite, { versions }: StackHistory, file: StackFil
   return reviveFile(write, { ...file, id: newest.id });
 }
 
-/** A secret with a new name takes passwords away too. */
+/** A secret with a new name takes passwords away too, also if the site was removed or open since. */
 function withPresentUsers(
   { tx, outcome }: StackWrite,
   { versions }: StackHistory,
   then: StackService,
 ): StackService {
-  const present = specIn(versions.at(-1), nameOf(then)) ?? {};
+  const specs = versions.map((version) => specIn(version, nameOf(then)) ?? {});
+  const present = specs.findLast((spec) => usersSecretOf(tx, spec) !== undefined) ?? {};
   const [was, is] = [usersSecretOf(tx, then.spec), usersSecretOf(tx, present)];
   if (was === undefined || is === undefined || was === is) return then;
   const users = `secret:${labelOf(present, AUTH_LABEL)}`;

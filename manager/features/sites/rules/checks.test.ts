@@ -198,6 +198,16 @@ describe("a stack's rollback gives back no password", () => {
     expect(users()).toEqual(["ada"]);
   });
 
+  test.for([
+    ["removed", { Services: [other] }],
+    ["opened", { Services: [other, site({})] }],
+  ])("of a secret that the site had left before it was %s", async ([, later]) => {
+    const renamed = { Services: [other, locked("staff")], Secrets: [file("staff", "ada:x")] };
+    const { rollBack, users } = await without(renamed, later);
+    await rollBack(2);
+    expect(users()).toEqual(["ada"]);
+  });
+
   test("of a secret that the site has left", async () => {
     const Services = [other, locked("staff", replicas(2))];
     const { rollBack, users, service } = await without({
