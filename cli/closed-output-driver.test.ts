@@ -34,6 +34,7 @@ runProgram((context) => {
     context.endWithReader();
     return print(context[to], Infinity);
   });
+  program.command("dump").action(() => print(context.write, 1));
   program.command("bad-disk").action(() => {
     context.endWithReader();
     process.stdout.destroy(Object.assign(new Error("i/o error"), { code: "EIO" }));
@@ -69,11 +70,11 @@ beforeAll(() => {
   }).outputFiles[0].text;
 });
 
-async function run(line: string) {
+async function run(line: string, limits = "") {
   const cwd = tempFolder();
   writeFileSync(join(cwd, "skep.cjs"), program);
   writeFileSync(join(cwd, "docker"), DOCKER, { mode: 0o755 });
-  const script = `PATH=$PWD:$PATH; timeout -s KILL 100 "$0" skep.cjs ${line}; echo "\${PIPESTATUS[0]}"`;
+  const script = `${limits} PATH=$PWD:$PATH; timeout -s KILL 100 "$0" skep.cjs ${line}; echo "\${PIPESTATUS[0]}"`;
   const { stdout } = await promisify(execFile)("bash", ["-c", script, process.execPath], { cwd });
   return { shown: stdout.trim().split("\n"), isDone: existsSync(join(cwd, "done")) };
 }
@@ -107,6 +108,12 @@ test.each(["run 1 | head -n 1", "run 2 2>&1 | head -n 1"])(
     expect((await run(`</dev/null ${line}`)).shown).toEqual(["line", "141"]);
   },
 );
+
+test("a file that takes only a part of the last write is no success", async () => {
+  expect((await run("dump >dump.sql && wc -l <dump.sql")).shown).toEqual(["10000", "0"]);
+  const { shown } = await run("dump 2>&1 >dump.sql", "ulimit -f 8;");
+  expect(shown).toEqual([expect.stringContaining("cannot write to standard output"), "1"]);
+});
 
 test("a disk's I/O error is no reader that has left", async () => {
   const { shown } = await run("bad-disk 2>&1 >dump.sql");

@@ -1,11 +1,22 @@
 /** Keeps a command going when its output can't be written, as in `skep … | head`. */
-import { fstatSync } from "node:fs";
+import { fstatSync, writeFileSync } from "node:fs";
 import { reasonOf } from "./errors/system-errors.ts";
 import { EXIT } from "./exit.ts";
 
 /** A pipe, a socket and a terminal each have a code for it. A failing disk has the terminal's. */
 function isReaderGone({ code }: NodeJS.ErrnoException, to: NodeJS.WriteStream): boolean {
   return code === "EPIPE" || code === "ECONNRESET" || (code === "EIO" && to.isTTY === true);
+}
+
+/** Node's own way to write to a file takes a part of a chunk for the whole. */
+function writeWhole(chunk: Buffer, _: BufferEncoding, done: (error?: Error) => void): void {
+  try {
+    writeFileSync(1, chunk);
+  } catch (error) {
+    done(error as Error);
+    return;
+  }
+  done();
 }
 
 /**
@@ -17,6 +28,7 @@ function isReaderGone({ code }: NodeJS.ErrnoException, to: NodeJS.WriteStream): 
 export function outliveReaders(): (exitCode?: number) => void {
   let end: (() => void) | undefined;
   let isLost = false;
+  if (fstatSync(1).isFile()) process.stdout._write = writeWhole;
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     if (!isReaderGone(error, process.stdout) && !isLost) {
       isLost = true;
