@@ -46,17 +46,19 @@ export const LEVEL_2: Build = {
   ...readersAt(BASE_LEVEL),
 };
 
+export const LEVEL_3: Build = releaseAt(3, "0.3.0");
+export const LEVEL_4: Build = releaseAt(4, "0.4.0");
+
 /** Knows the mark on the entry that raises the level, and refuses that entry. */
-export const LEVEL_3: Build = {
-  version: "0.3.0",
-  format: {
+function releaseAt(level: number, version: string): Build {
+  const format: StateFormat = {
     ...STORE_FORMAT,
-    level: 3,
-    whyLater: (data) => (raisedLevel(data) > 3 ? "needs a later feature level" : undefined),
-    checkImage: () => new OldImageCheck(3),
-  },
-  ...readersAt(3),
-};
+    level,
+    whyLater: (data) => (raisedLevel(data) > level ? "needs a later feature level" : undefined),
+    checkImage: () => new OldImageCheck(level),
+  };
+  return { version, format, ...readersAt(level) };
+}
 
 function readersAt(level: number): Pick<Build, "readEntry" | "readSnapshot"> {
   return {

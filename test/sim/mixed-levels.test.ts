@@ -2,7 +2,7 @@
 import { describe, expect, test, vi } from "vitest";
 import { OverlayTx } from "../../manager/store/overlay.ts";
 import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
-import { type Build, LEVEL_2, LEVEL_3 } from "./builds.ts";
+import { type Build, LEVEL_2, LEVEL_3, LEVEL_4 } from "./builds.ts";
 import { Upgrader } from "./mixed-levels.ts";
 import { testSeeds } from "./seeds.ts";
 import { type Outcome, simulate } from "./simulation.ts";
@@ -12,6 +12,7 @@ const FAULTS_MS = 20_000;
 const RELEASES = [
   { old: LEVEL_2, groups: { early: [1], later: [5] } },
   { old: LEVEL_3, groups: { early: [1], later: [] } },
+  { old: LEVEL_4, groups: { early: [1], later: [] } },
 ];
 
 const fourFrom = (first: number): readonly number[] => [first, first + 1, first + 2, first + 3];
