@@ -60,6 +60,17 @@ describe("owners.ts", () => {
     expect(named.filter((start) => !files.some((file) => file.startsWith(start)))).toEqual([]);
   });
 
+  test.each([
+    ["manager/volumes/deletion.ts", "core volumes"],
+    ["cli/features/setup/packages/main.ts", "packages setup"],
+    ["deploy/systemd/skepd.service", "packages setup"],
+    ["manager/features/stacks/rollback.ts", "sites stacks"],
+    ["manager/store/schema.ts", "core releases"],
+    ["README.md", "start"],
+  ])("gives %s to %s", (path, owners) => {
+    expect(choose([], [path], checkout).owners.join(" ")).toBe(owners);
+  });
+
   test("keeps the core's set small", () => {
     expect(minutesOf(choose(["core"], [], checkout), checkout, LONG_DURATIONS)).toBeLessThan(20);
   });

@@ -63,16 +63,16 @@ function isLeftByNpmTest(file: string, { integration, read }: Checkout): boolean
   return integration.includes(file) || hasMark(file, ANY_MARK, read);
 }
 
-function ownerOf(path: string, { owners }: Checkout): string | undefined {
+function ownersOf(path: string, { owners }: Checkout): readonly string[] {
   const names = Object.keys(owners);
-  const named = names.find((name) => owners[name].paths?.some((start) => path.startsWith(start)));
-  if (named !== undefined || PROSE_AND_BENCHMARKS.test(path)) return named;
   // A test file changes no other test.
-  if (path.endsWith(".test.ts")) return undefined;
-  const feature = names.find((name) => name === featureOf(path));
+  if (path.endsWith(".test.ts")) return [];
+  const named = names.filter((name) => owners[name].paths?.some((start) => path.startsWith(start)));
+  if (PROSE_AND_BENCHMARKS.test(path)) return named;
+  const all = [...named, ...names.filter((name) => name === featureOf(path))];
   // `choose` finds the tests that import other test code.
   const isImported = TEST_CODE.test(path) && !TOOLS.test(path) && path.endsWith(".ts");
-  return feature ?? (isImported ? undefined : "core");
+  return all.length > 0 || isImported ? all : ["core"];
 }
 
 /** @param changed paths, also of files that are gone */
@@ -81,7 +81,7 @@ export function choose(
   changed: readonly string[],
   checkout: Checkout,
 ): Choice {
-  const owners = sorted([...named, ...changed.flatMap((path) => ownerOf(path, checkout) ?? [])]);
+  const owners = sorted([...named, ...changed.flatMap((path) => ownersOf(path, checkout))]);
   const hasChanged = (file: string): boolean =>
     sourcesOf(file, checkout.read).some((path) => changed.includes(path));
   const scenarios = sorted([

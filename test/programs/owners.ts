@@ -26,6 +26,11 @@ const [e2e, sim, conformance, page, security] = [
   "security",
 ].map(testsIn);
 
+const PACKAGES = ["deploy/package/", "deploy/systemd/"];
+const VOLUMES = ["manager/volumes/", "agent/volumes/"];
+const NETWORKS = ["agent/network/", "manager/allocator/"];
+const FORMATS = ["manager/store/", "proto/"];
+
 /** By the name of the folders `features/NAME`. */
 export const FEATURES: Readonly<Record<string, Feature>> = {
   access: {
@@ -64,6 +69,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   migration: {
     onHosts: '"migrate"',
     scenarios: ["migration", "migration-import", "migration-mesh"],
+    tests: e2e("migrate"),
   },
   notify: { onHosts: '"notify", "add"', scenarios: ["problems"] },
   plan: { onHosts: '"plan"', tests: e2e("plan", "volumes") },
@@ -79,10 +85,15 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   run: { onHosts: "skep run", scenarios: ["run"] },
   "secret-rollouts": { onHosts: '"secret", "set"', scenarios: ["sites"] },
   settings: { onHosts: '"diff", "--exit-code"', scenarios: ["stacks"], tests: e2e("plan") },
-  setup: { onHosts: '"retire"', scenarios: ["setup"], paths: ["docs/start/tutorial.md"] },
+  setup: {
+    onHosts: '"retire"',
+    scenarios: ["setup"],
+    paths: [...PACKAGES, "docs/start/tutorial.md"],
+  },
   sites: {
     onHosts: "skep.http",
     scenarios: ["sites"],
+    paths: ["manager/features/stacks/rollback.ts"],
     tests: [
       ...conformance("acme/pebble", "keepalived/keepalived"),
       ...testsIn("conformance/haproxy")("applications", "life", "proxies", "requests"),
@@ -97,7 +108,11 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   },
   stop: { onHosts: 'skepOk("stop")', scenarios: ["stacks", "daily"] },
   succession: { onHosts: "stop for a new cluster", scenarios: ["comeback"] },
-  swarm: { onHosts: "passes input, output and the exit code", scenarios: ["swarm"] },
+  swarm: {
+    onHosts: "passes input, output and the exit code",
+    scenarios: ["swarm"],
+    paths: ["manager/gateway/"],
+  },
   "volume-backups": {
     onHosts: "skep.backup",
     scenarios: ["volume-backups", "data-model"],
@@ -107,22 +122,25 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   "volume-moves": {
     onHosts: '"volume", "move"',
     scenarios: ["volume-moves", "data-model"],
-    tests: [...sim("volume-moves"), ...conformance("volumes/transfer")],
+    tests: [...e2e("volume-moves"), ...sim("volume-moves"), ...conformance("volumes/transfer")],
   },
   volumes: {
     onHosts: "the task waits for a home that reboots",
     scenarios: ["entrusted", "sequences", "data-model"],
-    tests: [...e2e("volumes"), ...sim("entrusted")],
+    paths: VOLUMES,
+    tests: [...e2e("volumes", "entrusted"), ...sim("entrusted")],
   },
 };
 
 /** What is no feature. A change of any code that has no other owner chooses `core`. */
 export const AREAS: Readonly<Record<string, Owner>> = {
   core: {
+    paths: [...VOLUMES, ...NETWORKS, ...FORMATS, "manager/gateway/"],
     scenarios: ["chaos", "entrusted"],
-    tests: e2e("services", "no-request-lost", "rolling-upgrade"),
+    tests: e2e("services", "careful-updates", "no-request-lost", "rolling-upgrade"),
   },
   containers: {
+    paths: ["docs/reference/compatibility.md"],
     tests: e2e("containers", "engines", "images", "reach-processes", "restarts", "short-lives"),
   },
   managers: {
@@ -132,6 +150,7 @@ export const AREAS: Readonly<Record<string, Owner>> = {
     ],
   },
   networks: {
+    paths: NETWORKS,
     scenarios: ["sim-churn"],
     tests: [
       ...e2e("networks", "encrypted-networks", "names", "several-subnets"),
@@ -141,7 +160,7 @@ export const AREAS: Readonly<Record<string, Owner>> = {
     ],
   },
   packages: {
-    paths: ["deploy/package/", "deploy/systemd/", "docs/start/installing.md"],
+    paths: [...PACKAGES, "cli/features/setup/packages/", "docs/start/installing.md"],
     tests: e2e("package", "package-from-git"),
   },
   page: {
@@ -154,12 +173,13 @@ export const AREAS: Readonly<Record<string, Owner>> = {
     ],
   },
   releases: {
+    paths: FORMATS,
     tests: [...e2e("releases", "rolling-upgrade", "mixed-levels"), ...sim("mixed-levels")],
   },
   seeds: { scenarios: ["properties", "sim", "sim-tests"], tests: sim("bugs", "restarts", "sim") },
   soaks: { scenarios: ["soak", "raft-soak"] },
   start: {
-    paths: ["cli/local/", "docs/start/cluster.md", "docs/start/production.md"],
+    paths: ["cli/local/", "README.md", "docs/start/cluster.md", "docs/start/production.md"],
     tests: e2e("quickstart", "hosts"),
   },
 };
