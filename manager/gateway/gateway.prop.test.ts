@@ -100,6 +100,12 @@ function contents(): string {
 }
 
 describe("hostile requests (safety)", () => {
+  it("are refused if they are too deep to be written again", async () => {
+    const deep = "[".repeat(100_000) + "]".repeat(100_000);
+    const { status, json } = await client.ask("POST", "/skep/v1/access/port", deep);
+    expect([status, json.message]).toEqual([400, expect.stringContaining("levels of nesting")]);
+  });
+
   it("get an answer, and change nothing when refused", async () => {
     await fc.assert(
       fc.asyncProperty(request, async ({ route, prefix, id, query, body, auth }) => {

@@ -92,6 +92,8 @@ export function defaultsOf<Of extends Fields>({ fields }: { readonly fields: Of 
 }
 
 const MAX_DEPTH = 32;
+/** Also for fields that no shape reads. Some thousand levels overflow `JSON.stringify`. */
+const MAX_BODY_DEPTH = 1_000;
 const SHOWN_CHARACTERS = 80;
 
 /** @param field empty if the message needs none */
@@ -113,12 +115,22 @@ export function show(value: unknown): string {
 }
 
 export function parseJson(bytes: Uint8Array): unknown {
+  let document: unknown;
   try {
-    return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
+    document = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
   } catch (error) {
     const message = `body: invalid JSON: ${messageOf(error)}`;
     throw new ClusterError("INVALID_ARGUMENT", message, { cause: error });
   }
+  if (bytes.length > 2 * MAX_BODY_DEPTH && isDeeperThan(document, MAX_BODY_DEPTH)) {
+    refuse("body", `expected at most ${MAX_BODY_DEPTH} levels of nesting`);
+  }
+  return document;
+}
+
+function isDeeperThan(value: unknown, levels: number): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  return levels === 0 || Object.values(value).some((inner) => isDeeperThan(inner, levels - 1));
 }
 
 /**
