@@ -125,6 +125,24 @@ test("an unauthorized call gets PERMISSION_DENIED, however large the request is"
   await expect(call).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
 });
 
+test("keeps a client whose answer to a ping is unread because the server stood still", async () => {
+  const identity = new TlsIdentity(root.certPem, await certify("server", "manager"));
+  const log = silentLogger;
+  const strict = new GrpcServer({ identity, authorize: () => undefined, log, keepaliveMs: 100 });
+  port = await strict.listen("127.0.0.1:0");
+  cleanups.push(() => strict.stop(0));
+  const { socket } = await strangersSocket();
+  const session = connectHttp2("https://x", { createConnection: () => socket });
+  session.on("error", () => {});
+  session.once("ping", () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 150));
+  let pings = 0;
+  await new Promise((resolve) => {
+    session.on("close", resolve).on("ping", () => ++pings === 2 && resolve(undefined));
+  });
+  expect(pings).toBe(2);
+  session.destroy();
+});
+
 test("disconnects an anonymous client that stays after its GOAWAY", async () => {
   const identity = new TlsIdentity(root.certPem, await certify("server", "manager"));
   const log = silentLogger;

@@ -14,6 +14,8 @@ import type { MessageStream } from "./stream.ts";
 const MAX_CONTROL_FRAMES = 100;
 /** Lets the last frames of an ended session leave. */
 const LAST_FRAMES_MS = 250;
+/** When this process has stood still, its timers fire before it reads what has arrived. */
+const UNREAD_ANSWER_MS = 250;
 
 type Call = Pick<MessageStream<never, never>, "fail" | "onClose">;
 
@@ -51,9 +53,13 @@ export class ServerConnection {
     this.session.on("error", () => {});
     this.session.on("ping", () => this.#control());
     this.session.on("remoteSettings", () => this.#control());
-    const keepAlive = (): void => {
+    const ping = (): void => {
       this.#nextPing = setTimeout(keepAlive, keepaliveMs());
       this.#ping();
+    };
+    const keepAlive = (): void => {
+      if (this.#answered) ping();
+      else this.#nextPing = setTimeout(ping, UNREAD_ANSWER_MS);
     };
     this.#nextPing = setTimeout(keepAlive, keepaliveMs());
     if (connection !== undefined) {
