@@ -354,6 +354,26 @@ describe("a service's problem when its node goes down", () => {
     expect([...seen]).toEqual([kind, `lost-node,${kind}`, "lost-node"]);
   });
 
+  test("is the service's own if its task had ended there, and an update has yet to replace it", async () => {
+    const { cluster } = await withMachine();
+    await cluster.addNode("e", { nanoCpus: 4e9 });
+    for (const id of ["a", "b", "c"]) await cluster.setAvailability(id, "pause");
+    await cluster.add("web", {
+      Mode: { Replicated: { Replicas: 2 } },
+      TaskTemplate: { ContainerSpec: { Image: "app" }, RestartPolicy: { Condition: "none" } },
+      UpdateConfig: { Parallelism: 1, Delay: 600 * SECOND_NS },
+    });
+    const last = cluster.tasks("web").find(({ slot }) => slot === 2).nodeId;
+    await cluster.setAvailability(last, "pause");
+    await cluster.restart("web");
+    await cluster.run(5);
+    cluster.machine(last).endAll(1);
+    await cluster.run(5);
+    await cluster.setState(last, "down");
+    await cluster.run(130);
+    expect(kindsOf(cluster)).toEqual(["missing-replicas"]);
+  });
+
   test("ends if the node is back at once, and the count starts again", async () => {
     const cluster = await troubled();
     await cluster.run(4);

@@ -75,7 +75,7 @@ function awaitsProgress({ tx, service, verdicts }: ServiceScene): boolean {
 /** Other checks name the service in their problems. */
 function isExplained(scene: ServiceScene, task: Task): boolean {
   return (
-    scene.tally.down.has(task.nodeId) ||
+    scene.tally.backlogOf(scene.service.id).lostNodes.has(task.nodeId) ||
     lostNodeOf(scene, task) !== undefined ||
     task.status.err?.startsWith(AWAITS_DECISION) === true
   );
