@@ -22,6 +22,7 @@ import type { NamedService } from "../stacks/names/meanings.ts";
 import type { ProjectChoice } from "../stacks/names/read-project-driver.ts";
 import { sendStack } from "../stacks/send-stack.ts";
 import { listMembers, NEW_IMAGE_TIMEOUT_MS, stackFilter, stackPath } from "../stacks/stack-api.ts";
+import { keepBeforeStart } from "../stop/anonymous-volumes.ts";
 import { changeServices } from "../stop/stop-driver.ts";
 import { type Dependency, dependenciesIn, isMet, partOf } from "./dependencies.ts";
 
@@ -50,7 +51,10 @@ export async function startDependencies(
     stored: deployed.find(({ Spec }) => Spec.Name === one.service),
   }));
   const Services = found.flatMap(({ stored }) => (stored?.SkepStoppedAt ? stored.ID : []));
-  if (Services.length > 0) await changeServices(context, "start", { Services });
+  if (Services.length > 0) {
+    await keepBeforeStart(context, Services);
+    await changeServices(context, "start", { Services });
+  }
   const changes: StackChange[] = [];
   for (const { stored, service: Name, condition } of found) {
     if (stored === undefined) continue;

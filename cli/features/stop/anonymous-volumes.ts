@@ -3,22 +3,27 @@
  * a volume a name, so a service of `docker stack deploy` or of an earlier release may still have one.
  */
 import { Option } from "commander";
+import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
 import { isHostImage } from "../../../shared/domain/host-image.ts";
 import {
   covers,
   discardsImageVolumes,
+  hasLastingMounts,
   IMAGE_VOLUMES_LABEL,
   isEngineName,
   isSingleReplica,
   parseVolumePaths,
 } from "../../../shared/domain/image-volumes.ts";
 import { KILLED } from "../../../shared/domain/interrupted.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { imageOf } from "../../../shared/domain/spec-parts.ts";
 import type { SeenContainer } from "../../../shared/domain/stack.ts";
+import { isUnnamed, mountsOf } from "../../../shared/features/migration/kept-mounts.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { isJob, nodesAmong } from "../../api-verdict.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
-import { type CliContext, filtersQuery } from "../../context.ts";
+import { confirm } from "../../confirm-driver.ts";
+import { type CliContext, filtersQuery, warn } from "../../context.ts";
 import { CliError, EXIT, RefusalError } from "../../exit.ts";
 
 export interface DiscardOption {
@@ -33,6 +38,10 @@ interface Inspected {
   readonly Mounts?: readonly { Type?: string; Name?: string; Destination?: string }[] | null;
 }
 
+interface Image {
+  readonly Config?: { readonly Volumes?: object | null } | null;
+}
+
 const WAYS_OUT =
   `Mount a volume there. If the data may go, add --discard-anon-volumes, or give the service the ` +
   `label ${IMAGE_VOLUMES_LABEL.name}=discard`;
@@ -43,19 +52,22 @@ export function discardOption(): Option {
 
 /**
  * Changes nothing. Refuses a service with several replicas, whose anonymous volumes can't be kept.
- * @param verb a start replaces only containers that have ended. A stop goes on if a node is down,
- *   because it removes no container
+ * @param verb a start replaces only containers that have ended. A stop removes no container, so it
+ *   goes on if a single replica's node does not answer, and the next command asks again
  */
 export async function findUnkept(
   context: CliContext,
   all: readonly ApiService[],
   verb: "stop" | "start" | "restart" | "down",
 ): Promise<readonly Unkept[]> {
-  // A stop has asked this already, and a job's data end with its run anyway.
-  const services = all.filter(
-    ({ Spec, SkepStoppedAt }) =>
-      !SkepStoppedAt && !isJob(Spec) && !discardsImageVolumes(Spec) && !isHostImage(imageOf(Spec)),
-  );
+  // A job's data end with its run anyway, and the stop of several replicas has settled theirs.
+  const services = all
+    .filter(
+      ({ Spec, SkepStoppedAt }) => !SkepStoppedAt || (verb !== "stop" && isSingleReplica(Spec)),
+    )
+    .filter(
+      ({ Spec }) => !isJob(Spec) && !discardsImageVolumes(Spec) && !isHostImage(imageOf(Spec)),
+    );
   // `skep plan` sets this variable. A plan's tasks have no containers.
   if (services.length === 0 || process.env["SKEP_PLAN"] !== undefined) return [];
   const query = { filters: filtersQuery(services.map(({ ID }) => `service=${ID}`)) };
@@ -66,27 +78,81 @@ export async function findUnkept(
   const nodeOf = nodesAmong(nodes);
   const canAnswer = ({ NodeID = "" }: ApiTask): boolean =>
     (nodeOf(NodeID)?.state ?? "down") !== "down";
+  const doubts: CliError[] = [];
   const found = await Promise.all(
     services.map(async (service): Promise<Unkept | undefined> => {
-      const own = tasks.filter(({ ServiceID }) => ServiceID === service.ID);
-      const others = isSingleReplica(service.Spec) ? [] : own.filter(canAnswer);
-      const task = witnessOf(others) ?? witnessOf(own);
-      if (task === undefined || (verb === "start" && task.Status.State === "running"))
-        return undefined;
-      if (canAnswer(task)) return unkeptOf(context, service, task);
-      const node = nodeOf(task.NodeID ?? "");
-      if (node === undefined || verb === "stop" || verb === "start") return undefined;
-      throw doubt(service, new CliError(EXIT.unavailable, `${escapedLine(node.name)} is down`));
+      const { ID, Spec, SkepStoppedAt } = service;
+      const own = tasks.filter(({ ServiceID }) => ServiceID === ID);
+      const others = isSingleReplica(Spec) ? [] : own.filter(canAnswer);
+      const task = witnessOf(others) ?? witnessOf(own, SkepStoppedAt !== undefined);
+      const node = nodeOf(task?.NodeID ?? "");
+      if (task === undefined || node === undefined) return undefined;
+      if (verb === "start" && !SkepStoppedAt && task.Status.State === "running") return undefined;
+      const answer = canAnswer(task)
+        ? await unkeptOf(context, service, task)
+        : new CliError(EXIT.unavailable, `${escapedLine(node.name)} is down`);
+      if (!(answer instanceof CliError)) return answer;
+      const isAway = answer.exitCode === EXIT.unavailable;
+      if (verb === "stop" && isAway && isSingleReplica(Spec)) return undefined;
+      const asksImage = SkepStoppedAt || (isAway && (verb === "stop" || verb === "start"));
+      const hasOne = asksImage ? await getsAnonymousVolume(context, Spec) : true;
+      if (hasOne === true) throw doubt(service, answer);
+      if (hasOne === undefined) doubts.push(doubt(service, answer, "If so, they are lost"));
+      return undefined;
     }),
   );
   const unkept = found.filter((one) => one !== undefined);
   const several = unkept.find(({ service }) => !isSingleReplica(service.Spec));
   if (several !== undefined) throw loss(several, "only a single replica can keep one");
+  for (const one of doubts) await guard(context, one);
   return unkept;
 }
 
-/** The last slot speaks for all, because only the first may have a lasting mount. */
-function witnessOf(tasks: readonly ApiTask[]): ApiTask | undefined {
+/** Keeps the volumes of these services, and of the stopped ones that their start starts too. */
+export async function keepBeforeStart(context: CliContext, ids: readonly string[]): Promise<void> {
+  const all = await context.api().call<readonly ApiService[]>("/services");
+  const reached = new Set(all.filter(({ ID }) => ids.includes(ID)));
+  for (const { Spec } of reached) {
+    const names = dependenciesOf(Spec).map(({ service }) => service.toLowerCase());
+    for (const one of all) if (names.includes(one.Spec.Name?.toLowerCase() ?? "")) reached.add(one);
+  }
+  const started = [...reached].filter(({ ID, SkepStoppedAt }) => SkepStoppedAt || ids.includes(ID));
+  await keepVolumes(context, await findUnkept(context, started, "start"));
+}
+
+/** Goes by the spec and the image. Returns undefined if the manager can't show the image. */
+async function getsAnonymousVolume(
+  context: CliContext,
+  spec: ServiceSpec,
+): Promise<boolean | undefined> {
+  if (mountsOf(spec).some(isUnnamed)) return true;
+  const read = (name: string): Promise<Image | undefined> =>
+    context
+      .api()
+      .call<Image>(`/images/${encodeURIComponent(name)}/json`)
+      .catch((error: unknown) => {
+        if (!(error instanceof CliError) || context.signal.aborted) throw error;
+        return undefined;
+      });
+  // The engine knows no digest of an image that no registry has.
+  const image = (await read(imageOf(spec))) ?? (await read(imageOf(spec).replace(/@.*/, "")));
+  // Whoever gave the service a lasting mount has seen all of its volumes.
+  if (image === undefined) return hasLastingMounts(spec) ? false : undefined;
+  const paths = parseVolumePaths(Object.keys(image.Config?.Volumes ?? {}));
+  return paths.some((path) => !covers(spec, path));
+}
+
+/** A terminal asks, and a script gets a warning. */
+async function guard(context: CliContext, { message }: CliError): Promise<void> {
+  warn(context, message);
+  if (context.interactive && process.stdin.isTTY === true) await confirm(context, "Go on?");
+}
+
+/**
+ * The last slot speaks for all, because only the first may have a lasting mount.
+ * @param isStopped the last task counts, although an earlier one still runs on a node that is down
+ */
+function witnessOf(tasks: readonly ApiTask[], isStopped = false): ApiTask | undefined {
   const had = tasks
     .filter(
       ({ Status, DesiredState }) =>
@@ -94,17 +160,18 @@ function witnessOf(tasks: readonly ApiTask[]): ApiTask | undefined {
     )
     .filter(({ Status }) => Status.State !== "ready")
     .sort((a, b) => Date.parse(a.CreatedAt ?? "") - Date.parse(b.CreatedAt ?? ""));
-  const running = had.filter(({ Status }) => Status.State === "running");
+  const running = had.filter(({ Status }) => Status.State === "running" && !isStopped);
   const last = running.sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0)).at(-1) ?? had.at(-1);
   // A command that has completed, like a migration with a database's image, has no data to keep.
   return last?.Status.State === "complete" && last.Status.Message !== KILLED ? undefined : last;
 }
 
+/** Returns the error if the task's node does not tell. */
 async function unkeptOf(
   context: CliContext,
   service: ApiService,
   { ID: TaskID, Status }: ApiTask,
-): Promise<Unkept | undefined> {
+): Promise<Unkept | CliError | undefined> {
   // This route finds no container by its task's id, so that `docker inspect TASK` shows the task.
   const container = await context
     .api()
@@ -113,8 +180,9 @@ async function unkeptOf(
     )
     .catch((error: unknown) => {
       if (!(error instanceof CliError) || context.signal.aborted) throw error;
-      throw doubt(service, error);
+      return error;
     });
+  if (container instanceof CliError) return container;
   const anonymous = (container?.Mounts ?? []).flatMap(({ Type, Name = "", Destination }) =>
     Type === "volume" && isEngineName(Name)
       ? parseVolumePaths([Destination]).map((path) => [path, Name] as const)
@@ -124,9 +192,12 @@ async function unkeptOf(
   return open.length === 0 ? undefined : { service, TaskID, Volumes: Object.fromEntries(open) };
 }
 
-function doubt({ Spec }: ApiService, { exitCode, message }: CliError): CliError {
+function doubt(
+  { Spec }: ApiService,
+  { exitCode, message }: CliError,
+  next = "Try again when its node answers. If the data may go, add --discard-anon-volumes",
+): CliError {
   const what = `cannot tell whether ${Spec.Name} has data in an anonymous volume`;
-  const next = "To go on anyway, add --discard-anon-volumes";
   return new CliError(exitCode, `${what}: ${message}. ${next}`);
 }
 
@@ -156,11 +227,16 @@ export async function keepVolumes(
         body,
       })
       .catch((error: unknown) => {
-        const isRefused = error instanceof RefusalError && error.exitCode !== EXIT.unavailable;
-        throw isRefused ? loss(one, error.message) : error;
+        if (error instanceof RefusalError && error.exitCode !== EXIT.unavailable) return error;
+        throw error;
       });
-    const [warning] = answer.Warnings ?? [];
-    if (removes && warning !== undefined) throw loss(one, warning);
+    const why = answer instanceof RefusalError ? answer.message : removes && answer.Warnings?.[0];
+    if (why) {
+      if (!service.SkepStoppedAt) throw loss(one, why);
+      // The service's stop may have had --discard-anon-volumes.
+      await guard(context, loss(one, why));
+      continue;
+    }
     for (const [path, name] of Object.entries(body.Volumes))
       context.note(
         `${service.Spec.Name} keeps the data at ${escapedLine(path)} in the volume ${name}\n`,

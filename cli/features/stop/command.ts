@@ -3,7 +3,13 @@ import type { Command } from "commander";
 import { type CliContext, parsed } from "../../context.ts";
 import { DEFAULT_TIMEOUT_MS } from "../stacks/compose/convert/lifecycle.ts";
 import { type ProjectChoice, withProjectChoice } from "../stacks/names/read-project-driver.ts";
-import { type DiscardOption, discardOption, findUnkept, keepVolumes } from "./anonymous-volumes.ts";
+import {
+  type DiscardOption,
+  discardOption,
+  findUnkept,
+  keepBeforeStart,
+  keepVolumes,
+} from "./anonymous-volumes.ts";
 import { chooseServices } from "./chosen-services.ts";
 import { awaitStarted, changeServices, stopInOrder } from "./stop-driver.ts";
 
@@ -30,14 +36,17 @@ export function registerStop(program: Command, context: CliContext): void {
       .addOption(parsed("--timeout <duration>", "Wait at most this long. Default: 10m"))
       .action(async (names: readonly string[], options: Options) => {
         const { services, named } = await chooseServices(context, names, options);
-        if (options.discardAnonVolumes !== true)
-          await keepVolumes(context, await findUnkept(context, services, verb));
+        const ids = services.map(({ ID }) => ID);
+        if (options.discardAnonVolumes !== true) {
+          if (verb === "start") await keepBeforeStart(context, ids);
+          else await keepVolumes(context, await findUnkept(context, services, verb));
+        }
         const timeoutMs =
           options.timeout === undefined ? DEFAULT_TIMEOUT_MS : options.timeout / 1e6;
         // `skep plan` sets this variable. In a plan the end is reached at once, or never.
         const waits = options.detach !== true && process.env["SKEP_PLAN"] === undefined;
         if (verb === "stop" && waits) return stopInOrder(context, services, timeoutMs);
-        const request = { Services: services.map(({ ID }) => ID), Again: named };
+        const request = { Services: ids, Again: named };
         const changed = await changeServices(context, verb, request);
         if (waits) await awaitStarted(context, changed, timeoutMs, named.length === 0);
       });

@@ -18,7 +18,7 @@ import { runsOfStack } from "../run/stack-runs.ts";
 import { awaitStack } from "../stacks/await-stack.ts";
 import { DEFAULT_TIMEOUT_MS } from "../stacks/compose/convert/lifecycle.ts";
 import { isFromOlderManager } from "../stacks/stack-api.ts";
-import { findUnkept, keepVolumes } from "./anonymous-volumes.ts";
+import { findUnkept, keepBeforeStart, keepVolumes } from "./anonymous-volumes.ts";
 import { stopOrder } from "./order.ts";
 
 const DOING = { stop: "Stopping", start: "Starting", restart: "Restarting" } as const;
@@ -209,6 +209,7 @@ export async function whileStopped(
   if (running.length === 0) return;
   // A migration that had failed must not write the data that `work` has left.
   const request = { Services: running.map(({ ID }) => ID), OnlyResume: true };
+  if (!isOff) await keepBeforeStart(context, request.Services);
   const started = await changeServices(context, "start", request);
   await awaitStarted(context, started, DEFAULT_TIMEOUT_MS, running.length === services.length);
 }

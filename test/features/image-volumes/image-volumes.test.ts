@@ -327,6 +327,18 @@ describe("a service that runs with an anonymous volume", () => {
     expect(await up(db({ Env: ["A=1"] }), { Volumes })).toMatch(refusal);
     expect([ids(), volumes()]).toEqual([before, []]);
   });
+
+  test("is not started by a deploy until its node is back, after a stop without it", async () => {
+    const { cluster, service, running, up, volumes } = await oldShop();
+    const [{ nodeId }] = running();
+    await cluster.store.update((tx) => tx.update("service", { ...service(), stoppedMs: 1 }));
+    await cluster.run();
+    await cluster.setState(nodeId, "down");
+    expect(await up(db(), { Volumes: null })).toMatch(/has not said which volume the last task/);
+    await cluster.setState(nodeId, "ready");
+    await up(db(), { Volumes: { "/data": ANONYMOUS } });
+    expect([running().map((task) => task.nodeId), volumes()]).toEqual([[nodeId], [ANONYMOUS]]);
+  });
 });
 
 describe("a renewal", () => {

@@ -7,7 +7,7 @@ import type { Host } from "../../../lib/hosts.ts";
 import { startHostsRegistry } from "../../../lib/registry.ts";
 import { eventually } from "../../../lib/wait.ts";
 import { loadPostgresImage } from "../entrusted/postgres-image.ts";
-import { ok, type Sequences, SOON_MS, type Stage } from "./stage.ts";
+import { ok, refused, type Sequences, SOON_MS, type Stage } from "./stage.ts";
 
 const APP = { command: ["sleep", "1d"], stop_signal: "SIGKILL", restart: "always" };
 const ON_WORKER = { placement: { constraints: ["node.role==worker"] } };
@@ -167,6 +167,41 @@ export const IMAGE_VOLUMES: Sequences = {
         await stage.exec(app.service, "ls /uploads /unnamed | xargs"),
         "/unnamed: b /uploads: a",
       );
+    },
+  },
+  "stop-while-cut-off": {
+    title: "a stop while the node is cut off or down keeps the anonymous volumes for the start",
+    async play(stage) {
+      const [manager, home] = [stage.manager, stage.host(2)];
+      await makeImage([manager, home], "cut-uploads");
+      const deploy = { placement: { constraints: [`node.hostname==${home.name}`] } };
+      const app = { ...APP, image: "cut-uploads", deploy };
+      const names = ["early", "late", "by-up"];
+      const services = Object.fromEntries(names.map((name) => [name, app]));
+      const folder = stage.project("cut", { services });
+      const file = join(folder, "compose.yaml");
+      await ok(manager.docker("stack", "deploy", "--detach", "-c", file, "cut"));
+      for (const name of names) await stage.exec(`cut_${name}`, `touch /uploads/${name}`);
+
+      home.cut();
+      await ok(stage.skep("stop", "--detach", "cut_early"));
+      await eventually(`${home.name} is down`, 2 * SOON_MS, async () => {
+        const state = ["node", "inspect", "--format", "{{.Status.State}}", home.name];
+        return (await manager.dockerOk(...state)) === "down";
+      });
+      assert.match(await refused(stage.skep("stop", "cut")), /may still run/);
+      await ok(stage.skep("stop", "--detach", "cut"));
+      assert.match(await refused(stage.skep("start", "--detach", "cut")), /Try again when its node answers/);
+      assert.match(await refused(stage.skepIn(folder, "up", "--detach")), /has not said which volume/);
+
+      await home.stop();
+      home.heal();
+      await home.start();
+      await stage.ready();
+      await ok(stage.skep("stop", "cut"));
+      assert.match(await ok(stage.skep("start", "cut_early", "cut_late")), /keeps the data at/);
+      await ok(stage.skepIn(folder, "up"));
+      for (const name of names) assert.equal(await stage.exec(`cut_${name}`, "ls /uploads"), name);
     },
   },
   renewed: {
