@@ -19,6 +19,8 @@ export interface StackDeploy {
   readonly Spec: StackSpec;
   /** Removes the stack's services that `Spec` lacks. */
   readonly Prune?: boolean;
+  /** The names of services that `Prune` leaves. A leader of 0.4.0 ignores this field. */
+  readonly Keep?: readonly string[];
   /** Values of the header `X-Registry-Auth`, by the service's name. Others keep what they have. */
   readonly RegistryAuth?: Readonly<Record<string, string>>;
   /** Answers as a deploy would, and changes nothing. */

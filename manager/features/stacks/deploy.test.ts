@@ -204,6 +204,7 @@ describe("a later deploy", () => {
     await shop.ok("POST", "/services/create", { ...app("foreign"), Labels: {} });
     const smaller = { ...SHOP, Services: [WEB] };
     expect(changesOf(await shop.deploy(smaller))).toEqual([]);
+    expect(changesOf(await shop.deploy(smaller, { Prune: true, Keep: ["shop_db"] }))).toEqual([]);
     expect(changesOf(await shop.deploy(smaller, { Prune: true }))).toEqual(["remove shop_db"]);
   });
 

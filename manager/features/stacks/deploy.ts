@@ -55,7 +55,8 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   const history = historyOfStack(tx, stack, failingIn(write));
   const listed = new Set(deploy.documents.service.map(({ Name }) => nameKey(Name)));
   const isUnlisted = (service: Service): boolean => !listed.has(nameKey(nameOf(service)));
-  if (deploy.prunes) removeServices(write, isUnlisted);
+  if (deploy.prunes)
+    removeServices(write, (one) => isUnlisted(one) && !deploy.kept.has(nameKey(nameOf(one))));
   forEachObject(write, deploy, "network", (one) => ensureNetwork(write, parseNetworkSpec(one)));
   const files = FILE_KINDS.flatMap((kind) =>
     forEachObject(write, deploy, kind, (one) => ensureFile(write, kind, parseFile(one))),

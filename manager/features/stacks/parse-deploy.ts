@@ -35,6 +35,7 @@ const SEEN = object({
 const DEPLOY = object({
   Spec: object({ Networks: OBJECTS, Secrets: OBJECTS, Configs: OBJECTS, Services: OBJECTS }),
   Prune: boolean,
+  Keep: list(string),
   RegistryAuth: map(string),
   Check: boolean,
   IsPart: boolean,
@@ -47,6 +48,8 @@ const DEPLOY = object({
 export interface Deploy {
   readonly documents: Readonly<Record<StackObjectKind, readonly { readonly Name?: string }[]>>;
   readonly prunes: boolean;
+  /** The keys of the names that a prune leaves. */
+  readonly kept: ReadonlySet<string>;
   readonly isCheck: boolean;
   readonly isPart: boolean;
   readonly rerunsJobs: boolean;
@@ -86,6 +89,7 @@ export function parseDeploy(document: unknown): Deploy {
   return {
     documents,
     prunes: Prune,
+    kept: new Set(given.Keep?.map(nameKey)),
     isCheck: Check,
     isPart: given.IsPart === true,
     rerunsJobs: RerunJobs,

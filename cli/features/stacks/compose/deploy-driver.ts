@@ -14,7 +14,7 @@ import { CliError, EXIT } from "../../../exit.ts";
 import { withImagesOfOwners, withSteps } from "../../run/pre-start.ts";
 import { sendStack } from "../send-stack.ts";
 import { clusterFacts, externalNetworkRemarks, findVolumes } from "./cluster-driver.ts";
-import { type Conversion, convert, orphanRemarks } from "./convert/convert.ts";
+import { type Conversion, convert } from "./convert/convert.ts";
 import { NOT_REPORTED } from "./convert/devices.ts";
 import type { ClusterFacts } from "./convert/scope.ts";
 import {
@@ -24,6 +24,7 @@ import {
   type ImageOptions,
   nameImages,
 } from "./images/images-driver.ts";
+import { type Pruning, planPruning } from "./orphans-driver.ts";
 import { placePaths } from "./paths/place-paths-driver.ts";
 import { placesIn } from "./project/lines.ts";
 import type { Project } from "./project/model.ts";
@@ -58,7 +59,7 @@ export async function deployProject(
 ): Promise<StackResult> {
   const { project, folder, sources } = resolved;
   const { name: stack } = project;
-  const { prune: Prune = false, strict = false, isPlan } = options;
+  const { prune = false, strict = false, isPlan } = options;
   const { cluster, ...converted } = await convertForCluster(context, resolved, options);
   const { running, isLimited = false } = cluster;
   const AnonymousVolumes = anonymousVolumesOf(cluster, options);
@@ -71,14 +72,17 @@ export async function deployProject(
     isLimited,
   });
   const volumes = await findVolumes(context, project, paths.spec.Services, cluster);
+  // A part of a project lacks most services.
+  const others = options.send ? { ...cluster, running: [] } : cluster;
+  const { pruning, ...orphans } = await planPruning(resolved, paths.spec, others, prune);
   const remarks = [
     ...[converted, paths, volumes].flatMap((step) => step.remarks),
     ...(await externalNetworkRemarks(context, project)),
-    ...(Prune || options.send ? [] : orphanRemarks(paths.spec, running)),
+    ...orphans.remarks,
   ];
   // The manager would only repeat what is refused already, in the words of specs.
   const isRefused = remarks.some(({ verdict }) => verdict === "refused");
-  const checked = isRefused ? undefined : await check(context, project, paths.spec, Prune);
+  const checked = isRefused ? undefined : await check(context, project, paths.spec, pruning);
   report(context, resolved, [...remarks, ...(checked?.remarks ?? [])], strict);
 
   const builds = isPlan
@@ -97,7 +101,7 @@ export async function deployProject(
   );
   const deploy = {
     Spec: { ...spec, Services: withImagesOfOwners(project, services) },
-    Prune,
+    ...pruning,
     RegistryAuth: logins,
     RerunJobs: options.rerunsJobs === true,
     ...(AnonymousVolumes && { AnonymousVolumes }),
@@ -148,14 +152,14 @@ async function check(
   context: CliContext,
   project: Project,
   Spec: StackSpec,
-  Prune: boolean,
+  pruning: Pruning,
 ): Promise<Conversion> {
-  const { Refusals } = await sendStack(context, project.name, { Spec, Prune, Check: true });
+  const { Refusals } = await sendStack(context, project.name, { Spec, ...pruning, Check: true });
   const lost = withoutRefusedLabels(project, Spec, Refusals);
   if (lost.remarks.length === 0) {
     return { spec: Spec, remarks: Refusals.map((one) => fromManager(project, "refused", one)) };
   }
-  const { spec, remarks } = await check(context, project, lost.spec, Prune);
+  const { spec, remarks } = await check(context, project, lost.spec, pruning);
   return { spec, remarks: [...lost.remarks, ...remarks] };
 }
 

@@ -2,7 +2,6 @@ import { describe, expect, test } from "vitest";
 import { expandSpec } from "../../../../../shared/domain/expand-spec.ts";
 import { expandTemplate } from "../../../../../shared/domain/template.ts";
 import { convertProject, convertWeb, running, saying } from "../testing.ts";
-import { orphanRemarks } from "./convert.ts";
 
 const STACK = { "com.docker.stack.namespace": "shop" };
 const fileWith = (text, isExecutable = false) => ({ data: Buffer.from(text), isExecutable });
@@ -328,12 +327,6 @@ describe("labels", () => {
     });
     expect(said).toEqual(saying("^refused .*skep.publish.bind"));
   });
-});
-
-test("services that the file lacks are named", () => {
-  const { spec } = convertWeb({});
-  expect(orphanRemarks(spec, [{ Name: "shop_web" }])).toEqual([]);
-  expect(orphanRemarks(spec, [{ Name: "shop_old" }])[0].message).toContain("lacks shop_old.");
 });
 
 test("a project without services is no application", () => {

@@ -90,18 +90,6 @@ export function convert(given: Input): Conversion {
   return { spec, remarks: [...stepped.remarks, ...remarks] };
 }
 
-/** Names the stack's services that the file lacks. */
-export function orphanRemarks(
-  { Services }: StackSpec,
-  running: readonly ServiceSpec[],
-): readonly Remark[] {
-  const names = running
-    .map(({ Name }) => Name)
-    .filter((name) => !Services.some(({ Name }) => Name === name));
-  const message = `the file lacks ${names.join(", ")}. Such services stay, unless you add --prune`;
-  return names.length === 0 ? [] : [{ verdict: "notice", path: [], message }];
-}
-
 /** For `links` and shared namespaces, Compose itself adds a dependency with `restart: true`. */
 function isImplied(
   { services = {} }: Project,
