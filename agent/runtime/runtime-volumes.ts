@@ -62,7 +62,7 @@ export interface RuntimeVolumes {
   remove(name: string, signal: AbortSignal): Promise<boolean>;
   users(name: string, signal: AbortSignal): Promise<readonly VolumeUser[]>;
   /**
-   * Names a container of the task's service that may write the volume, and that another node or
+   * Names a container of the task's service that may write the volume or folder, and that another node or
    * a Docker Swarm has started. Absent if no other node can have used the runtime.
    */
   otherNodesWriter?(name: string, task: Task, signal: AbortSignal): Promise<VolumeUser | undefined>;

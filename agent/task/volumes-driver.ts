@@ -187,9 +187,9 @@ export class TaskVolumes {
   async #leftoverReason(task: Task, signal: AbortSignal): Promise<string | undefined> {
     const { runtime, node } = this.#host;
     for (const { name, oneWriter } of this.#host.checksOf(this.#id)) {
-      if (!oneWriter || parseFolderName(name) !== undefined) continue;
+      if (!oneWriter) continue;
       const leftover = await runtime.volumes?.otherNodesWriter?.(name, task, signal);
-      if (leftover === undefined) continue;
+      if (leftover === undefined || (parseFolderName(name) && !leftover.isTask)) continue;
       const remedy = leftover.isTask
         ? `If an earlier node has left it, stop it on ${node.hostname}`
         : `${SWARM_RUNS_IT} Run \`skep migrate back ${task.serviceName}\`, or scale it to 0 there`;

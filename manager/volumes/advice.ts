@@ -98,7 +98,10 @@ function describeWay(way: Way, now?: Instant): Omit<Advice, "safeCommand"> {
   );
   const isNews = copies.every((copy) => copy.isDisputed);
   const news = isNews ? ", which is newer than the backup that the cluster was restored from" : "";
+  const rejoined = way.sources.filter((one) => one.kind === "rejoined");
+  const paths = [...new Set(rejoined.map(({ name }) => shownName(name)))].join(", ");
   const sentences = [
+    rejoined[0] && `${hostnameOf(rejoined[0].node)} has joined again, and may still have ${paths}.`,
     copies.length > 0 && `${whoHas(copies)}${news}.`,
     backups?.text,
     lacking.length > 0 &&
@@ -133,7 +136,10 @@ export function putAwayReason(hostname: string, name: string): string {
 function isHomeDown(records: VolumeRecords, { sources }: Way): boolean {
   return sources.some(
     ({ kind, home }) =>
-      kind !== "home" && home && records.nodeOf(home.nodeId)?.status.state === "down",
+      kind !== "home" &&
+      kind !== "rejoined" &&
+      home &&
+      records.nodeOf(home.nodeId)?.status.state === "down",
   );
 }
 
@@ -196,13 +202,14 @@ export function recoveryAdvice(
     .map((way) => {
       const facts = describeWay(way, now);
       const kinds = way.sources
-        .filter(({ name }) => !parseFolderName(name))
+        .filter(({ name, kind }) => kind === "rejoined" || !parseFolderName(name))
         .map(({ kind }) => kind);
-      const verb = kinds.includes("copy")
-        ? "To use that"
-        : kinds.includes("backup")
-          ? "To restore it"
-          : "To go on";
+      const verb =
+        kinds.includes("copy") || kinds.includes("rejoined")
+          ? "To use that"
+          : kinds.includes("backup")
+            ? "To restore it"
+            : "To go on";
       const when =
         isHomeDown(records, way) && !losesNothing(way) ? "If the node is off for good" : verb;
       return { ...facts, text: way.line ? `${facts.text} ${when}: \`${way.line}\`.` : facts.text };

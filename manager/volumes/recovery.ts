@@ -28,6 +28,8 @@ import { isUnderWay } from "./under-way.ts";
 
 export type Source = { readonly name: string; readonly home: VolumeHome | undefined } & (
   | { readonly kind: "home"; readonly node: Node }
+  /** The machine of a folder's home has joined again as this node, and may still have the folder. */
+  | { readonly kind: "rejoined"; readonly node: Node }
   | { readonly kind: "copy"; readonly copy: VolumeCopy }
   | ({ readonly kind: "backup" } & BackedUp)
   | { readonly kind: "nothing" }
@@ -105,6 +107,12 @@ function nodeWithData(records: VolumeRecords, home: VolumeHome): Node | undefine
   return isWhole && isDisputed(records, home.id) ? node : undefined;
 }
 
+/** Returns the ready node that has the name of a folder's lost home. No node lists its folders. */
+export function rejoinedAs(records: VolumeRecords, home: VolumeHome): Node | undefined {
+  if (!parseFolderName(home.id) || keeperOf(records, home) !== undefined) return undefined;
+  return [...records.nodes()].find((node) => canAnswer(node) && hostnameOf(node) === home.hostname);
+}
+
 /**
  * Returns what the volume's task could go on with, newest first: at most one source of each kind.
  * The list is empty for a volume that no task has used yet.
@@ -128,7 +136,9 @@ export function sourcesOf(
   const ofCopy: Source[] = copy ? [{ kind: "copy", name, home, copy }] : [];
   const ofBackup: Source[] = saved && savedMs > homeMs ? [{ kind: "backup", name, ...saved }] : [];
   const isBackupNewer = copy !== undefined && savedMs > dataTimeOf(records, copy);
+  const rejoined = home && rejoinedAs(records, home);
   return [
+    ...(rejoined ? [{ kind: "rejoined", name, home, node: rejoined } as const] : []),
     ...(isBackupNewer ? [...ofBackup, ...ofCopy] : [...ofCopy, ...ofBackup]),
     ...atHome,
     { kind: "nothing", name, home },
@@ -188,8 +198,13 @@ export function commandsFor(records: VolumeRecords, sources: readonly Source[]):
   const kept = atHome.filter(({ name }) => isDisputed(records, name));
   for (const [node, group] of groupBy(kept, (one) => one.node))
     script.add(`skep volume use ${namesIn(group).join(" ")} ${script.word(node)}`, node.id, []);
+  const rejoined = sources.filter((one) => one.kind === "rejoined");
+  for (const [node, group] of groupBy(rejoined, (one) => one.node)) {
+    const paths = new Set(namesIn(group).map((name) => shellWord(shownName(name))));
+    script.add(["skep volume use", ...paths, script.word(node)].join(" "), undefined, [], node);
+  }
   // Skep moves no folder, and no volume from a node that is down.
-  const pinned = atHome.find(
+  const pinned = [...atHome, ...rejoined].find(
     ({ name, home, node }) => parseFolderName(name) !== undefined || home?.nodeId !== node.id,
   )?.node;
   useCopies(records, script, sources);
@@ -207,7 +222,9 @@ export function commandsFor(records: VolumeRecords, sources: readonly Source[]):
   // A move's id is right also when that move has failed meanwhile.
   const moves = sources.flatMap(({ name }) => records.movesOf(name).filter(isUnderWay));
   const inSwarm = sources.flatMap((one) => (one.kind === "copy" && one.copy.swarmService) || []);
-  const changing = sources.filter(({ kind, name }) => kind !== "home" && !parseFolderName(name));
+  const changing = sources.filter(
+    ({ kind, name }) => kind === "rejoined" || (kind !== "home" && !parseFolderName(name)),
+  );
   const services = changing.length === 0 ? [] : servicesOfAll(records, namesIn(sources));
   const lifts = liftsOf(records, services, target);
   // Once a node takes it, a service that fails over would start there before its data arrive.

@@ -104,6 +104,11 @@ export function parseFolderName(name: string): FolderName | undefined {
   return path === undefined ? undefined : { service, path, writes: readOnly === undefined };
 }
 
+/** True for a path, and for the name of a folder's home. */
+export function meansFolder(typed: string): boolean {
+  return typed.startsWith("/") || parseFolderName(typed) !== undefined;
+}
+
 /** What users read and type: a volume's name, or a folder's path. */
 export function shownName(name: string): string {
   return parseFolderName(name)?.path ?? name;

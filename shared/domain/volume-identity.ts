@@ -34,6 +34,11 @@ export function folderIdentity({ Kind, HasContent, IsShared }: PathReport, birth
   return `${HasContent ? FILLED : EMPTY}${birth}`;
 }
 
+/** What to expect of a folder on another node: content, unless it is the very folder that was empty. */
+export function expectedElsewhere(identity: string): string {
+  return identity === "" || identity === UNMARKED ? FILLED : identity;
+}
+
 export function markedIdentity(taskId: string): string {
   return `${MARKED}${taskId}`;
 }

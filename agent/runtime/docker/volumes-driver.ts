@@ -1,6 +1,8 @@
 /** Finds, makes and removes the engine's named volumes. */
 
 import { setTimeout as pause } from "node:timers/promises";
+import { plainPath } from "../../../shared/domain/api-access.ts";
+import { parseFolderName } from "../../../shared/domain/folders.ts";
 import { boundFolderOf, isLocalDriver } from "../../../shared/domain/local-volumes.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { predecessorIdOf } from "../../../shared/domain/successor.ts";
@@ -266,10 +268,13 @@ export class EngineVolumes implements RuntimeVolumes {
       request,
       signal,
     );
+    const path = parseFolderName(name)?.path;
+    const isIt = ({ Name, Source = "" }: ListedMount): boolean =>
+      path === undefined ? Name === name : plainPath(Source) === path;
     const writer = running.find(
       ({ Labels, Mounts }) =>
         Labels?.[NODE_LABEL] !== task.nodeId &&
-        Mounts?.some(({ Name, RW }) => Name === name && RW !== false),
+        Mounts?.some((mount) => isIt(mount) && mount.RW !== false),
     );
     const isTask = writer?.Labels?.[TASK_LABEL] !== undefined;
     return writer && { title: titleOf(writer), isTask, mayWrite: true };

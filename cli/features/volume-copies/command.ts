@@ -40,10 +40,11 @@ export function registerCopies(volume: Command, context: CliContext): void {
     .summary("Make a node's copy of a volume the current one")
     .description(
       "Stop the volume's tasks, and start them with a copy that the node has. The present data " +
-        "become an old copy. If the home is down, you confirm that it runs no task any more.",
+        "become an old copy. A path makes the node the home of that folder. If the home is down, " +
+        "you confirm that it runs no task any more.",
     )
     .usage("[options] <volume...> <node>")
-    .argument("<words...>", "One or more volumes, and then the node")
+    .argument("<words...>", "One or more volumes or folders, and then the node")
     .option("--copy <id>", "Which of the node's copies, if it has several; can be repeated", gather)
     .option("-d, --detach", "Return at once; the change goes on in the background")
     .action((words: string[], options: UseOptions) => use(context, words, options));
@@ -86,8 +87,16 @@ async function use(
   }
   const body = { Names, Node, Copies };
   const used = await context.api().call<UseReport>(`${VOLUMES}/use`, { method: "POST", body });
-  const { Move } = used;
+  const { Move, Folders = [] } = used;
+  const byPath = new Map(Folders.map((one) => [one.Path, one]));
+  for (const { Path, From, IsHomeDown } of byPath.values()) {
+    const check = "Its tasks wait if the folder is missing or empty there";
+    context.write(`${escapedLine(`The home of folder ${Path} is now ${used.Node}. ${check}`)}.\n`);
+    if (IsHomeDown)
+      warn(context, `the earlier home ${From} is down. If it is only cut off, its task still runs`);
+  }
   if (Move === undefined) {
+    if (Folders.length > 0) return;
     context.write(`The current copy of ${Names.join(", ")} stays on ${escapedLine(used.Node)}.\n`);
     return;
   }

@@ -17,6 +17,7 @@ import { theCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { type Advice, recoveryAdvice } from "../../volumes/advice.ts";
 import { copiesOf } from "../../volumes/copies.ts";
+import { rejoinedAs } from "../../volumes/recovery.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { marginOf } from "./quorum.ts";
 import { isOldManager, willStop } from "./second-cluster.ts";
@@ -128,7 +129,11 @@ function findingOf(
   const copied = worstFirst
     .map(({ homes }) => homes)
     .find((homes) =>
-      homes.some(({ id, nodeId }) => ids.has(nodeId) && copiesOf(records, id).length > 0),
+      homes.some(
+        (home) =>
+          ids.has(home.nodeId) &&
+          (copiesOf(records, home.id).length > 0 || rejoinedAs(records, home)),
+      ),
     );
   const isAwaited = theCluster(tx)?.awaitedVolumes?.some(({ nodeIds }) =>
     nodeIds.some((id) => ids.has(id)),

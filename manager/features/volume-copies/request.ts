@@ -1,6 +1,6 @@
 /** Finds the nodes and the copies that a person's command names. */
 
-import { parseFolderName } from "../../../shared/domain/folders.ts";
+import { meansFolder } from "../../../shared/domain/folders.ts";
 import type { Node, VolumeCopy } from "../../../shared/domain/objects.ts";
 import { isVolumeName } from "../../../shared/features/volume-copies/copy-names.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
@@ -18,8 +18,7 @@ export function requireCopies(tx: ReadTx, command: string): void {
 }
 
 export function requireVolumeName(name: string, field: string): void {
-  if (name.startsWith("/") || parseFolderName(name) !== undefined)
-    refuse(field, `${show(name)} is a folder: expected the name of a volume`);
+  if (meansFolder(name)) refuse(field, `${show(name)} is a folder: expected the name of a volume`);
   if (!isVolumeName(name)) refuse(field, `${show(name)}: expected the name of a volume`);
 }
 

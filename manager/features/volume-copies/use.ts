@@ -1,5 +1,6 @@
 /** `skep volume use` makes a copy the current one. That is a move whose target has the data already. */
 
+import { meansFolder, shownName } from "../../../shared/domain/folders.ts";
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import type { MovedVolume, Node, VolumeCopy } from "../../../shared/domain/objects.ts";
 import type { UseReport } from "../../../shared/features/volume-copies/copy-report.ts";
@@ -13,6 +14,7 @@ import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { beginMove } from "../volume-moves/begin.ts";
 import { reportMove } from "../volume-moves/report.ts";
+import { useFolder } from "../volumes/actions.ts";
 import { COPIES_VIEW } from "./copies-loop.ts";
 import type { Holdings } from "./reconcile.ts";
 import {
@@ -29,16 +31,24 @@ const MAX_VOLUMES = 100;
 type Choice = Required<Pick<MovedVolume, "copy" | "bytes">>;
 
 export const useCopies: ClusterAction = (document) => {
-  const { Names = [], Node = "", Copies = [] } = conform(document, USE, "");
-  if (Names.length === 0 || Names.length > MAX_VOLUMES || new Set(Names).size < Names.length)
+  const { Names: all = [], Node = "", Copies = [] } = conform(document, USE, "");
+  const Names = all.filter((name) => !meansFolder(name));
+  if (all.length === 0 || all.length > MAX_VOLUMES || new Set(all).size < all.length)
     refuse("Names", `expected 1 to ${MAX_VOLUMES} volumes, each one once`);
   for (const name of Names) requireVolumeName(name, "Names");
   if (Node === "") refuse("Node", "expected the name or the id of a node");
-  return (tx, _now, context) => {
+  return (tx, now, context) => {
     requireCopies(tx, "skep volume use");
-    const view = VolumeView.of(tx);
     const target = lookUpLiveNode(tx, Node);
     requireAnswering(target);
+    const left = all.filter(meansFolder).flatMap((path) => useFolder(tx, path, target, now));
+    const Folders = left.map(({ id, nodeId, hostname }) => ({
+      Path: shownName(id),
+      From: hostname,
+      IsHomeDown: tx.get("node", nodeId)?.status.state === "down",
+    }));
+    const report = { Node: hostnameOf(target), ...(left.length > 0 && { Folders }) };
+    const view = VolumeView.of(tx);
     const here = Names.flatMap((name) => copiesOf(view, name)).filter((copy) =>
       isAt(copy, target.id, view.nodeOf),
     );
@@ -54,7 +64,7 @@ export const useCopies: ClusterAction = (document) => {
       else given.set(name, choiceOf(name, choice));
     }
     const [name] = given.keys();
-    if (name === undefined) return { answer: { Node: hostnameOf(target) } satisfies UseReport };
+    if (name === undefined) return { answer: report satisfies UseReport };
     if (new Set([...given.keys()].map((one) => currentHome(view, one)?.nodeId ?? "")).size > 1)
       refuse(
         "",
@@ -63,7 +73,7 @@ export const useCopies: ClusterAction = (document) => {
     const move = beginMove(tx, { name, target, cause: "use", given }, context);
     const isSilent = view.nodeOf(move.sourceId)?.status.state === "down";
     const Move = reportMove(VolumeView.of(tx), move);
-    return { answer: { Node: Move.To, Move, IsHomeDown: isSilent } satisfies UseReport };
+    return { answer: { ...report, Move, IsHomeDown: isSilent } satisfies UseReport };
   };
 };
 

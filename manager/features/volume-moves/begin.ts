@@ -1,6 +1,6 @@
 /** Checks a request for a move or a restore, and makes its record. */
 
-import { parseFolderName } from "../../../shared/domain/folders.ts";
+import { meansFolder } from "../../../shared/domain/folders.ts";
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
 import type {
@@ -74,8 +74,8 @@ export function beginMove(tx: WriteTx, request: MoveRequest, context: MoveContex
 }
 
 function checkName(view: VolumeView, { name, given }: MoveRequest): void {
-  if (name.startsWith("/") || parseFolderName(name) !== undefined) {
-    const remedy = "copy it yourself, then give the service a constraint and forget the folder";
+  if (meansFolder(name)) {
+    const remedy = "stop its services, copy it yourself, and run `skep volume use PATH NODE`";
     refuse("", `${show(name)} is a folder, and Skep moves only volumes; ${remedy}`);
   }
   if (given === undefined && !binds(currentHome(view, name))) {

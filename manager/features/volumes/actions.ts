@@ -1,11 +1,12 @@
-/** The writes of `skep volume forget` and `skep volume policy`. */
+/** The writes of `skep volume forget` and `policy`, and of `skep volume use` for folders. */
 
 import { plainPath } from "../../../shared/domain/api-access.ts";
 import { shownName, titleOf } from "../../../shared/domain/folders.ts";
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import type { Task, VolumeHome } from "../../../shared/domain/objects.ts";
+import type { Node, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import { slotName } from "../../../shared/domain/task-name.ts";
 import { compareTaskStates, isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
+import { expectedElsewhere } from "../../../shared/domain/volume-identity.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import {
   choice,
@@ -24,7 +25,7 @@ import { stopAwaiting } from "../../volumes/awaited.ts";
 import { storesHomes } from "../../volumes/claim.ts";
 import { copiesOf, isDisputed, settleDisputes } from "../../volumes/copies.ts";
 import { currentHome, isLive } from "../../volumes/current-home.ts";
-import { binds, forgotten, isAt, isReachable, writeHome } from "../../volumes/home.ts";
+import { binds, forgotten, homeAt, isAt, isReachable, writeHome } from "../../volumes/home.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { orderWarnings } from "../../volumes/warnings.ts";
@@ -101,13 +102,9 @@ function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): read
     settleDisputes(tx, name);
     return stay;
   }
-  for (const use of view.usesOf(name)) {
-    const task = tx.get("task", use.task.id);
-    if (task === undefined || !isOnNode(task) || !isAt(home, task.nodeId, view.nodeOf)) continue;
-    // A global service, for example, uses its node's volume whatever the home is.
-    if (isWanted(task) && !view.isHomed(use)) continue;
+  for (const task of tasksAt(tx, view, home)) {
     if (isWanted(task) && isReachable(view.nodeOf(task.nodeId))) refuseIfStarted(task, home);
-    else endTask(tx, task, name, now);
+    else endTask(tx, task, `the home of ${titleOf(name)} was forgotten`, now);
   }
   writeHome(tx, view.homes.get(name), forgotten(home));
   settleDisputes(tx, name);
@@ -116,6 +113,48 @@ function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): read
     `nothing was deleted: a task that is placed on ${home.hostname} finds ${shownName(name)} there`,
     ...stay,
   ];
+}
+
+/**
+ * Makes a node the home of a folder, on the operator's word. The managers can't look into the folder,
+ * so the node's agent starts a task only on one with content.
+ * @returns the homes that it has replaced
+ */
+export function useFolder(
+  tx: WriteTx,
+  typed: string,
+  target: Node,
+  now: Instant,
+): readonly VolumeHome[] {
+  const view = VolumeView.of(tx);
+  return namesOf(view, typed).flatMap((name) => {
+    const home = currentHome(view, name);
+    if (home === undefined)
+      refuse("", `folder ${show(name)} has no home; \`skep volume ls\` lists them`, "NOT_FOUND");
+    stopAwaiting(tx, (one) => one.name === name);
+    if (isAt(home, target.id, view.nodeOf)) return [];
+    for (const task of tasksAt(tx, view, home)) {
+      if (isReachable(view.nodeOf(task.nodeId))) refuseIfStarted(task, home);
+      endTask(tx, task, `${titleOf(name)} is on ${hostnameOf(target)} now`, now);
+    }
+    const { series } = home;
+    writeHome(tx, view.homes.get(name), {
+      ...homeAt(name, target.id, view.nodeOf, undefined),
+      used: true,
+      identity: expectedElsewhere(home.identity),
+      ...(series !== undefined && { series }),
+    });
+    return home;
+  });
+}
+
+function tasksAt(tx: ReadTx, view: VolumeView, home: VolumeHome): readonly Task[] {
+  return view.usesOf(home.id).flatMap((use) => {
+    const task = tx.get("task", use.task.id);
+    if (task === undefined || !isOnNode(task) || !isAt(home, task.nodeId, view.nodeOf)) return [];
+    // A global service, for example, uses its node's volume whatever the home is.
+    return isWanted(task) && !view.isHomed(use) ? [] : task;
+  });
 }
 
 /** A task without a container goes on where it is, with the volume that it finds or a new one. */
@@ -127,8 +166,7 @@ function refuseIfStarted(task: Task, { id, hostname }: VolumeHome): void {
 }
 
 /** On the operator's word. If the node comes back, its agent stops the container. */
-function endTask(tx: WriteTx, task: Task, name: string, timestampMs: Instant): void {
-  const message = `the home of ${titleOf(name)} was forgotten`;
+function endTask(tx: WriteTx, task: Task, message: string, timestampMs: Instant): void {
   const status = { ...task.status, state: "orphaned", timestampMs, message } as const;
   tx.update("task", { ...task, status });
 }

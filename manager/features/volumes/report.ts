@@ -1,6 +1,6 @@
 /** Describes volumes for `skep volume ls` and `skep why`. */
 
-import { shownName } from "../../../shared/domain/folders.ts";
+import { shownName, titleOf } from "../../../shared/domain/folders.ts";
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import type { VolumeHome } from "../../../shared/domain/objects.ts";
 import { EXTERNAL } from "../../../shared/domain/volume-identity.ts";
@@ -12,7 +12,7 @@ import { currentHome } from "../../volumes/current-home.ts";
 import { binds, isOnEveryNode } from "../../volumes/home.ts";
 import { summaryOf } from "../../volumes/last-backup.ts";
 import { isLost } from "../../volumes/records.ts";
-import { bringsData, emptyStartOf } from "../../volumes/recovery.ts";
+import { bringsData, emptyStartOf, rejoinedAs } from "../../volumes/recovery.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { reportCopy } from "./copy-report.ts";
@@ -101,7 +101,8 @@ function adviceOf(
   const beside = (): readonly string[] => view.namesBeside([name]);
   const dispute = isDisputed(view, name) ? disputeAdvice(view, beside()) : undefined;
   if (dispute !== undefined) return { Advice: dispute.text };
-  if (!binds(home) || !isLost(view, home) || shownName(name) !== name) return {};
+  if (!binds(home) || !isLost(view, home)) return {};
+  if (shownName(name) !== name && rejoinedAs(view, home) === undefined) return {};
   if (view.movesOf(name).some((move) => bringsData(view, move))) return {};
   const waiting = view.usersOf(name).filter(({ service }) => view.waits(service.spec));
   const all = waiting.length > 0 ? beside() : [name];
@@ -114,7 +115,7 @@ function adviceOf(
     advice?.text,
     offersEmpty && `To start without the data: \`${emptyStartOf(view, names)}\`.`,
   ].filter(Boolean);
-  return ways.length === 0 ? {} : { Advice: `volume ${name} is out of reach. ${ways.join(" ")}` };
+  return ways.length === 0 ? {} : { Advice: `${titleOf(name)} is out of reach. ${ways.join(" ")}` };
 }
 
 function moveOf(view: VolumeView, name: string): Pick<VolumeReport, "Move"> {

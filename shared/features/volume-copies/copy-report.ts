@@ -45,4 +45,10 @@ export interface UseReport {
   readonly Move?: MoveReport;
   /** Skep can't stop a task there. */
   readonly IsHomeDown?: boolean;
+  /** The folders that had another home, once for each service. */
+  readonly Folders?: readonly {
+    readonly Path: string;
+    readonly From: string;
+    readonly IsHomeDown: boolean;
+  }[];
 }

@@ -2,6 +2,8 @@
 import { describe, expect, test } from "vitest";
 import { explainName } from "../../../manager/features/plan/why.ts";
 import { obstacleOf } from "../../../manager/features/rebalance/rebalance-plan.ts";
+import { useCopies } from "../../../manager/features/volume-copies/use.ts";
+import { DutyViews } from "../../../manager/topics/duty-views.ts";
 import type { PathNotes } from "../../../shared/domain/folders.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import { labelled, on, START_FIRST } from "../../lib/volume-cases.ts";
@@ -106,6 +108,74 @@ describe("a service that writes a folder", () => {
     folders.set("/srv/pg", "filled:other");
     await cluster.run();
     expect([cluster.nodeOf("db"), cluster.events]).toEqual([home, []]);
+  });
+});
+
+describe("skep volume use with a folder", () => {
+  const use = ({ store, clock }: VolumeCluster, Node: string, path = "/srv/pg") =>
+    store.update((tx) =>
+      useCopies({ Names: [path], Node })(tx, clock.now(), { views: new DutyViews() }),
+    );
+
+  /** The home is down, and the node `new` has its name. */
+  async function reinstalled() {
+    const { cluster, home } = await withDb();
+    await cluster.create("reader", mounting([made("/srv/pg", true)]));
+    await cluster.run();
+    await cluster.setState(home, "down");
+    cluster.machine(home).endAll(255);
+    await cluster.addNode("new");
+    await cluster.store.update((tx) => {
+      const node = tx.get("node", "new");
+      tx.update("node", {
+        ...node,
+        description: { ...node.description, hostname: `host-${home}` },
+      });
+    });
+    await cluster.run(30);
+    return { cluster, home };
+  }
+
+  test.for(["down", "removed"])("is the advice when the home is %s", async (state) => {
+    const { cluster, home } = await reinstalled();
+    if (state === "removed") await cluster.removeNode(home);
+    cluster.machine("new").folders.set("/srv/pg", "filled:1");
+    await cluster.run();
+    const word = state === "removed" ? `host-${home}` : "new";
+    const advice = `may still have /srv/pg. To use that: \`skep volume use /srv/pg ${word}\`.`;
+    expect(cluster.reasonOf("db")).toContain(advice);
+    expect(cluster.list()[0].Advice).toContain(advice);
+    await use(cluster, word);
+    await cluster.run();
+    expect(["db", "reader"].map((name) => cluster.nodeOf(name))).toEqual(["new", "new"]);
+    expect(cluster.events).toEqual([]);
+  });
+
+  test("starts on no missing or empty folder, and can be corrected", async () => {
+    const { cluster, home } = await reinstalled();
+    await cluster.remove("reader");
+    await use(cluster, "new");
+    await cluster.run();
+    expect(cluster.reasonOf("db")).toContain("folder /srv/pg is gone from");
+    cluster.machine("new").folders.set("/srv/pg", "empty:other");
+    await cluster.run();
+    expect(cluster.reasonOf("db")).toContain("is not the one that had the data");
+    const other = NODES.find((id) => id !== home);
+    cluster.machine(other).folders.set("/srv/pg", "filled:2");
+    await use(cluster, other, "/srv/pg/");
+    await cluster.run();
+    expect([cluster.nodeOf("db"), cluster.machine("new").mostWriters]).toEqual([other, 0]);
+  });
+
+  test("refuses a folder in use, and one without a home", async () => {
+    const { cluster, home } = await withDb();
+    const other = NODES.find((id) => id !== home);
+    await expect(use(cluster, other)).rejects.toThrow("folder /srv/pg is in use by db.1");
+    await expect(use(cluster, other, "/srv/none")).rejects.toThrow("has no home");
+    const before = cluster.tasks("db");
+    await use(cluster, home);
+    await cluster.run();
+    expect(cluster.tasks("db")).toEqual(before);
   });
 });
 

@@ -2,6 +2,7 @@
  * Lists what a limited caller may ask of the leader, and checks the subject of each request. The
  * checks of the writes are not enough for that, because a request may answer without a write.
  */
+import { meansFolder } from "../../../../shared/domain/folders.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
 import { SECRET_ROLES } from "../../../../shared/features/volume-backups/backup-secrets.ts";
 import {
@@ -121,6 +122,8 @@ const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
   },
   "use-copies": (guard, asked) => {
     const { Names = [] } = argumentsOf(asked, object({ Names: list(string) }));
+    // A path stands for the folders of all stacks.
+    if (Names.some(meansFolder)) deny("only an admin gives a folder another home");
     const names = Names.map((name) => ownVolume(guard, name));
     requireWritable(guard.tx, guard.rights, names);
   },

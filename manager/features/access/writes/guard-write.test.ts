@@ -265,7 +265,8 @@ describe("names", () => {
       await denied(jane.post(`/skep/v1/${path}`, { Name, Node: "n" }));
     }
     await denied(jane.post("/skep/v1/volumes/restore", { Volumes: [{ Name }] }));
-    await denied(jane.post("/skep/v1/volumes/use", { Names: [Name], Node: "n" }));
+    for (const name of [Name, "/srv/pg", "shop_db:/srv/pg"])
+      await denied(jane.post("/skep/v1/volumes/use", { Names: [name], Node: "n" }));
     await denied(jane.post(`/skep/v1/volumes/${Name}/remove`, {}));
     await denied(jane.post(`/skep/v1/volumes/${Name}/discard`, {}));
   });

@@ -2,17 +2,69 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { runCommand } from "../../../lib/cluster.ts";
+import { addressFlags, runCommand, SKEP, wipe } from "../../../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
 import { debianRoot } from "../../../lib/hosts/debian.ts";
 import { BOOKWORM } from "../../../lib/hosts/engines.ts";
 import { eventually } from "../../../lib/wait.ts";
-import { ok, type Sequences, SOON_MS, type Stage } from "./stage.ts";
+import { ok, refused, type Sequences, SOON_MS, type Stage } from "./stage.ts";
 
 const IDLE = { image: BUSYBOX_IMAGE, init: true, command: ["sleep", "1d"] };
 
 function specOf({ manager }: Stage, service: string): Promise<string> {
   return manager.dockerOk("service", "inspect", "--format", "{{json .Spec}}", service);
+}
+
+/** A worker loses its data root twice: while the database runs on, and with a boot. */
+async function useFolderAfterInstall(stage: Stage): Promise<void> {
+  const [manager, home] = [stage.manager, stage.host(3)];
+  const path = "/var/tmp/rows";
+  const db = {
+    image: BUSYBOX_IMAGE,
+    command: ["sleep", "1d"],
+    stop_signal: "SIGKILL",
+    restart: "always",
+    network_mode: "none",
+    volumes: [`${path}:/rows`],
+    deploy: { placement: { constraints: [`node.hostname==${home.name}`] } },
+  };
+  const folder = stage.project("again", { services: { db } });
+  await ok(stage.skepIn(folder, "up"));
+  await stage.exec("again_db", "touch /rows/one");
+  const use = (node: string) => stage.skep("volume", "use", path, node);
+  assert.match(await refused(use("host-2")), /is in use by again_db\.1/);
+
+  const install = async (end: () => unknown, start: () => Promise<unknown>): Promise<void> => {
+    const oldId = await home.dockerOk("info", "--format", "{{.Swarm.NodeID}}");
+    await end();
+    wipe(home);
+    await start();
+    await manager.dockerOk("node", "rm", "--force", oldId);
+    const token = await manager.dockerOk("swarm", "join-token", "-q", "worker");
+    const flags = ["--token", token, ...addressFlags(home)];
+    await home.dockerOk("swarm", "join", ...flags, manager.controlAddr);
+  };
+  const waitsWith = (reason: RegExp) =>
+    eventually(`the task says ${reason}`, SOON_MS, async () => {
+      const errors = ["service", "ps", "--no-trunc", "--format={{.Error}}", "again_db"];
+      assert.match(await manager.dockerOk(...errors), reason);
+      return true;
+    });
+  await install(
+    () => home.stop(),
+    () => home.start(),
+  );
+  await waitsWith(/waits for the end of container again_db\.1\..*stop it on host-3/);
+
+  // After a boot, the machine can't prove that it is the home.
+  await install(
+    () => home.powerOff(),
+    () => home.powerOn(),
+  );
+  await waitsWith(/To use that: `skep volume use \/var\/tmp\/rows host-3`/);
+  assert.match(await ok(use(home.name)), /The home of folder \/var\/tmp\/rows is now host-3/);
+  await ok(stage.skepIn(folder, "up"));
+  assert.equal(await stage.exec("again_db", "ls /rows"), "one");
 }
 
 export const DEPLOYS: Sequences = {
@@ -41,6 +93,46 @@ export const DEPLOYS: Sequences = {
         await up("paths", `${join(stage.hosts.folder, path)}:/files`);
         assert.equal(await stage.exec("paths_app", "ls /files; touch /files/one"), "");
       }
+    },
+  },
+
+  profiles: {
+    title: "the service of a profile that is not active is no orphan, and keeps what it uses",
+    async play(stage) {
+      const own = {
+        networks: ["back"],
+        secrets: ["key"],
+        configs: ["note"],
+        volumes: ["rows:/rows"],
+      };
+      const ops = { ...IDLE, ...own, profiles: ["ops"] };
+      const file = (more: object) =>
+        stage.project("profiles", {
+          services: { web: IDLE, ops, ...more },
+          networks: { back: {} },
+          volumes: { rows: {} },
+          secrets: { key: { file: "compose.yaml" } },
+          configs: { note: { content: "a note" } },
+        });
+      await ok(stage.skepIn(file({ old: IDLE }), "up", "--profile", "ops"));
+      const { id } = await stage.container("profiles_ops");
+      const folder = file({});
+      assert.match(await ok(stage.skepIn(folder, "up")), /the file lacks profiles_old\. /);
+      const plan = ["plan", "--", process.execPath, SKEP, "up", "--prune"];
+      for (const command of [["diff"], plan, ["up", "--remove-orphans"]]) {
+        const said = await ok(stage.skepIn(folder, ...command));
+        assert.match(said, /profiles_old/);
+        assert.doesNotMatch(said, /profiles_(ops|back|key|note)/);
+      }
+      assert.equal(await ok(stage.skepIn(folder, "diff", "--exit-code")), "");
+      assert.equal((await stage.container("profiles_ops")).id, id);
+      const list = (kind: string) =>
+        stage.manager.dockerOk(kind, "ls", "--filter", "name=profiles_", "--format", "{{.Name}}");
+      const all = () => Promise.all(["service", "network", "secret", "config"].map(list));
+      const kept = /^profiles_ops\sprofiles_web,.*profiles_back.*,profiles_key,profiles_note/s;
+      assert.match((await all()).join(), kept);
+      await ok(stage.skepIn(folder, "down", "--yes"));
+      assert.deepEqual(await all(), ["", "", "", ""]);
     },
   },
 
@@ -118,5 +210,11 @@ export const DEPLOYS: Sequences = {
       await ok(stage.skepIn(folder, "up"));
       assert.equal(await tasks(), before);
     },
+  },
+
+  // This comes last of those that share hosts, because host-3 becomes another node.
+  "use-folder": {
+    title: "a node that was installed again gets its folder back, and no second writer",
+    play: useFolderAfterInstall,
   },
 };
