@@ -31,7 +31,8 @@ function clusterWith({ node = "up", services = [db()], image = WITH_VOLUME, ...m
       return states.map(([ID, State]) => ({ ID, Spec: { Name: ID }, Status: { State } }));
     }
     if (path.startsWith("/images/")) {
-      if (image === null || path.includes("sha256")) throw new CliError(EXIT.notFound, "no such image");
+      if (image === null || path.includes("sha256"))
+        throw new CliError(EXIT.notFound, "no such image");
       return image;
     }
     if (refusal) throw new RefusalError(EXIT.failed, refusal);

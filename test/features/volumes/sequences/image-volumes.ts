@@ -191,8 +191,14 @@ export const IMAGE_VOLUMES: Sequences = {
       });
       assert.match(await refused(stage.skep("stop", "cut")), /may still run/);
       await ok(stage.skep("stop", "--detach", "cut"));
-      assert.match(await refused(stage.skep("start", "--detach", "cut")), /Try again when its node answers/);
-      assert.match(await refused(stage.skepIn(folder, "up", "--detach")), /has not said which volume/);
+      assert.match(
+        await refused(stage.skep("start", "--detach", "cut")),
+        /Try again when its node answers/,
+      );
+      assert.match(
+        await refused(stage.skepIn(folder, "up", "--detach")),
+        /has not said which volume/,
+      );
 
       await home.stop();
       home.heal();
