@@ -175,6 +175,8 @@ class Daemon {
         this.#networks = networks;
       },
       serveTask: serveTaskCalls({
+        config,
+        clock,
         runtime,
         images,
         migration,

@@ -6,6 +6,8 @@ import type { Logger } from "../../shared/util/logger.ts";
 import type { SearchCalls } from "../features/logs/search-server.ts";
 import type { MigrationCalls } from "../features/migration/calls-server.ts";
 import { keepLastOutput } from "../features/run/last-output-driver.ts";
+import { answerExtractions } from "../features/volume-backups/extract-server.ts";
+import type { ResticHost } from "../features/volume-backups/restic-driver.ts";
 import type { Images } from "../images/images-driver.ts";
 import { serveNodeImages } from "../images/node-images-server.ts";
 import { ProcessRuntime } from "../runtime/process/process-driver.ts";
@@ -13,7 +15,7 @@ import type { Runtime } from "../runtime/runtime.ts";
 import type { ServedTask } from "../session/task-streams.ts";
 import { ProcessApi } from "../task-api/process-api-server.ts";
 
-export interface TaskCallsOptions {
+export interface TaskCallsOptions extends ResticHost {
   readonly runtime: Runtime;
   readonly images: Images;
   readonly migration: MigrationCalls;
@@ -29,11 +31,14 @@ export function serveTaskCalls(
   options: TaskCallsOptions,
 ): (connection: Duplex, task: ServedTask | undefined) => void {
   const { runtime, images, migration, searches, serveContainer, logger, signal } = options;
+  const extractions = answerExtractions(options, logger);
   const serveImages = serveNodeImages(
     images,
     logger.child({ part: "images" }),
     (request, response) =>
-      migration.answer(request, response) || searches.answer(request, response),
+      migration.answer(request, response) ||
+      searches.answer(request, response) ||
+      extractions(request, response),
   );
   const processes = runtime instanceof ProcessRuntime ? new ProcessApi(runtime, logger) : undefined;
   const serveTask = async (connection: Duplex, task: ServedTask): Promise<void> => {

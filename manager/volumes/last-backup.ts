@@ -35,10 +35,14 @@ export function lastBackupOf(
   return { ...last, snapshot, takenMs, bytes };
 }
 
-/** Later snapshots hold the data that the restore has replaced, so no advice may name them. */
-export function noteRestore(tx: WriteTx, name: string, { id, takenMs, bytes }: MoveSnapshot): void {
+/**
+ * Later snapshots hold the data that the restore has replaced, so no advice may name them. Another
+ * volume's snapshot is not in this one's repository, so its restore counts like any other write.
+ */
+export function noteRestore(tx: WriteTx, name: string, snapshot: MoveSnapshot): void {
+  const { id, takenMs, bytes, fromVolume } = snapshot;
   const stored = tx.get("volumeBackup", name);
-  if (stored?.last === undefined || stored.last.snapshot === id) return;
+  if (fromVolume !== undefined || stored?.last === undefined || stored.last.snapshot === id) return;
   const { drop, ...record } = stored;
   const last = { ...stored.last, snapshot: id, takenMs, bytes };
   tx.update("volumeBackup", { ...record, last, ...(drop && takenMs > drop.beforeMs && { drop }) });

@@ -2438,6 +2438,8 @@ export namespace skep {
 
             bytes: number;
 
+            fromVolume: string;
+
             static encode(message: skep.v1.MoveSnapshot.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MoveSnapshot & skep.v1.MoveSnapshot.$Shape;
@@ -2454,6 +2456,8 @@ export namespace skep {
                 secrets?: (skep.v1.BackupSecrets.$Properties|null);
 
                 bytes?: (number|null);
+
+                fromVolume?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -7430,6 +7430,8 @@ export const skep = $root.skep = (() => {
 
             MoveSnapshot.prototype.bytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
+            MoveSnapshot.prototype.fromVolume = "";
+
             MoveSnapshot.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -7445,6 +7447,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.BackupSecrets.encode(message.secrets, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes") && (typeof message.bytes === "object" ? message.bytes.low || message.bytes.high : message.bytes !== 0))
                     writer.uint32(/* id 11, wireType 0 =*/88).uint64(message.bytes);
+                if (message.fromVolume != null && $Object.hasOwnProperty.call(message, "fromVolume") && message.fromVolume !== "")
+                    writer.uint32(/* id 12, wireType 2 =*/98).string(message.fromVolume);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7509,6 +7513,15 @@ export const skep = $root.skep = (() => {
                                 message.bytes = value;
                             else
                                 delete message.bytes;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.fromVolume = value;
+                            else
+                                delete message.fromVolume;
                             continue;
                         }
                     }

@@ -264,6 +264,19 @@ describe.each(VERSIONS)("the files of version %s", (version) => {
     });
   });
 
+  test("a restore names another volume only from level 5 on, and keeps that name", () => {
+    const { encoded } = releasedObjects(join(folder, "types.proto"));
+    const { StoreObject } = skep.v1;
+    const { object: move } = decodeStoreObject(StoreObject.decode(encoded.get("volumeMove")));
+    const [volume] = move.volumes;
+    expect("fromVolume" in volume.snapshot).toBe(level >= 5);
+    const volumes = [{ ...volume, snapshot: { ...volume.snapshot, fromVolume: "other" } }];
+    const bytes = StoreObject.encode(
+      encodeStoreObject("volumeMove", { ...move, volumes }),
+    ).finish();
+    expect(decodeStoreObject(StoreObject.decode(bytes)).object.volumes).toEqual(volumes);
+  });
+
   test("every field of every kind is read, and written again as that version reads it", () => {
     const { encoded, read } = releasedObjects(join(folder, "types.proto"));
     const kinds = TABLE_NAMES.filter((table) => KINDS[table].level <= level);

@@ -48,8 +48,9 @@ export async function backUp(job: BackupJob, signal: AbortSignal): Promise<Backu
   onProgress({ state: "pruning" });
   const snapshots: Snapshot[] = [];
   const drops: SizeDrop[] = [];
+  const how = order.pauseMs > 0 ? "still" : order.command ? "dump" : "live";
   for (const backup of backups) {
-    const { snapshot, drop } = await backup.finish(signal);
+    const { snapshot, drop } = await backup.finish(how, signal);
     snapshots.push(snapshot);
     if (drop !== undefined) drops.push(drop);
     warnings.push(...backup.warnings);

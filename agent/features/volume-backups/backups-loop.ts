@@ -66,16 +66,21 @@ export function watchedWork<Order extends WatchedOrder>(
 
 async function list(
   host: ResticHost,
-  { access, prefix = "", acceptedSnapshot }: ListOrder,
+  { access, prefix = "", untilMs = Infinity, acceptedSnapshot }: ListOrder,
   signal: AbortSignal,
 ): Promise<BackupReport> {
   try {
     const { finished } = await (await Restic.open(host, access)).list(signal);
-    const matching = finished.filter(({ id }) => id.startsWith(prefix));
-    const snapshots = matching
-      .slice(-MAX_SNAPSHOTS)
-      .map(({ id, takenMs, bytes, series }) => ({ id, takenMs, bytes, series }));
-    const drops = openDrops(finished, acceptedSnapshot).slice(-MAX_LISTED_DROPS);
+    const earlier = finished.filter(({ takenMs }) => takenMs <= untilMs);
+    const matching = earlier.filter(({ id }) => id.startsWith(prefix));
+    const snapshots = matching.slice(-MAX_SNAPSHOTS).map(({ id, takenMs, bytes, series, how }) => ({
+      id,
+      takenMs,
+      bytes,
+      series,
+      ...(how && { how }),
+    }));
+    const drops = openDrops(earlier, acceptedSnapshot).slice(-MAX_LISTED_DROPS);
     const older = matching.length - snapshots.length;
     const message = `${older} older snapshots are not listed; \`restic snapshots\` lists all`;
     return { state: "done", snapshots, drops, ...(older > 0 && { message }) };

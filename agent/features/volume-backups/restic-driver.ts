@@ -55,6 +55,8 @@ export interface ResticCall {
   readonly onLine?: (line: string) => boolean;
   /** Gets standard output as it is, in place of `onLine`. */
   readonly onBytes?: (bytes: Buffer) => void;
+  /** Gets standard output at its own pace, in place of `onLine`. The caller ends it. */
+  readonly output?: Writable;
   /** True if the exit is no failure, although its code is not 0. */
   readonly accepts?: (code: number, complaints: readonly string[]) => boolean;
   /** restic would try an unreachable storage for a quarter of an hour. */
@@ -163,7 +165,16 @@ export class Restic {
   async #spawn(
     args: readonly string[],
     env: Readonly<Record<string, string>>,
-    { cwd = "/", input, patienceMs, onLine, onBytes, accepts, maxRetries = Infinity }: ResticCall,
+    {
+      cwd = "/",
+      input,
+      patienceMs,
+      onLine,
+      onBytes,
+      output,
+      accepts,
+      maxRetries = Infinity,
+    }: ResticCall,
     signal: AbortSignal,
   ): Promise<void> {
     const { clock, onActive, onWarning } = this.#host;
@@ -204,7 +215,8 @@ export class Restic {
       timer.cancel();
       timer = clock.after(patienceMs, giveUp);
     }
-    if (onBytes !== undefined) child.stdout.on("data", onBytes).on("data", advance);
+    if (output !== undefined) child.stdout.on("data", advance).pipe(output, { end: false });
+    else if (onBytes !== undefined) child.stdout.on("data", onBytes).on("data", advance);
     else createInterface(child.stdout).on("line", (line) => onLine?.(line) !== false && advance());
     createInterface(child.stderr).on("line", (line) => {
       if (isEnding || line.trim() === "") return;

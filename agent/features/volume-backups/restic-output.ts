@@ -1,5 +1,9 @@
 /** Reads what restic 0.14 to 0.19 prints, and names the tags that Skep gives its snapshots. */
-import { isSeries, isSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
+import {
+  HOWS,
+  isSeries,
+  isSnapshotId,
+} from "../../../shared/features/volume-backups/backups-topic.ts";
 import type { ListedFile } from "../../../shared/features/volume-backups/dumps.ts";
 import type { MeasuredSnapshot } from "../../../shared/features/volume-backups/size-drop.ts";
 
@@ -10,6 +14,7 @@ const SERIES_TAG = "skep-series=";
 const BYTES_TAG = "skep-bytes=";
 const FILES_TAG = "skep-files=";
 const DUMP_TAG = /^skep-dump=(\d{1,15}):(.+)$/;
+const HOW_TAG = "skep-how=";
 const SOUND_TAG = "skep-sound";
 
 export function seriesTag(series: string): string {
@@ -17,7 +22,7 @@ export function seriesTag(series: string): string {
 }
 
 export function finishedTags(snapshot: Omit<MeasuredSnapshot, "id" | "takenMs">): string {
-  const { series, bytes, files, dumps = {}, isSound } = snapshot;
+  const { series, bytes, files, dumps = {}, isSound, how } = snapshot;
   return [
     seriesTag(series),
     `${BYTES_TAG}${bytes}`,
@@ -25,6 +30,7 @@ export function finishedTags(snapshot: Omit<MeasuredSnapshot, "id" | "takenMs">)
     // A dump's path has neither a comma nor white space.
     ...Object.entries(dumps).map(([dump, size]) => `skep-dump=${size}:${dump}`),
     ...(isSound ? [SOUND_TAG] : []),
+    ...(how === undefined ? [] : [`${HOW_TAG}${how}`]),
   ].join(",");
 }
 
@@ -64,7 +70,8 @@ export function listingOf(all: readonly ResticSnapshot[]): Listing {
 function measuresIn(
   tags: readonly string[],
   files: string | undefined,
-): Pick<MeasuredSnapshot, "files" | "dumps" | "isSound"> {
+): Pick<MeasuredSnapshot, "files" | "dumps" | "isSound" | "how"> {
+  const how = HOWS.find((one) => one === tagValue(tags, HOW_TAG));
   const dumps = tags.flatMap((tag) => {
     const [, size, dump] = DUMP_TAG.exec(tag) ?? [];
     return dump === undefined ? [] : [[dump, Number(size)]];
@@ -73,6 +80,7 @@ function measuresIn(
     ...(files !== undefined && { files: Number(files) }),
     dumps: Object.fromEntries(dumps),
     isSound: tags.includes(SOUND_TAG),
+    ...(how && { how }),
   };
 }
 

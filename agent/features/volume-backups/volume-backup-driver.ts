@@ -4,6 +4,7 @@ import { isAtOrIn, parseFolderName, titleOf } from "../../../shared/domain/folde
 import type { SizeDrop } from "../../../shared/domain/objects.ts";
 import { EXTERNAL, isSameVolume, MISSING } from "../../../shared/domain/volume-identity.ts";
 import type {
+  How,
   KeepRule,
   Snapshot,
   VolumeToBackUp,
@@ -115,7 +116,10 @@ export class VolumeBackup {
   }
 
   /** Makes the last pass's snapshot one that a restore may use. */
-  async finish(signal: AbortSignal): Promise<{ snapshot: Snapshot; drop: SizeDrop | undefined }> {
+  async finish(
+    how: How,
+    signal: AbortSignal,
+  ): Promise<{ snapshot: Snapshot; drop: SizeDrop | undefined }> {
     if (this.#lastPass === undefined) throw new ResticError("restic named no snapshot");
     const { id: made, bytes, files } = this.#lastPass;
     const { name, series } = this.#volume;
@@ -128,7 +132,7 @@ export class VolumeBackup {
     const judge = (id: string, takenMs: number): Verdict =>
       judgeSnapshot(this.#volume, this.#history, { id, takenMs, ...sizes });
     const isSound = judge(made, Infinity).drop === undefined;
-    const found = await this.#series.finish(made, finishedTags({ ...sizes, isSound }), signal);
+    const found = await this.#series.finish(made, finishedTags({ ...sizes, isSound, how }), signal);
     const { drop, appliesRule, warning } = judge(found.id, found.takenMs);
     this.#appliesRule = appliesRule;
     if (warning !== undefined) this.warnings.push(warning);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { chooseSnapshot } from "./choose-snapshot.ts";
+import { chooseSnapshot, doubtOf, listUntil } from "./choose-snapshot.ts";
 
 const snapshot = (digit: string, Series: string, Bytes = 1024) => ({
   ID: digit.repeat(64),
@@ -38,3 +38,29 @@ test("refuses an id that matches no snapshot, or several", () => {
   expect(() => choose([], "abcd")).toThrow("data has no snapshot abcd");
   expect(() => choose([snapshot("a", "one"), snapshot("b", "one")], "abcd")).toThrow("several");
 });
+
+test("as of a time, neither later snapshots nor their series or drop count", () => {
+  const at = (ms: number, one: object) => ({ ...one, Time: new Date(ms).toISOString() });
+  const [a, b] = [at(10, snapshot("a", "old")), at(20, snapshot("b", "old"))];
+  const c = at(30, snapshot("c", "new", 0));
+  const list = { Snapshots: [a, b, c], Drops: [{ ID: c.ID, Before: b, Message: "it is empty" }] };
+  const until = (ms: number) => chooseSnapshot("data", listUntil("data", list, ms), undefined, 0);
+  expect([until(19), until(20)]).toEqual([a, b]);
+  expect(() => until(30)).toThrow("have shrunk");
+  expect(() => until(9)).toThrow("data has no snapshot from");
+});
+
+test.each([
+  ["still", true, undefined],
+  ["dump", false, true],
+  ["live", true, false],
+  [undefined, true, true],
+  [undefined, false, undefined],
+])(
+  "a snapshot taken as %s, with labels that rely on a dump: %s, is risky: %s",
+  (How, ReliesOnDump, isRisky) => {
+    expect(doubtOf("data", { ...snapshot("a", "one"), How }, { ReliesOnDump })?.isRisky).toBe(
+      isRisky,
+    );
+  },
+);

@@ -1,5 +1,6 @@
-/** `skep volume snapshots` and `skep volume restore`. */
+/** `skep volume snapshots`, `restore` and `extract`. */
 import type { Command } from "commander";
+import { releasesWith } from "../../../shared/domain/feature-level.ts";
 import type { BackupSecrets } from "../../../shared/domain/objects.ts";
 import type {
   SnapshotList,
@@ -10,27 +11,50 @@ import {
   SECRET_ROLES,
 } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { shortSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
+import {
+  EXTRACT_PATH,
+  namesIn,
+  READING_LEVEL,
+} from "../../../shared/features/volume-backups/extract.ts";
+import { repositoryName } from "../../../shared/features/volume-backups/repository.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
+import type { ApiNode } from "../../commands/api-types.ts";
 import { askPatiently } from "../../commands/follow-progress.ts";
+import { confirm } from "../../confirm-driver.ts";
 import { type CliContext, gather, warn, withOutput } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
 import { type OutputOptions, renderRows } from "../../output.ts";
-import { formatAgo } from "../../units.ts";
+import { formatAgo, parseInstant } from "../../units.ts";
+import { managersHave } from "../stacks/compose/paths/cluster-facts.ts";
 import { fullVolumeNames } from "../stacks/names/volume-names.ts";
 import { whileStopped } from "../stop/stop-driver.ts";
 import { followMove, successText } from "../volume-moves/follow-move.ts";
-import { chooseSnapshot } from "./choose-snapshot.ts";
-import { backedUpStack, checkSubject, type StackOption, stackOption } from "./stack-volumes.ts";
+import { chooseSnapshot, doubtOf, listUntil } from "./choose-snapshot.ts";
+import { freeTarget, saveExtraction } from "./extract-driver.ts";
+import {
+  backedUpStack,
+  checkSubject,
+  type StackOption,
+  stackFilledFrom,
+  stackOption,
+} from "./stack-volumes.ts";
 
 interface RepositoryOptions extends BackupSecrets {
   readonly node?: string;
+  readonly at?: string;
+}
+
+interface ExtractOptions extends RepositoryOptions {
+  readonly snapshot?: string;
 }
 
 interface RestoreOptions extends RepositoryOptions, StackOption {
   readonly snapshot?: readonly string[];
+  readonly from?: readonly string[];
+  readonly yes?: boolean;
   readonly homeIsOff?: boolean;
   readonly dryRun?: boolean;
   readonly detach?: boolean;
@@ -39,6 +63,8 @@ interface RestoreOptions extends RepositoryOptions, StackOption {
 
 const PATH = "/skep/v1/volumes";
 const COLUMNS = { ID: "ID", Time: "TIME", Age: "AGE", Size: "SIZE" };
+const TAKEN = { still: "paused", dump: "running, with a dump", live: "running" };
+const AT_HELP = "Take the newest snapshot until then: a date, or a duration ago like 2d";
 
 export function registerRestore(volume: Command, context: CliContext): void {
   const snapshots = volume
@@ -50,15 +76,20 @@ export function registerRestore(volume: Command, context: CliContext): void {
     async (typed: string, options: RepositoryOptions & OutputOptions) => {
       const [name = typed] = await namesOf(context, [typed], options);
       const { Snapshots = [], Drops = [], Warning } = await listSnapshots(context, name, options);
-      const rows = Snapshots.map(({ ID, Time, Bytes, Series, IsOfPresentData }) => ({
+      const rows = Snapshots.map(({ ID, Time, Bytes, Series, IsOfPresentData, How }) => ({
         ID: shortSnapshotId(ID),
         Time: `${Time.slice(0, 19)}Z`,
         Age: formatAgo(Time, context.now()),
         Size: formatBytes(Bytes),
         Series: `${Series.slice(0, 8)}${IsOfPresentData ? " (present)" : ""}`,
+        Taken: How === undefined ? "" : TAKEN[How],
       }));
       const isOneSeries = new Set(Snapshots.map(({ Series }) => Series)).size <= 1;
-      const columns = isOneSeries ? COLUMNS : { ...COLUMNS, Series: "SERIES" };
+      const columns = {
+        ...COLUMNS,
+        ...(!isOneSeries && { Series: "SERIES" }),
+        ...(Snapshots.some(({ How = "still" }) => How !== "still") && { Taken: "TAKEN" }),
+      };
       context.write(renderRows(rows, columns, Snapshots, options));
       for (const { Message } of Drops) warn(context, Message);
       if (Warning !== undefined) warn(context, Warning);
@@ -74,6 +105,13 @@ export function registerRestore(volume: Command, context: CliContext): void {
     .argument("[volume...]")
     .addOption(stackOption())
     .option("--snapshot <id>", "One for each volume, in their order. Default: the newest", gather)
+    .option("--at <time>", AT_HELP)
+    .option(
+      "--from <volume>",
+      "Take its snapshots, one for each volume. With --stack, a stack",
+      gather,
+    )
+    .option("-y, --yes", "Do not ask about a snapshot of which only the dump is reliable")
     .option("--node <node>", "The new home. Default: the present one, or the best for the services")
     .option("--home-is-off", "You confirm that the home, which is down, runs no task any more")
     .option("--dry-run", "Check the repository and the node; stop nothing")
@@ -83,11 +121,76 @@ export function registerRestore(volume: Command, context: CliContext): void {
     checkSubject(names, options);
     if (options.dryRun && options.detach)
       throw new CliError(EXIT.usage, "--dry-run can't be used with --detach");
-    if (options.stack !== undefined) return restoreStack(context, options.stack, options);
-    const volumes = await chooseSnapshots(context, await namesOf(context, names, options), options);
+    const { from, stack } = options;
+    if (from !== undefined) {
+      if (from.includes("") || from.length !== Math.max(1, names.length))
+        throw new CliError(EXIT.usage, "--from: expected one name for each volume, or one stack");
+      await requireReading(context, "--from");
+    }
+    // One moment for all volumes, however long their lists take.
+    const timed = { ...options, ...(options.at && { at: parseInstant(options.at, "--at") }) };
+    if (stack !== undefined) return restoreStack(context, stack, timed);
+    const sources = from && (await namesOf(context, from, options));
+    const targets = await namesOf(context, names, from === undefined ? options : {});
+    const pairs = targets.map((Name, at) => ({ Name, From: sources?.[at] }));
+    const volumes = await chooseSnapshots(context, pairs, timed);
+    await warnOfDoubts(context, volumes, options);
     const { report, text } = await restoreTogether(context, volumes, options);
     context.write(options.json ? `${JSON.stringify(report, null, 2)}\n` : text);
   });
+  registerExtract(volume, context);
+}
+
+function registerExtract(volume: Command, context: CliContext): void {
+  const extract = volume
+    .command("extract")
+    .summary("Copy a file or a folder out of a backup")
+    .description("Copy a file or a folder out of a backup to this machine. No task is stopped.")
+    .argument("<volume>")
+    .argument("<path>", "Below the volume's top; . is the whole volume")
+    .argument("[destination]", "A new name, or a folder to put it in", ".")
+    .option("--snapshot <id>", "Default: the newest")
+    .option("--at <time>", AT_HELP)
+    .option("--node <node>", "The node that reads the repository. Default: the home, or a manager");
+  withSecrets(extract).action(
+    async (typed: string, Path: string, destination: string, options: ExtractOptions) => {
+      checkSubject([typed, Path, destination], {});
+      const [Name = typed] = await namesOf(context, [typed], options);
+      const target = await freeTarget(destination, namesIn(Path).at(-1) ?? repositoryName(Name));
+      await requireReading(context, "`skep volume extract`");
+      const { snapshot, ...others } = options;
+      const choice = { ...others, ...(snapshot !== undefined && { snapshot: [snapshot] }) };
+      for (const { ID, Time } of await chooseSnapshots(context, [{ Name }], choice)) {
+        const query = { name: Name, id: ID, path: Path, node: options.node, ...secretsIn(options) };
+        const { signal } = context;
+        const answer = await context.api().stream(EXTRACT_PATH, { query, signal });
+        const bytes = await saveExtraction(answer, target, signal);
+        const origin = `snapshot ${shortSnapshotId(ID)}, taken ${formatAgo(Time, context.now())}`;
+        context.write(
+          `${escapedLine(`Wrote ${target} (${formatBytes(bytes)}) from ${origin}.`)}\n`,
+        );
+      }
+    },
+  );
+}
+
+/** An older leader would ignore the other volume's name, or answer that it knows no such request. */
+async function requireReading(context: CliContext, what: string): Promise<void> {
+  if (managersHave(await context.api().call<readonly ApiNode[]>("/nodes"), READING_LEVEL)) return;
+  const needs = `${what} needs ${releasesWith(READING_LEVEL)} on every manager`;
+  throw new CliError(EXIT.failed, `${needs}. Run \`skep upgrade\` first`);
+}
+
+async function warnOfDoubts(
+  context: CliContext,
+  volumes: readonly Chosen[],
+  { yes, dryRun }: RestoreOptions,
+): Promise<void> {
+  const doubts = volumes.flatMap(({ doubt }) => doubt ?? []);
+  for (const { text } of doubts) warn(context, text);
+  const mayAsk = !yes && !dryRun && context.interactive && process.stdin.isTTY;
+  if (mayAsk && doubts.some(({ isRisky }) => isRisky))
+    await confirm(context, "Start the tasks on these files?");
 }
 
 /** A repository may have a volume of the typed name, which the cluster does not know. */
@@ -116,14 +219,17 @@ async function listSnapshots(
   options: RepositoryOptions,
   Prefix = "",
 ): Promise<SnapshotList> {
-  const request = { Name, Node: options.node, Secrets: secretsIn(options), Prefix };
+  const { at, node: Node } = options;
+  const UntilMs = at === undefined ? undefined : Math.round(+parseInstant(at, "--at") * 1000);
+  const request = { Name, Node, Secrets: secretsIn(options), Prefix, UntilMs };
   const { signal } = context;
   for (let list: SnapshotList | undefined; ; ) {
     const body = { ...request, Query: list?.Query };
     const ask = (): Promise<SnapshotList> =>
       context.api().call(`${PATH}/snapshots`, { method: "POST", body, signal });
     list = list === undefined ? await ask() : await askPatiently(context, "try again later", ask);
-    if (list.Snapshots !== undefined) return list;
+    if (list.Snapshots !== undefined)
+      return UntilMs === undefined ? list : listUntil(Name, list, UntilMs);
     if (list.Error !== undefined) {
       throw new CliError(
         EXIT.failed,
@@ -133,15 +239,21 @@ async function listSnapshots(
   }
 }
 
-type Chosen = SnapshotReport & { readonly Name: string };
+interface Pair {
+  readonly Name: string;
+  /** The other volume whose snapshot it gets. */
+  readonly From?: string | undefined;
+}
+
+type Chosen = SnapshotReport & Pair & { readonly doubt: ReturnType<typeof doubtOf> };
 
 async function chooseSnapshots(
   context: CliContext,
-  names: readonly string[],
+  pairs: readonly Pair[],
   options: RestoreOptions,
 ): Promise<readonly Chosen[]> {
   const { snapshot: ids } = options;
-  if (ids !== undefined && ids.length !== names.length) {
+  if (ids !== undefined && ids.length !== pairs.length) {
     throw new CliError(EXIT.usage, "--snapshot: expected one for each volume, in their order");
   }
   const faulty = ids?.find((id) => !/^([0-9a-f]{4,64}|latest)$/.test(id));
@@ -150,10 +262,12 @@ async function chooseSnapshots(
     throw new CliError(EXIT.usage, `--snapshot: invalid value "${faulty}": ${expected}`);
   }
   const Volumes: Chosen[] = [];
-  for (const [index, Name] of names.entries()) {
+  for (const [index, { Name, From }] of pairs.entries()) {
+    const source = From ?? Name;
     const id = ids?.[index];
-    const list = await listSnapshots(context, Name, options, id === "latest" ? "" : id);
-    Volumes.push({ ...chooseSnapshot(Name, list, id, context.now()), Name });
+    const list = await listSnapshots(context, source, options, id === "latest" ? "" : id);
+    const chosen = chooseSnapshot(source, list, id, context.now());
+    Volumes.push({ ...chosen, Name, From, doubt: doubtOf(source, chosen, list) });
   }
   return Volumes;
 }
@@ -161,15 +275,16 @@ async function chooseSnapshots(
 /** The volumes must have one home. */
 async function restoreTogether(
   context: CliContext,
-  Volumes: readonly Chosen[],
+  chosen: readonly Chosen[],
   options: RestoreOptions,
 ): Promise<{ readonly report: MoveReport; readonly text: string }> {
   const { node: Node, homeIsOff: HomeIsOff, dryRun: DryRun, detach } = options;
+  const Volumes = chosen.map(({ doubt: _, ...volume }) => volume);
   const body = { Volumes, Node, Secrets: secretsIn(options), HomeIsOff, DryRun };
   const begun = await context.api().call<MoveReport>(`${PATH}/restore`, { method: "POST", body });
-  for (const { Name, ID, Time } of Volumes) {
+  for (const { Name, From, ID, Time } of Volumes) {
     context.note(
-      `${Name}: snapshot ${shortSnapshotId(ID)}, taken ${formatAgo(Time, context.now())}\n`,
+      `${Name}: snapshot ${shortSnapshotId(ID)}${From ? ` of ${From}` : ""}, taken ${formatAgo(Time, context.now())}\n`,
     );
   }
   const report = detach ? begun : await followMove(context, begun);
@@ -185,12 +300,15 @@ async function restoreStack(
   stack: string | true,
   options: RestoreOptions,
 ): Promise<void> {
-  const { snapshot = [], dryRun, detach, json } = options;
+  const { snapshot = [], from: [from] = [], dryRun, detach, json } = options;
   if (snapshot.some((id) => id !== "latest")) {
-    const instead = "To choose other snapshots, name the volumes";
+    const instead = "To choose other snapshots, add --at, or name the volumes";
     throw new CliError(EXIT.usage, `--snapshot: with --stack, expected latest. ${instead}`);
   }
-  const { name, services, volumes } = await backedUpStack(context, stack);
+  const { name, services, volumes } =
+    from === undefined
+      ? await backedUpStack(context, stack)
+      : await stackFilledFrom(context, stack, from);
   const folder = volumes.find(({ Homes, State }) => Homes !== undefined || State === "not local");
   // The others would go back in time without it.
   if (folder !== undefined) {
@@ -201,10 +319,10 @@ async function restoreStack(
   }
   const groups: (readonly Chosen[])[] = [];
   for (const ofHome of groupBy(volumes, ({ NodeID }) => NodeID).values()) {
-    const names = ofHome.map(({ Name }) => Name);
-    const latest = snapshot.length > 0 && { snapshot: names.map(() => "latest") };
-    groups.push(await chooseSnapshots(context, names, { ...options, ...latest }));
+    const latest = snapshot.length > 0 && { snapshot: ofHome.map(() => "latest") };
+    groups.push(await chooseSnapshots(context, ofHome, { ...options, ...latest }));
   }
+  await warnOfDoubts(context, groups.flat(), options);
   const reports: MoveReport[] = [];
   const restoreAll = async (): Promise<void> => {
     for (const group of groups) {

@@ -23,7 +23,7 @@ export interface BackedUpStack {
   readonly name: string;
   readonly services: readonly ApiService[];
   /** Each with the name that the routes take, which for a folder is `SERVICE:PATH`. */
-  readonly volumes: readonly VolumeReport[];
+  readonly volumes: readonly (VolumeReport & { readonly From?: string })[];
 }
 
 export function stackOption(): Option {
@@ -40,18 +40,52 @@ export function checkSubject(names: readonly string[], { stack }: StackOption): 
     throw new CliError(EXIT.usage, "--stack: expected no volume's name beside it");
 }
 
-/** Warns of each volume that the stack writes and does not back up. */
-export async function backedUpStack(
-  context: CliContext,
-  stack: string | true,
-): Promise<BackedUpStack> {
+/** The answer has the volumes of all stacks. */
+async function readStack(context: CliContext, stack: string | true): Promise<BackedUpStack> {
   const name = stack === true ? await chosenStack(context, {}) : stack;
   const services = await listMembers<ApiService>(context, "service", name);
   if (services.length === 0) {
     const message = `stack ${escapedLine(name)} has no services. Deploy it first, or name its volumes`;
     throw new CliError(EXIT.notFound, message);
   }
-  const all = await context.api().call<readonly VolumeReport[]>("/skep/v1/volumes");
+  return { name, services, volumes: await context.api().call("/skep/v1/volumes") };
+}
+
+/** Pairs `staging_data` with `shop_data`, and warns of each volume that has no partner. */
+export async function stackFilledFrom(
+  context: CliContext,
+  stack: string | true,
+  from: string,
+): Promise<BackedUpStack> {
+  const { name, services, volumes: all } = await readStack(context, stack);
+  const source = await backedUpStack(context, from);
+  if (name === from) return source;
+  const mounts = (some: readonly ApiService[], { Services }: VolumeReport): boolean =>
+    some.some(({ Spec }) => Services.includes(Spec.Name ?? ""));
+  // The restore of a volume that both stacks mount would stop the source, and replace its data.
+  const own = all.filter((one) => mounts(services, one) && !mounts(source.services, one));
+  const volumes = own.flatMap((volume) => {
+    const From = from + volume.Name.slice(name.length);
+    const isPaired =
+      volume.Name.startsWith(`${name}_`) && source.volumes.some(({ Name }) => Name === From);
+    if (!isPaired) warn(context, `${volume.Name} keeps its data: ${from} backs up no such volume`);
+    return isPaired ? { ...volume, From } : [];
+  });
+  for (const { Name } of source.volumes.filter((one) => !volumes.some((v) => v.From === one.Name)))
+    warn(context, `${Name} is left out, because ${name} has no such volume of its own`);
+  if (volumes.length > 0) return { name, services, volumes };
+  throw new CliError(
+    EXIT.failed,
+    `${name} has no volume that ${from} backs up under the same name`,
+  );
+}
+
+/** Warns of each volume that the stack writes and does not back up. */
+export async function backedUpStack(
+  context: CliContext,
+  stack: string | true,
+): Promise<BackedUpStack> {
+  const { name, services, volumes: all } = await readStack(context, stack);
   const volumes = all.flatMap((volume) => {
     const users = services.filter(({ Spec }) => volume.Services.includes(Spec.Name ?? ""));
     const writers = users.filter((service) => !onlyReads(service, volume));

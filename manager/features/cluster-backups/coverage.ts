@@ -6,6 +6,9 @@ import { theCluster } from "../../store/the-cluster.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 import { binds } from "../../volumes/home.ts";
 import { lastBackupOf } from "../../volumes/last-backup.ts";
+import { volumeOfMount } from "../volume-backups/jobs.ts";
+import { writtenBy } from "../volume-backups/lapse.ts";
+import { holdsData } from "../volume-backups/left-out.ts";
 import { isInFolder, placeText } from "../volume-backups/place.ts";
 import { backupOf, lastInPlace, volumesHash } from "./record.ts";
 
@@ -21,13 +24,21 @@ export function changesCoverage({ table }: Change): boolean {
 
 export function coverageOf(tx: ReadTx): BackupCoverage {
   const homes = [...tx.all("volumeHome")].filter((home) => binds(home) && home.used);
-  const unsaved = homes.filter((home) => !lastBackupOf(home, tx.get("volumeBackup", home.id)));
+  const written = writtenVolumes(tx);
+  const names = [...new Set([...homes.map(({ id }) => id), ...written])];
+  const isSaved = (name: string): boolean =>
+    lastBackupOf(tx.get("volumeHome", name), tx.get("volumeBackup", name)) !== undefined;
+  const unsaved = names.filter((name) => !isSaved(name));
+  const stopped = [...written].filter(
+    (name) => isSaved(name) && tx.get("volumeBackup", name)?.schedule === "",
+  );
   const record = backupOf(tx);
   const last = record && lastInPlace(tx, record);
   return {
-    volumes: homes.length,
+    volumes: names.length,
     unsaved: unsaved.length,
-    unsavedNames: unsaved.slice(0, MAX_NAMES).map(({ id }) => shownName(id)),
+    unsavedNames: unsaved.slice(0, MAX_NAMES).map((name) => shownName(name)),
+    ...(stopped.length > 0 && { stopped: stopped.length }),
     isClusterScheduled: record !== undefined,
     ...(last && {
       cluster: {
@@ -37,6 +48,20 @@ export function coverageOf(tx: ReadTx): BackupCoverage {
       },
     }),
   };
+}
+
+/** Also those without a home, such as the volume of several replicas, or a plugin's. */
+function writtenVolumes(tx: ReadTx): ReadonlySet<string> {
+  const names = [...tx.all("service")].flatMap((service) =>
+    (service.spec.TaskTemplate?.ContainerSpec?.Mounts ?? []).filter(holdsData).flatMap((mount) => {
+      const volume = volumeOfMount(service, mount, 1);
+      if (volume === undefined) return (mount.Type === "volume" && mount.Source) || [];
+      if (!volume.perSlot) return volume.name;
+      // The service may have no first slot, and those that it has have their homes.
+      return writtenBy(tx, service).filter((name) => tx.get("volumeHome", name)?.used);
+    }),
+  );
+  return new Set(names);
 }
 
 /** True for a folder, and for a server at one of the cluster's own names or addresses. */

@@ -120,6 +120,8 @@ function lapseFinding(
     title: `Volume ${namesOf([id])} is ${last === undefined ? "not" : "no longer"} backed up`,
     cause: `No backup runs, because ${reasonText(lapse.reason)}`,
     startedMs: lapse.sinceMs,
+    // The home is well, so its upgrade must not wait for this problem.
+    nodes: [],
     consequences: [lastBackupOf(record)],
     next: {
       text: "Change the service so that the volume is backed up. If it needs no backups, say so.",

@@ -18,6 +18,7 @@ import {
   boolean,
   choice,
   conform,
+  integer,
   object,
   refuse,
   show,
@@ -37,7 +38,8 @@ import {
   orderOf,
   requireLevel,
 } from "./jobs.ts";
-import { askedFor, isNotLocal, NOT_LOCAL, whyNotBackedUp } from "./lapse.ts";
+import { reliesOnDump } from "./labels.ts";
+import { askedFor, isNotLocal, NOT_LOCAL, whyNotBackedUp, withAcceptedStop } from "./lapse.ts";
 import { leftOutMounts } from "./left-out.ts";
 import { BACKUPS_VIEW } from "./listings.ts";
 import { GUARDS_LEVEL } from "./place.ts";
@@ -52,6 +54,7 @@ const LIST = object({
   Node: string,
   Secrets: SECRETS,
   Prefix: string,
+  UntilMs: integer(0, Number.MAX_SAFE_INTEGER),
   Query: string,
 });
 
@@ -125,7 +128,7 @@ export const acceptChange: ClusterAction = (document) => {
         const remedy = `To end its backups, first remove the label ${BACKUP_LABEL_NAME} from its service`;
         refuse("", `${titleOf(name)} is still backed up. ${remedy}`, "FAILED_PRECONDITION");
       }
-      tx.update("volumeBackup", { ...record, ...(drop && { drop }), schedule: "" });
+      tx.update("volumeBackup", withAcceptedStop({ ...record, ...(drop && { drop }) }));
     }
     return { answer: {} };
   };
@@ -200,7 +203,7 @@ function reportDrop(drop: SizeDrop): DropReport {
 
 /** The client repeats the request with the answer's `Query`, until the answer has `Snapshots` or `Error`. */
 export const listSnapshots: ClusterAction = (document) => {
-  const { Name, Node, Secrets, Prefix = "", Query } = conform(document, LIST, "");
+  const { Name, Node, Secrets, Prefix = "", UntilMs, Query } = conform(document, LIST, "");
   if (!/^[0-9a-f]{0,64}$/.test(Prefix))
     refuse("Prefix", `${show(Prefix)}: expected a snapshot's id`);
   if (Query !== undefined && !/^list-\w{1,64}$/.test(Query)) {
@@ -213,7 +216,8 @@ export const listSnapshots: ClusterAction = (document) => {
     const id = Query ?? `list-${newId()}`;
     const { acceptedSnapshot } = tx.get("volumeBackup", name) ?? {};
     const accepted = acceptedSnapshot !== undefined && { acceptedSnapshot };
-    const order = { action: "list", access, prefix: Prefix, ...accepted } as const;
+    const until = UntilMs !== undefined && { untilMs: UntilMs };
+    const order = { action: "list", access, prefix: Prefix, ...accepted, ...until } as const;
     const report = views.read(BACKUPS_VIEW)?.list(id, { nodeId: node.id, order });
     if (report === undefined) return { answer: { Query: id } satisfies SnapshotList };
     const home = tx.get("volumeHome", name);
@@ -223,17 +227,21 @@ export const listSnapshots: ClusterAction = (document) => {
     const message = `${hostnameOf(node)}: ${report.message}${hint}`;
     if (report.state === "failed")
       return { answer: { Query: id, Error: message } satisfies SnapshotList };
-    const Snapshots = (report.snapshots ?? []).map(({ id: ID, takenMs, bytes, series }) => ({
+    const Snapshots = (report.snapshots ?? []).map(({ id: ID, takenMs, bytes, series, how }) => ({
       ID,
       Time: new Date(takenMs).toISOString(),
       Bytes: bytes,
       Series: series,
       IsOfPresentData: series === home?.series,
+      ...(how && { How: how }),
     }));
     const warning = report.message !== undefined && { Warning: message };
     // An older node lists only the sizes.
     const drops = report.drops ?? openDrops(report.snapshots ?? [], acceptedSnapshot);
     const dropped = drops.length > 0 && { Drops: drops.map(reportDrop) };
-    return { answer: { Query: id, Snapshots, ...dropped, ...warning } satisfies SnapshotList };
+    const dump = reliesOnDump(askedFor(tx, tx.all("service")).get(name)) && { ReliesOnDump: true };
+    return {
+      answer: { Query: id, Snapshots, ...dropped, ...dump, ...warning } satisfies SnapshotList,
+    };
   };
 };

@@ -1,5 +1,6 @@
 /** The leader's duty: it starts the backups that are due, gives the orders and stores the outcomes. */
 
+import { mountsLocalVolume } from "../../../shared/domain/local-volumes.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import {
   BACKUPS,
@@ -56,8 +57,10 @@ export function startBackups(ports: ActingPorts, signal: AbortSignal): void {
     apply: (change) => {
       logOutcome(change, logger);
       if (change.table !== "service") return concerns(change, services);
-      // The removal of a service without the label may end a lapse.
-      return put((change.after ?? change.before).id, change.after) || change.after === undefined;
+      // A service without the label may begin a lapse, and its removal may end one.
+      const { before, after } = change;
+      const mayLapse = !after || (after.spec !== before?.spec && mountsLocalVolume(after.spec));
+      return put((change.after ?? change.before).id, after) || mayLapse;
     },
     plan: (tx) => {
       const relisting = relister.plan(

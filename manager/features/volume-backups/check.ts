@@ -19,7 +19,7 @@ import { parseCron } from "../cron/cron-times.ts";
 import { scheduleOf } from "./due.ts";
 import { type BackupJob, jobsOf, volumesToBackUp } from "./jobs.ts";
 import { MANUAL, settingsOf } from "./labels.ts";
-import { isNotLocal, whyNotBackedUp } from "./lapse.ts";
+import { isNotLocal, isOrphaned, whyNotBackedUp, writtenBy } from "./lapse.ts";
 import { leftOutMounts } from "./left-out.ts";
 import { hasUncheckedPipe } from "./pipefail.ts";
 
@@ -38,7 +38,7 @@ export function checkBackups(
 ): readonly string[] {
   const stopped = stored === undefined ? [] : stopWarnings(tx, spec, stored);
   const settings = settingsOf(spec);
-  if (settings === undefined) return stopped;
+  if (settings === undefined) return [...stopped, ...heirWarnings(tx, spec, stored)];
   const before = stored && settingsOf(stored.spec);
   const { expression, timezone } = settings;
   const isNewSchedule = before === undefined || scheduleOf(before) !== scheduleOf(settings);
@@ -68,6 +68,14 @@ export function checkBackups(
     ...(isNewPipe ? [`${spec.Name}: ${UNCHECKED_PIPE}`] : []),
     ...repositoryWarnings(tx, spec, stored, names),
   ];
+}
+
+/** Names the volumes that this spec writes, and that were backed up until their service was removed. */
+function heirWarnings(tx: ReadTx, spec: ServiceSpec, stored: Service | undefined): string[] {
+  const service = { id: stored?.id ?? ("ID" as ServiceId), spec };
+  return writtenBy(tx, service)
+    .filter((name) => isOrphaned(tx, tx.get("volumeBackup", name)))
+    .map((name) => `${spec.Name}: ${stopWarning(name, whyNotBackedUp(tx, service, name), true)}`);
 }
 
 /** Names each volume that has a job now, and will have none with this spec. */

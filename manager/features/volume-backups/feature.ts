@@ -5,6 +5,7 @@ import { acceptChange, backUpVolume, followBackup, listSnapshots } from "./actio
 import { startBackups } from "./backups-loop.ts";
 import { checkBackups, checkSecret } from "./check.ts";
 import { backupEvent } from "./event.ts";
+import { planExtraction } from "./extract-driver.ts";
 import { BACKUP_LABELS } from "./labels.ts";
 import { backupMetrics } from "./metrics.ts";
 import { folderRepositories } from "./place.ts";
@@ -23,6 +24,7 @@ export const VOLUME_BACKUPS: ManagerFeature = {
     "follow-backup": followBackup,
     "list-folder-repositories": () => (tx) => ({ answer: folderRepositories(tx) }),
     "list-snapshots": listSnapshots,
+    "plan-extraction": planExtraction,
     "restore-volumes": restoreVolumes,
   },
   event: backupEvent,

@@ -153,3 +153,9 @@ export function settingsOf(spec: ServiceSpec): BackupSettings | undefined {
     pauseMs: labelOf(spec, PAUSE_LABEL) ?? (command === undefined ? DEFAULT_PAUSE_MS : 0),
   };
 }
+
+/** True if the service's backups copy its files while it runs, and rely on their command's dump. */
+export function reliesOnDump(service: { readonly spec: ServiceSpec } | undefined): boolean {
+  const { command, pauseMs } = (service && settingsOf(service.spec)) ?? {};
+  return command !== undefined && pauseMs === 0;
+}

@@ -4,7 +4,11 @@
  * The rule asks only whether a volume that had a schedule still has a job. The causes below only
  * choose the words, so a cause that is missing there is noticed all the same.
  */
-import { localVolumesOf, withPlainVolumes } from "../../../shared/domain/local-volumes.ts";
+import {
+  localVolumesOf,
+  mountsLocalVolume,
+  withPlainVolumes,
+} from "../../../shared/domain/local-volumes.ts";
 import type { Service, VolumeBackup } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { EXTERNAL } from "../../../shared/domain/volume-identity.ts";
@@ -51,6 +55,34 @@ export function isAccepted(record: VolumeBackup | undefined): boolean {
 }
 
 /**
+ * A record that names no service has no heir, so the acceptance outlives the service. A last backup
+ * of 0.3.0 has no place, and only its service leads to its repository.
+ */
+export function withAcceptedStop(stored: VolumeBackup): VolumeBackup {
+  const { serviceId: _, ...record } = stored;
+  return { ...(record.last && !record.last.place ? stored : record), schedule: "" };
+}
+
+/** True if the volume still has the data that a service backed up until its removal. */
+export function isOrphaned(tx: ReadTx, record: VolumeBackup | undefined): boolean {
+  if (record?.serviceId === undefined || record.last === undefined) return false;
+  const hasData = tx.get("volumeHome", record.id)?.series === record.last.series;
+  return hasData && tx.get("service", record.serviceId) === undefined;
+}
+
+export function writtenBy(tx: ReadTx, { id, spec }: Described): readonly string[] {
+  if (!mountsLocalVolume(spec)) return [];
+  const slots = new Set([1, ...tx.by("task", "service", id).map(({ slot }) => slot)]);
+  const volumes = [...slots].flatMap((slot) => localVolumesOf(spec, id, slot));
+  return volumes.flatMap(({ name, writes }) => (writes ? name : []));
+}
+
+/** The schedule belongs to the volume, so the next service that writes the volume inherits the duty. */
+function heirOf(tx: ReadTx, name: string): Service | undefined {
+  return [...tx.all("service")].find((service) => writtenBy(tx, service).includes(name));
+}
+
+/**
  * For a volume without a job. Returns undefined if the end of its backups is intended.
  *
  * @param asker the service that asks for the volume's backups in vain
@@ -60,9 +92,10 @@ export function lapseOf(
   record: VolumeBackup | undefined,
   asker: Service | undefined,
 ): { readonly owner: Service; readonly reason: string } | undefined {
-  if (isAccepted(record)) return undefined;
+  const heir = record && isOrphaned(tx, record) ? heirOf(tx, record.id) : undefined;
+  if (isAccepted(record) && heir === undefined) return undefined;
   if (asker !== undefined) return { owner: asker, reason: NOT_LOCAL };
-  const owner = record?.last && ownerOf(tx, record);
+  const owner = record?.last && (heir ?? ownerOf(tx, record));
   return owner && { owner, reason: whyNotBackedUp(tx, owner, record.id) };
 }
 

@@ -50,7 +50,7 @@ export function shadowedFolders(tx: ReadTx): readonly ShadowedFolder[] {
   });
 }
 
-function holdsData({ Type = "bind", Source = "", ReadOnly, VolumeOptions }: Mount): boolean {
+export function holdsData({ Type = "bind", Source = "", ReadOnly, VolumeOptions }: Mount): boolean {
   if (ReadOnly || VolumeOptions?.DriverConfig?.Options?.["type"] === "tmpfs") return false;
   return Type === "bind" ? !isSystemPath(Source) : Type === "volume" || Type === "cluster";
 }

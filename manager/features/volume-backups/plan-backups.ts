@@ -22,7 +22,7 @@ import {
   orderOf,
   requireLevel,
 } from "./jobs.ts";
-import { askedFor, isAccepted, isNotLocal, lapseOf } from "./lapse.ts";
+import { askedFor, isAccepted, isNotLocal, isOrphaned, lapseOf } from "./lapse.ts";
 import { storesGuards } from "./place.ts";
 import { type Ending, endingOf, endRun, type Scheduled, setSchedule, startRun } from "./runs.ts";
 
@@ -103,7 +103,8 @@ function planWithoutJob(
   const lapse = storesGuards(tx) ? lapseOf(tx, before, asker) : undefined;
   if (lapse !== undefined) {
     const { owner, reason } = lapse;
-    return known?.reason === reason ? undefined : { ...ended, serviceId: owner.id, lapse: reason };
+    const isKnown = known?.reason === reason && !isOrphaned(tx, before);
+    return isKnown ? undefined : { ...ended, serviceId: owner.id, lapse: reason };
   }
   // The last backup of a removed stack's volume stays known as long as the volume does.
   const isOfUse = last !== undefined && tx.get("volumeHome", name)?.series === last.series;

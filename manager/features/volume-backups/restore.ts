@@ -4,6 +4,7 @@ import { parseFolderName } from "../../../shared/domain/folders.ts";
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import type { MoveSnapshot, Service } from "../../../shared/domain/objects.ts";
 import { isSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
+import { READING_LEVEL } from "../../../shared/features/volume-backups/extract.ts";
 import {
   isBoundSeries,
   repositoryName,
@@ -20,6 +21,7 @@ import {
 } from "../../../shared/util/document.ts";
 import type { ClusterAction } from "../../api/action.ts";
 import { lookUpNode } from "../../api/lookup.ts";
+import { checkManagersKnow } from "../../store/managers-level.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { accessOf } from "../../volumes/repository-access.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
@@ -30,10 +32,12 @@ import { findJob } from "./jobs.ts";
 import { homeNamed, SECRETS, secretsOf } from "./request.ts";
 
 const RESTORE = object({
-  /** The fields beside `Name` are those of a row of the list of snapshots. */
+  /** The fields beside `Name` and `From` are those of a row of the list of snapshots. */
   Volumes: list(
     object({
       Name: string,
+      /** The volume whose snapshot it is, if that is another one. */
+      From: string,
       ID: string,
       Time: string,
       Bytes: integer(0, Number.MAX_SAFE_INTEGER),
@@ -46,6 +50,7 @@ const RESTORE = object({
   DryRun: boolean,
 });
 const MAX_VOLUMES = 100;
+const OTHER_VOLUME = { name: "restoring another volume's snapshot", level: READING_LEVEL };
 
 export const restoreVolumes: ClusterAction = (document) => {
   const { Volumes = [], Node, Secrets, HomeIsOff, DryRun = false } = conform(document, RESTORE, "");
@@ -55,19 +60,22 @@ export const restoreVolumes: ClusterAction = (document) => {
   return (tx, now, context) => {
     const snapshots = new Map<string, { readonly snapshot: MoveSnapshot }>();
     for (const [index, volume] of Volumes.entries()) {
-      const { Name, ID: id = "", Time = "", Bytes: bytes = 0, Series = "" } = volume ?? {};
+      const { Name, From, ID: id = "", Time = "", Bytes: bytes = 0, Series = "" } = volume ?? {};
       const name = homeNamed(tx, Name);
+      const source = From === undefined ? name : homeNamed(tx, From);
+      if (source !== name) checkManagersKnow(tx, OTHER_VOLUME);
       if (snapshots.has(name))
         refuse(`Volumes[${index}]`, `${show(name)}: expected each name once`);
       if (!isSnapshotId(id))
         refuse(`Volumes[${index}].ID`, `${show(id)}: expected a snapshot's whole id`);
-      refuseFolder(tx, name, id, Series);
+      refuseFolder(tx, name, { source, id, series: Series });
       if (HomeIsOff !== true) refuseSilentHome(tx, name);
-      const secrets = secretsOf(tx, name, Secrets);
+      const secrets = secretsOf(tx, source, Secrets);
       // A faulty secret refuses the request instead of failing the move.
-      accessOf(tx, secrets, name);
+      accessOf(tx, secrets, source);
       const takenMs = Math.max(0, Date.parse(Time) || now);
-      snapshots.set(name, { snapshot: { id, takenMs, bytes, secrets } });
+      const other = source !== name && { fromVolume: source };
+      snapshots.set(name, { snapshot: { id, takenMs, bytes, secrets, ...other } });
     }
     const names = [...snapshots.keys()];
     if (new Set(names.map((one) => tx.get("volumeHome", one)?.nodeId ?? "")).size > 1) {
@@ -87,13 +95,18 @@ export const restoreVolumes: ClusterAction = (document) => {
   };
 };
 
-function refuseFolder(tx: ReadTx, name: string, id: string, series: string): void {
+function refuseFolder(
+  tx: ReadTx,
+  name: string,
+  { source, id, series }: Readonly<Record<"source" | "id" | "series", string>>,
+): void {
   const folder = parseFolderName(name);
   const { slot = 1 } = findJob(tx, name) ?? {};
   const bindsFolder = (service: Service): boolean => isBound(tx, service, slot, name);
   const isBoundNow = [...tx.all("service")].some(bindsFolder);
   // A later service with the options would not wait for the restored volume, and start without it.
-  const wasBound = isBoundSeries(series) && VolumeView.of(tx).mountersOf(name).length === 0;
+  const wasBound =
+    source === name && isBoundSeries(series) && VolumeView.of(tx).mountersOf(name).length === 0;
   if (folder === undefined && !isBoundNow && !wasBound) return;
   const which = isBoundNow
     ? "binds a folder, which `docker volume inspect` names"
@@ -101,7 +114,7 @@ function refuseFolder(tx: ReadTx, name: string, id: string, series: string): voi
   const what = folder
     ? `${folder.path} is a folder, and Skep restores only volumes`
     : `volume ${name} ${which}, and Skep restores only plain volumes`;
-  const command = `restic -r REPOSITORY/${repositoryName(name)} restore ${id.slice(0, 8)} --target FOLDER`;
+  const command = `restic -r REPOSITORY/${repositoryName(source)} restore ${id.slice(0, 8)} --target FOLDER`;
   const remedy = `Stop its services, run \`${command}\`, and move the result into its place`;
   refuse("", `${what}. ${remedy}`);
 }

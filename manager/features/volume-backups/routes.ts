@@ -1,7 +1,9 @@
 /** The routes that back up a volume, list its snapshots and restore one. */
 import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { EXTRACT_PATH } from "../../../shared/features/volume-backups/extract.ts";
 import { asking, askLeader } from "../../api/ask-leader.ts";
 import { type Handler, json, type Route } from "../../api/route.ts";
+import { extract } from "./extract-driver.ts";
 
 const followBackup: Handler = async ({ query, signal }, ports) => {
   const argumentsJson = jsonBytes({ Name: query.get("name"), Run: query.get("run") });
@@ -43,6 +45,13 @@ export const BACKUP_ROUTES: readonly Route[] = [
     access: "deploy",
     handler: asking("list-snapshots"),
     about: "Has a node list the snapshots of a volume (`skep volume snapshots`).",
+  },
+  {
+    method: "GET",
+    path: EXTRACT_PATH,
+    access: "deploy",
+    handler: extract,
+    about: "Streams a file or a folder of a snapshot (`skep volume extract`).",
   },
   {
     method: "POST",

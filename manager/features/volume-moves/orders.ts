@@ -45,7 +45,7 @@ type Pair = { readonly [Role in TransferRole]?: TransferOrder | false };
 function fillSourceOf({ tx, volume: { name, snapshot, copy } }: Input): FillSource {
   if (copy !== undefined) return { kind: "copy", ...copy };
   if (snapshot === undefined) return { kind: "node" };
-  const access = accessOf(tx, snapshot.secrets, name);
+  const access = accessOf(tx, snapshot.secrets, snapshot.fromVolume ?? name);
   return { kind: "snapshot", snapshot: { id: snapshot.id, bytes: snapshot.bytes, access } };
 }
 

@@ -56,6 +56,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field VolumeHome.isBound","level":4,"path":["isBound"]},
   ],
   volumeMove: [
+    {"name":"the field MoveSnapshot.fromVolume","level":5,"path":["volumes","snapshot","fromVolume"]},
     {"name":"the field MovedVolume.copy","level":4,"path":["volumes","copy"]},
     {"name":"the field MovedVolume.newIdentity","level":4,"path":["volumes","newIdentity"]},
     {"name":"the field VolumeMove.hasRecordedCopies","level":4,"path":["hasRecordedCopies"]},

@@ -3533,6 +3533,8 @@ export interface MoveSnapshot {
   readonly secrets: BackupSecrets;
   /** the size of its files */
   readonly bytes: number;
+  /** the other volume whose repository has it */
+  readonly fromVolume?: string;
 }
 
 export function encodeMoveSnapshot(value: MoveSnapshot): skep.v1.MoveSnapshot.$Properties {
@@ -3542,6 +3544,7 @@ export function encodeMoveSnapshot(value: MoveSnapshot): skep.v1.MoveSnapshot.$P
     secrets: encodeBackupSecrets(value.secrets),
     bytes: value.bytes,
   };
+  if (value.fromVolume !== undefined) wire.fromVolume = value.fromVolume;
   return wire;
 }
 
@@ -3552,6 +3555,7 @@ export function decodeMoveSnapshot(wire: skep.v1.MoveSnapshot.$Properties): Move
     secrets: decodeBackupSecrets(wire.secrets ?? {}),
     bytes: wire.bytes ?? 0,
   };
+  if (wire.fromVolume) value.fromVolume = wire.fromVolume;
   return value;
 }
 

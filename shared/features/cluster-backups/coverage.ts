@@ -3,11 +3,13 @@ import type { Instant } from "../../util/clock.ts";
 import { formatAge } from "../../util/duration.ts";
 
 export interface BackupCoverage {
-  /** The volumes and folders with a home. */
+  /** The volumes and folders that have a home, or that a service writes. */
   readonly volumes: number;
   /** How many of them have no backup, and the first of their names. */
   readonly unsaved: number;
   readonly unsavedNames: readonly string[];
+  /** How many of the others are written, and no longer backed up. */
+  readonly stopped?: number;
   readonly isClusterScheduled: boolean;
   /** The cluster's last good backup in its repository. */
   readonly cluster?: {
@@ -22,16 +24,26 @@ export interface BackupCoverage {
 const MAX_NAMED = 10;
 
 export function coverageText(coverage: BackupCoverage, now: Instant): string {
-  const parts = [volumesText(coverage), clusterText(coverage, now)];
+  const parts = [volumesText(coverage), stoppedText(coverage), clusterText(coverage, now)];
   return parts.filter((part) => part !== undefined).join("; ");
 }
 
-function volumesText({ volumes, unsaved, unsavedNames }: BackupCoverage): string | undefined {
+function volumesText({
+  volumes,
+  unsaved,
+  unsavedNames,
+  stopped,
+}: BackupCoverage): string | undefined {
   if (volumes === 0) return undefined;
-  if (unsaved === 0) return "every volume has a backup";
+  if (unsaved === 0) return stopped ? undefined : "every volume has a backup";
   const named = unsavedNames.slice(0, MAX_NAMED);
   const more = unsaved > named.length ? ` and ${unsaved - named.length} more` : "";
   return `no backup of ${unsaved === 1 ? "volume" : "volumes"} ${named.join(", ")}${more}`;
+}
+
+function stoppedText({ stopped }: BackupCoverage): string | undefined {
+  if (!stopped) return undefined;
+  return `${stopped} ${stopped === 1 ? "volume is" : "volumes are"} no longer backed up`;
 }
 
 function clusterText({ cluster, isClusterScheduled }: BackupCoverage, now: Instant): string {

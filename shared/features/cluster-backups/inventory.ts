@@ -32,6 +32,7 @@ export interface InventoryVolume {
   readonly repositories: readonly VolumeRepository[];
   /** What is wrong with its own secrets. */
   readonly accessError?: string;
+  /** "saved" goes by its service's labels, so it counts only for a snapshot that says nothing. */
   readonly dump?: MissingVolume["Dump"];
   /** True if somebody made the volume with options or a plugin, which no backup has. */
   readonly isExternal: boolean;

@@ -4,7 +4,7 @@ import type { SnapshotReport } from "../volume-backups/backup-report.ts";
 
 export const RECOVERY_PATH = "/skep/v1/recovery";
 
-export type ChosenSnapshot = Pick<SnapshotReport, "ID" | "Time" | "Bytes">;
+export type ChosenSnapshot = Pick<SnapshotReport, "ID" | "Time" | "Bytes" | "How">;
 
 export type OldNodeState =
   /** Nothing answers at its address. */
@@ -38,7 +38,7 @@ export interface MissingVolume {
   readonly Choices?: readonly ChosenSnapshot[];
   /** The names of the secrets that open its repository. */
   readonly Secrets?: BackupSecrets;
-  /** Set if its backups pause no task, so that only their dump is reliable. */
+  /** Set if that snapshot paused no task, so that only its dump is reliable. */
   readonly Dump?: "saved" | "restored";
   /** Why there is no snapshot, or what a person should know of the chosen one. */
   readonly Note?: string;

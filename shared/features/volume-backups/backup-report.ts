@@ -1,5 +1,5 @@
 /** What the routes about backups answer. */
-import type { BackupStep } from "./backups-topic.ts";
+import type { BackupStep, How } from "./backups-topic.ts";
 
 /** A part of a volume's row in GET /skep/v1/volumes, and of the live state. */
 export interface BackupSummary {
@@ -54,6 +54,7 @@ export interface SnapshotReport {
   readonly Series: string;
   /** False for a snapshot of an earlier volume of the name, or of another cluster's. */
   readonly IsOfPresentData: boolean;
+  readonly How?: How;
 }
 
 export interface DropReport {
@@ -68,6 +69,8 @@ export interface SnapshotList {
   /** Oldest first. It is absent while the node reads the repository. */
   readonly Snapshots?: readonly SnapshotReport[];
   readonly Drops?: readonly DropReport[];
+  /** True if the volume's service now has a backup command, and no pause. */
+  readonly ReliesOnDump?: boolean;
   /** Why the node could not read it. */
   readonly Error?: string;
   readonly Warning?: string;

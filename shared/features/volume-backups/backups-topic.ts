@@ -82,8 +82,17 @@ export interface ListOrder {
   readonly access: RepositoryAccess;
   /** Only the snapshots whose id begins with this are listed. */
   readonly prefix?: string;
+  /** Later snapshots are left out, so that they leave room for older ones. Skep 0.4.0 lists them. */
+  readonly untilMs?: number;
   readonly acceptedSnapshot?: string;
 }
+
+/**
+ * How a snapshot was taken: while its writers were paused or stopped, while they ran and after a
+ * command had made a dump, or while they ran and without a command.
+ */
+export const HOWS = ["still", "dump", "live"] as const;
+export type How = (typeof HOWS)[number];
 
 export interface Snapshot {
   readonly id: string;
@@ -91,6 +100,13 @@ export interface Snapshot {
   /** The size of the files, before restic compresses them. */
   readonly bytes: number;
   readonly series: string;
+  /** The snapshots of Skep 0.4.0 don't say it. */
+  readonly how?: How;
+}
+
+/** @param byLabels true if the service's backups now run a command and pause no task */
+export function hasOnlyDump(how: How | undefined, byLabels: boolean): boolean {
+  return how === undefined ? byLabels : how === "dump";
 }
 
 const STEPS = ["queued", "opening", "command", "copying", "paused", "pruning"] as const;
@@ -111,7 +127,7 @@ export interface BackupReport {
 }
 
 /** More would not fit into a report. */
-export const MAX_SNAPSHOTS = 180;
+export const MAX_SNAPSHOTS = 175;
 export const MAX_LISTED_DROPS = 4;
 const MAX_MESSAGE_LENGTH = 600;
 
@@ -133,7 +149,9 @@ const REPORT = object({
   doneBytes: COUNT,
   totalBytes: COUNT,
   pausedMs: COUNT,
-  snapshots: list(object({ id: string, takenMs: INSTANT, bytes: COUNT, series: string })),
+  snapshots: list(
+    object({ id: string, takenMs: INSTANT, bytes: COUNT, series: string, how: choice(...HOWS) }),
+  ),
   drops: list(DROP),
 });
 
@@ -150,10 +168,10 @@ export function shortSnapshotId(id: string): string {
 }
 
 function parseSnapshot(snapshot: Partial<Snapshot> | undefined): Snapshot {
-  const { id = "", takenMs = 0, bytes = 0, series = "" } = snapshot ?? {};
+  const { id = "", takenMs = 0, bytes = 0, series = "", how } = snapshot ?? {};
   if (!isSnapshotId(id)) refuse("snapshots", `${show(id)}: expected a snapshot's id`);
   if (!isSeries(series)) refuse("snapshots", `${show(series)}: expected the id of a series`);
-  return { id, takenMs, bytes, series };
+  return { id, takenMs, bytes, series, ...(how && { how }) };
 }
 
 function parseDrop(drop: Partial<SizeDrop> | undefined): SizeDrop {

@@ -2,17 +2,24 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import { connect } from "node:net";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { restoreFolder } from "../../../agent/features/cluster-backups/recover/folder-driver.ts";
 import { backUp } from "../../../agent/features/volume-backups/back-up-driver.ts";
+import { answerExtractions } from "../../../agent/features/volume-backups/extract-server.ts";
 import { Restic } from "../../../agent/features/volume-backups/restic-driver.ts";
 import { snapshotFiller } from "../../../agent/features/volume-backups/restore-driver.ts";
 import { ProcessVolumes } from "../../../agent/runtime/process/volumes-driver.ts";
+import { saveExtraction } from "../../../cli/features/volume-backups/extract-driver.ts";
+import { extract } from "../../../manager/features/volume-backups/extract-driver.ts";
+import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
 import { parseAccess } from "../../../shared/features/volume-backups/repository.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
 import { condaProgram, lacksConda } from "../../lib/hosts/conda.ts";
 import { unavailable } from "../../lib/machine.ts";
 import { describeTree, shell } from "./node-pair.ts";
@@ -83,6 +90,38 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
     shell(volume, "find . -mindepth 1 -delete");
     await backUpData({ hasBackup: true });
     expect(describeTree(await restore(snapshots[0]))).toEqual(before);
+  });
+
+  test("says how it was taken, and gives single files and folders back", async () => {
+    const long = `a b/${"ö".repeat(90)}`;
+    shell(volume, `mkdir -p "a b/empty"; ln -s /etc "a b/link"; seq 500000 > "${long}"`);
+    const [{ id }] = (await backUpData()).snapshots;
+    const { finished } = await (await Restic.open(host(), access())).list(signal);
+    expect(finished).toMatchObject([{ how: "live" }]);
+    const node = createServer(answerExtractions(host(), silentLogger)).listen(join(root, "node"));
+    onTestFinished(() => void node.close());
+    const copy = async (target: string, ...names: string[]) => {
+      const answerJson = jsonBytes({
+        hostname: "n",
+        order: { access: access(), snapshot: id, names },
+      });
+      const control = { actOnCluster: async () => ({ answerJson }) };
+      const reachNode = async () => connect(join(root, "node"));
+      const { chunks } = await extract(
+        { query: new URLSearchParams(), signal },
+        { control, reachNode },
+      );
+      await saveExtraction(chunks, join(root, target), signal);
+    };
+    await copy("one", "file");
+    expect(readFileSync(join(root, "one"), "utf8")).toBe("first\n");
+    await copy("folder", "a b");
+    shell(root, `diff -r --no-dereference folder "${volume}/a b"`);
+    await copy("empty", "a b", "empty");
+    expect(readdirSync(join(root, "empty"))).toEqual([]);
+    await copy("all");
+    shell(root, `diff -r --no-dereference all ${volume}`);
+    await expect(copy("none", "gone")).rejects.toThrow(/n: snapshot \w+ has no "gone"/);
   });
 
   test("removes nothing after its dump has shrunk, until that is accepted", async () => {

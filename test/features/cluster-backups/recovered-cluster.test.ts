@@ -74,13 +74,13 @@ const act = (action: string, document: object) =>
       RECOVERY.clusterActions[action](document)(tx, cluster.clock.now(), cluster.context).answer,
   );
 const lose = (Lost = OLD) => act("replace-nodes", { Node: "new", Lost, Replaced: Lost });
-const restore = (more = {}) =>
+const restore = (more = {}, taken = {}) =>
   act("recover-volume", {
     Node: "new",
     Name: "data",
     Secrets: { repository: "url", password: "password" },
     ...more,
-    Snapshot: { ID: "5c".repeat(32), Time: new Date(atMs - 1).toISOString() },
+    Snapshot: { ID: "5c".repeat(32), Time: new Date(atMs - 1).toISOString(), ...taken },
   });
 const awaited = () =>
   cluster.store.view((tx) => onlyCluster(tx).awaitedVolumes?.map(({ name }) => name));
@@ -277,3 +277,16 @@ test("a folder that such a backup has brought waits for that word too", async ()
   await cluster.run(30);
   expect(cluster.nodesOf("app")).toContain("new");
 });
+
+test.each([
+  ["still", { "skep.backup.command": "dump" }, false],
+  ["dump", {}, true],
+])(
+  "a snapshot taken as %s decides about the wait, and not the labels %j",
+  async (How, labels, IsHeld) => {
+    await cluster.create("db", mounting([BOUND], { Labels: { ...BACKUPS, ...labels } }));
+    await recover();
+    await lose();
+    expect(await restore({ Name: "bound" }, { How })).toEqual({ IsHeld });
+  },
+);

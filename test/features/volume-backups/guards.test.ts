@@ -1,9 +1,11 @@
 /** The leader notices a backup that shrinks, loses its repository, stops or leaves data out. */
 
 import { beforeEach, describe, expect, test } from "vitest";
+import { coverageOf } from "../../../manager/features/cluster-backups/coverage.ts";
 import { jobsOf } from "../../../manager/features/volume-backups/jobs.ts";
 import { leftOutMounts } from "../../../manager/features/volume-backups/left-out.ts";
 import { newCopy } from "../../../manager/volumes/copies.ts";
+import { coverageText } from "../../../shared/features/cluster-backups/coverage.ts";
 import { mounting } from "../../lib/volume-cluster.ts";
 import {
   act,
@@ -186,6 +188,46 @@ describe("a volume that is no longer backed up", () => {
     await cluster.update("db", { Labels: {} });
     await cluster.run();
     expect(problems()).toHaveLength(1);
+  });
+
+  const coverage = () => coverageText(cluster.store.view(coverageOf), 0);
+  const replace = async (name: string, next: string) => {
+    await cluster.remove(name);
+    await cluster.run();
+    expect(problems()).toEqual([]);
+    await cluster.create(next, mounting(["data"]));
+    await cluster.run();
+  };
+
+  test("is a problem for each later service that writes it, until that is accepted", async () => {
+    await deploy();
+    await backUp();
+    expect(coverage()).toContain("every volume has a backup");
+    for (const next of ["db", "renamed"]) {
+      await replace("db", next);
+      expect(problems()).toEqual([expect.stringContaining(`${next} has no label skep.backup`)]);
+    }
+    expect(coverage()).toMatch(/^1 volume is no longer backed up; the cluster/);
+    await act("accept-backup-change", { Name: "data", Change: "stop" });
+    await replace("renamed", "db");
+    expect(problems()).toEqual([]);
+  });
+
+  test("is no problem for a later service that only reads it", async () => {
+    await deploy();
+    await backUp();
+    await cluster.remove("db");
+    await cluster.create("reader", mounting([readOnly]));
+    await cluster.run();
+    expect(problems()).toEqual([]);
+  });
+
+  test("or never was, counts as without a backup also if it has no home", async () => {
+    await deploy();
+    await backUp();
+    await cluster.create("web", mounting(["uploads"], { Mode: { Replicated: { Replicas: 2 } } }));
+    await cluster.run();
+    expect(coverage()).toMatch(/^no backup of volume uploads;/);
   });
 
   test("is found in a record of 0.3.0, which names no service", async () => {

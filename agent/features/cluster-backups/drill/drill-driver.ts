@@ -4,6 +4,7 @@
  * INVARIANT: it writes only below its scratch folder, and takes no lock in any repository. The
  * state is only decoded, so nothing in it starts, renews a certificate or sends a notification.
  */
+
 import { createHash } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -32,7 +33,7 @@ import { refusal } from "../../../volumes/volume-store-driver.ts";
 import { Restic, type ResticHost } from "../../volume-backups/restic-driver.ts";
 import { restoreSnapshot } from "../../volume-backups/restore-driver.ts";
 import type { LocalManager } from "../manager-driver.ts";
-import { isFromFuture } from "../recover/choose.ts";
+import { dumpStateOf, isFromFuture } from "../recover/choose.ts";
 import { makeScratch, removeTree } from "../recover/folder-driver.ts";
 import {
   fetchImages,
@@ -218,7 +219,7 @@ class Drill {
       return { ...NOTHING, result: "no backup", note: doubt };
     const notes = [
       doubt && `a recovery would ask, because ${doubt}`,
-      volume.dump ? "only its dump is reliable" : "",
+      dumpStateOf(volume, snapshot) ? "only its dump is reliable" : "",
     ];
     await this.#requireRoom(snapshot.bytes);
     const restic = await Restic.open(this.#host, repository.access);

@@ -1,6 +1,12 @@
 import { expect, test } from "vitest";
 import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
-import { chooseBackup, chooseForVolume, chooseRepository, refuseNewer } from "./choose.ts";
+import {
+  chooseBackup,
+  chooseForVolume,
+  chooseRepository,
+  dumpStateOf,
+  refuseNewer,
+} from "./choose.ts";
 
 const snapshot = (letter: string, takenMs: number, more = {}) => ({
   id: letter.repeat(64),
@@ -96,3 +102,15 @@ test.each([
 ])("a volume whose repository has changed gets %s", (_, present, wanted, expected) => {
   expect(chooseRepository({ snapshot: A }, present, wanted)).toEqual(expected);
 });
+
+test.each([
+  ["saved", "still", undefined],
+  [undefined, "dump", "saved"],
+  ["saved", undefined, "saved"],
+  ["restored", "still", "restored"],
+])(
+  "a volume whose dump is %s, with a snapshot taken as %s, has the state %s",
+  (dump, how, state) => {
+    expect(dumpStateOf({ dump }, { ...A, how })).toBe(state);
+  },
+);

@@ -3,6 +3,7 @@ import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
 import type { InventoryVolume } from "../../../../shared/features/cluster-backups/inventory.ts";
 import { LAYOUT_VERSION } from "../../../../shared/features/cluster-backups/layout.ts";
 import {
+  hasOnlyDump,
   type Snapshot,
   shortSnapshotId,
 } from "../../../../shared/features/volume-backups/backups-topic.ts";
@@ -118,6 +119,14 @@ export interface VolumeChoice {
   readonly note?: string;
   /** True if the repository is not as the backups have left it, or has a wrong time. */
   readonly isFaulty?: boolean;
+}
+
+export function dumpStateOf(
+  { dump }: Pick<InventoryVolume, "dump">,
+  snapshot: Snapshot | undefined,
+): InventoryVolume["dump"] {
+  if (dump === "restored") return dump;
+  return hasOnlyDump(snapshot?.how, dump === "saved") ? "saved" : undefined;
 }
 
 export interface VolumeFacts {

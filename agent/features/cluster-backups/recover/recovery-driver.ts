@@ -24,7 +24,7 @@ import { refusal } from "../../../volumes/volume-store-driver.ts";
 import type { Restic, ResticHost } from "../../volume-backups/restic-driver.ts";
 import { LocalManager } from "../manager-driver.ts";
 import type { ClusterSnapshot } from "../snapshots.ts";
-import { chooseBackup, earlierBackups } from "./choose.ts";
+import { chooseBackup, dumpStateOf, earlierBackups } from "./choose.ts";
 import { makeScratch, removeTree, restoreFolder } from "./folder-driver.ts";
 import { probeNode } from "./probe-driver.ts";
 import {
@@ -143,8 +143,8 @@ async function presentInventory(
   );
 }
 
-function reportOf({ id, takenMs, bytes }: Snapshot): ChosenSnapshot {
-  return { ID: id, Time: new Date(takenMs).toISOString(), Bytes: bytes };
+function reportOf({ id, takenMs, bytes, how }: Snapshot): ChosenSnapshot {
+  return { ID: id, Time: new Date(takenMs).toISOString(), Bytes: bytes, ...(how && { How: how }) };
 }
 
 async function describe(
@@ -203,6 +203,7 @@ async function describeVolume(
   const unlisted = `it may have moved to ${muteNodes.join(", ")}, whose Skep can't list volumes until you upgrade it`;
   const { choices, note } =
     mayHaveMoved && snapshot && !found.choices ? { choices: [snapshot], note: unlisted } : found;
+  const Dump = dumpStateOf(volume, snapshot);
   return {
     Name: volume.name,
     ...(volume.path !== undefined && { Path: volume.path }),
@@ -211,7 +212,7 @@ async function describeVolume(
     ...(snapshot && { Snapshot: reportOf(snapshot) }),
     ...(choices && { Choices: choices.map(reportOf) }),
     ...(repository && { Secrets: repository.secrets }),
-    ...(volume.dump && { Dump: volume.dump }),
+    ...(Dump && { Dump }),
     ...(note !== undefined && { Note: note }),
     ...(isFaulty && { IsFaulty: true }),
     ...(volume.moveId !== undefined && { Move: volume.moveId }),

@@ -107,8 +107,17 @@ async function take(
   const { Name, Snapshot, Secrets, Move, Dump } = volume;
   const Start = job.mayStart(volume);
   const From = sourceOf(step, job.steps);
+  const FromHow = job.steps.find((one) => one.volume.Name === From)?.volume.Snapshot?.How;
   const tell = <Answer>(): Promise<Answer> =>
-    callRecovery(context, "volume", { Node: job.node, Name, Snapshot, Secrets, From, Start });
+    callRecovery(context, "volume", {
+      Node: job.node,
+      Name,
+      Snapshot,
+      Secrets,
+      From,
+      FromHow,
+      Start,
+    });
   if (kind === "dump" && !Start) return dumpText(volume);
   // An earlier run may have begun the restore without the word to start.
   let isHeld = Dump !== undefined && Snapshot !== undefined && (!Start || Move !== undefined);

@@ -5,6 +5,7 @@
 import type { ApiCaller } from "../../../../shared/domain/api-caller.ts";
 import { jsonBytes } from "../../../../shared/domain/json-bytes.ts";
 import { LOG_SEARCH_PATH } from "../../../../shared/features/logs/search.ts";
+import { EXTRACT_PATH } from "../../../../shared/features/volume-backups/extract.ts";
 import { parseJson } from "../../../../shared/util/document.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
 import type { ServiceId, TaskId } from "../../../../shared/util/ids.ts";
@@ -58,8 +59,9 @@ export function limitedPorts(ports: GatewayPorts, admitted: Admitted): GatewayPo
     events: limitedEvents(ports.events, rights),
     views: ports.views && limitedViews(ports.views, store, rights),
     plans: ports.plans && limitedPlans(ports.plans, caller),
-    // The search keeps to `searchedServices`. No other handler knows how to ask a node for less.
-    reachNode: route.path === LOG_SEARCH_PATH ? ports.reachNode : undefined,
+    // The search keeps to `searchedServices`, and an extraction to what the leader has allowed.
+    // No other handler knows how to ask a node for less.
+    reachNode: [LOG_SEARCH_PATH, EXTRACT_PATH].includes(route.path) ? ports.reachNode : undefined,
     searchedServices: () => (rights().seesAll ? undefined : serviceIds()),
     // On the whole store, because a service that the caller does not see may share a volume.
     requireEntry: (task) => ports.store.view((tx) => requireEntry(tx, rightsIn(tx), task)),

@@ -6,7 +6,7 @@ import { connect } from "node:net";
 import { json } from "node:stream/consumers";
 import { onTestFinished } from "vitest";
 import { CALLER_HEADER, formatApiCaller } from "../../../../shared/domain/api-caller.ts";
-import { jsonBytes } from "../../../../shared/domain/json-bytes.ts";
+import { jsonBytes, utf8Bytes } from "../../../../shared/domain/json-bytes.ts";
 import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
 import { encodeEntries, logTime } from "../../../../shared/features/logs/search.ts";
 import { PageFiles } from "../../../../shared/node/page-server/page-files.ts";
@@ -101,6 +101,23 @@ function addWhatNodesMake(tx, stack) {
     };
     tx.create("task", { ...running, status, serviceName: spec.Name, milestonesMs: [0, 0] });
   }
+  const [db] = tx.by("service", "name", `${stack}_db`);
+  const [key] = tx.by("secret", "name", `${stack}_key`);
+  const spec = { ...key.spec, Name: `${stack}_place` };
+  tx.create("secret", {
+    ...key,
+    id: `place${db.id}`,
+    meta: META,
+    spec,
+    data: utf8Bytes(`/${stack}`),
+  });
+  const Labels = {
+    ...db.spec.Labels,
+    "skep.backup": "manual",
+    "skep.backup.repository": spec.Name,
+    "skep.backup.password": key.spec.Name,
+  };
+  tx.update("service", { ...db, spec: { ...db.spec, Labels } });
   const volume = `${stack}_data`;
   const place = { meta: META, nodeId: NODE_ID, hostname: "m1", engine: "", identity: "" };
   tx.create("volumeHome", { id: volume, ...place, used: true });
@@ -140,10 +157,11 @@ function problemsOf(services) {
   ];
 }
 
-/** A node that keeps one line of every task that it has ever had. */
+/** A node that keeps one line of every task that it has ever had, and reads any snapshot. */
 async function nodeWithLogs(tasks) {
   const server = createServer(async (request, response) => {
-    const { services, stacks, serviceIds } = await json(request);
+    const { services, stacks, serviceIds, access } = await json(request);
+    if (access !== undefined) return response.end(`a file of ${access.location}`);
     const found = tasks.filter(
       ({ service, stack, serviceId }) =>
         (services.includes(service) || stacks.includes(stack)) &&

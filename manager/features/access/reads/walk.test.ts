@@ -73,6 +73,7 @@ const REQUESTS = {
   "/skep/v1/volumes": ({ stack }) => ["", `?service=${stack}_db`],
   "/skep/v1/volumes/:id/size": ({ stack }) => [`${stack}_data`],
   "/skep/v1/volumes/backup": ({ stack }) => [`?name=${stack}_data&run=r`],
+  "/skep/v1/volumes/extract": ({ stack }) => [`?name=${stack}_data&id=${"5".repeat(64)}&path=.`],
   "/skep/v1/why/:name": ({ stack, web }) => [`${stack}_db`, `${stack}_web.1`, `task${web}`],
 };
 

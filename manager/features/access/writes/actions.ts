@@ -2,7 +2,7 @@
  * Lists what a limited caller may ask of the leader, and checks the subject of each request. The
  * checks of the writes are not enough for that, because a request may answer without a write.
  */
-import { meansFolder } from "../../../../shared/domain/folders.ts";
+import { meansFolder, parseFolderName } from "../../../../shared/domain/folders.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
 import { SECRET_ROLES } from "../../../../shared/features/volume-backups/backup-secrets.ts";
 import {
@@ -22,8 +22,9 @@ import { ownerOfVolume } from "../../../store/owners.ts";
 import type { IdOf } from "../../../store/types.ts";
 import { MEMBER_KINDS } from "../../stacks/members.ts";
 import { parseDeploy } from "../../stacks/parse-deploy.ts";
+import { findJob } from "../../volume-backups/jobs.ts";
 import { homeNamed, SECRETS, secretsOf } from "../../volume-backups/request.ts";
-import { requireWritable } from "../needs/entry.ts";
+import { reachesNode, requireWritable } from "../needs/entry.ts";
 import { ofBackupSecret } from "../needs/labels.ts";
 import { deny, lackedFor, owns, refuseLacking, sceneOf, ungranted } from "../needs/lacking.ts";
 import { requireRole } from "../rights.ts";
@@ -93,6 +94,21 @@ function checkBackupSecrets(guard: Guard, asked: ClientWrite, volume: string): v
   refuseLacking(rights, ungranted(rights, needs));
 }
 
+/** A folder's snapshot holds files of its node, which the caller may have no grant to read. */
+function checkReadable(guard: Guard, asked: ClientWrite, typed: string | undefined): void {
+  const { tx, rights } = guard;
+  const name = ownVolume(guard, typed);
+  checkBackupSecrets(guard, asked, name);
+  const job = findJob(tx, name);
+  const isBound = job?.homes.some((home) => home.id === name && home.isBound);
+  if (!isBound && parseFolderName(name) === undefined) return;
+  const { spec, owner } = job?.service ?? deny(`no service backs up ${show(name)}. Ask an admin`);
+  const lacking = lackedFor(tx, rights, spec, owner).filter(reachesNode);
+  refuseLacking(rights, lacking, `reading ${name} is refused, because ${spec.Name} has `);
+}
+
+const RESTORED = object({ Volumes: list(object({ Name: string, From: string })) });
+
 const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
   "deploy-stack": ofStackFile,
   "roll-back-stack": ofStack,
@@ -114,10 +130,14 @@ const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
   "accept-backup-change": ofNamedVolume,
   "list-snapshots": (guard, asked) =>
     checkBackupSecrets(guard, asked, ownVolume(guard, argumentsOf(asked, NAMED).Name)),
+  "plan-extraction": (guard, asked) => checkReadable(guard, asked, argumentsOf(asked, NAMED).Name),
   "restore-volumes": (guard, asked) => {
-    const { Volumes = [] } = argumentsOf(asked, object({ Volumes: list(NAMED) }));
+    const { Volumes = [] } = argumentsOf(asked, RESTORED);
     const names = Volumes.map(({ Name }) => ownVolume(guard, Name));
-    for (const name of names) checkBackupSecrets(guard, asked, name);
+    for (const { Name, From } of Volumes) {
+      if (From === undefined) checkBackupSecrets(guard, asked, ownVolume(guard, Name));
+      else checkReadable(guard, asked, From);
+    }
     requireWritable(guard.tx, guard.rights, names);
   },
   "use-copies": (guard, asked) => {

@@ -30,6 +30,11 @@ const backedUp = (repository) =>
     },
   );
 
+function extract(login, query) {
+  const search = new URLSearchParams({ id: "5c".repeat(32), path: ".", ...query });
+  return login.send("GET", `/skep/v1/volumes/extract?${search}`);
+}
+
 async function withBackupSecrets(grants) {
   const teams = await teamsForTest(grants);
   await ok(
@@ -265,6 +270,14 @@ describe("names", () => {
       await denied(jane.post(`/skep/v1/${path}`, { Name, Node: "n" }));
     }
     await denied(jane.post("/skep/v1/volumes/restore", { Volumes: [{ Name }] }));
+    await ok(jane.create(app("own", { Mounts: [volume("shop_data")] })));
+    const ID = "5c".repeat(32);
+    for (const [path, body] of [
+      ["restore", { Volumes: [{ Name: "shop_data", From: Name, ID }] }],
+      ["restore", { Volumes: [{ Name, From: "shop_data", ID }] }],
+    ])
+      expect(await denied(jane.post(`/skep/v1/volumes/${path}`, body))).toContain(Name);
+    await denied(extract(jane, { name: Name }));
     for (const name of [Name, "/srv/pg", "shop_db:/srv/pg"])
       await denied(jane.post("/skep/v1/volumes/use", { Names: [name], Node: "n" }));
     await denied(jane.post(`/skep/v1/volumes/${Name}/remove`, {}));
@@ -424,6 +437,8 @@ describe("a team's secret", () => {
     );
     const Secrets = { repository: "shop_folder" };
     await denied(jane.post("/skep/v1/volumes/snapshots", { Name: "shop_data", Secrets }));
+    await denied(extract(jane, { name: "shop_data", ...Secrets }));
+    await denied(extract(jane, { name: "shop_web:/etc" }));
   });
 
   test("gets no new data while the cluster or another stack finds it by its name", async () => {

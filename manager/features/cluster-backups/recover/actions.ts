@@ -4,9 +4,14 @@ import { hostnameOf } from "../../../../shared/domain/hostname.ts";
 import type { AwaitedVolume, Node } from "../../../../shared/domain/objects.ts";
 import { EXTERNAL } from "../../../../shared/domain/volume-identity.ts";
 import type { Replacement } from "../../../../shared/features/cluster-backups/recovery.ts";
-import { isSnapshotId } from "../../../../shared/features/volume-backups/backups-topic.ts";
+import {
+  HOWS,
+  hasOnlyDump,
+  isSnapshotId,
+} from "../../../../shared/features/volume-backups/backups-topic.ts";
 import {
   boolean,
+  choice,
   conform,
   integer,
   list,
@@ -26,21 +31,28 @@ import { noteRestore } from "../../../volumes/last-backup.ts";
 import { recordsOf } from "../../../volumes/records.ts";
 import { copiesWithData, dataTimeOf } from "../../../volumes/recovery.ts";
 import { VolumeView } from "../../../volumes/volume-view.ts";
+import { reliesOnDump } from "../../volume-backups/labels.ts";
 import { askedFor } from "../../volume-backups/lapse.ts";
 import { SECRETS } from "../../volume-backups/request.ts";
 import { beginMove } from "../../volume-moves/begin.ts";
 import { reportMove } from "../../volume-moves/report.ts";
-import { hasOnlyDump } from "./inventory.ts";
 import { declareLost, labelsToReplace, standingOf } from "./old-nodes.ts";
 
 const NODES = object({ Node: string, Lost: list(string), Replaced: list(string) });
 const VOLUME = object({
   Node: string,
   Name: string,
-  Snapshot: object({ ID: string, Time: string, Bytes: integer(0, Number.MAX_SAFE_INTEGER) }),
+  Snapshot: object({
+    ID: string,
+    Time: string,
+    Bytes: integer(0, Number.MAX_SAFE_INTEGER),
+    How: choice(...HOWS),
+  }),
   Secrets: SECRETS,
   /** The folder whose backup has brought the files of this one. */
   From: string,
+  /** How that backup was taken. */
+  FromHow: choice(...HOWS),
   /** Lets the tasks start on files of which only the dump is reliable. */
   Start: boolean,
 });
@@ -74,6 +86,7 @@ export const recoverVolume: ClusterAction = (document) => {
     Snapshot,
     Secrets: secrets,
     From,
+    FromHow,
     Start,
   } = conform(document, VOLUME, "");
   const { ID: id = "", Time = "", Bytes: bytes = 0 } = Snapshot ?? {};
@@ -91,8 +104,10 @@ export const recoverVolume: ClusterAction = (document) => {
     // The word to start on the outer folder has ended the wait for that one.
     const outer = onlyCluster(tx).awaitedVolumes?.find((one) => one.name === From);
     const isInDump =
-      outer !== undefined && (outer.isHeld === true || hasOnlyDump(askers.get(outer.name)));
-    const holds = !Start && (isInDump || (!!snapshot && hasOnlyDump(askers.get(name))));
+      outer !== undefined &&
+      (outer.isHeld === true || hasOnlyDump(FromHow, reliesOnDump(askers.get(outer.name))));
+    const isDump = !!snapshot && hasOnlyDump(Snapshot?.How, reliesOnDump(askers.get(name)));
+    const holds = !Start && (isInDump || isDump);
     setHeld(tx, name, holds);
     if (awaited.path !== undefined) {
       if (!holds) stopAwaiting(tx, (one) => one.name === name);

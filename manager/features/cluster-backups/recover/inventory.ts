@@ -21,7 +21,7 @@ import { binds } from "../../../volumes/home.ts";
 import { recordsOf } from "../../../volumes/records.ts";
 import { accessOf, secretsOfService } from "../../../volumes/repository-access.ts";
 import { isUnderWay } from "../../../volumes/under-way.ts";
-import { settingsOf } from "../../volume-backups/labels.ts";
+import { reliesOnDump, settingsOf } from "../../volume-backups/labels.ts";
 import { askedFor } from "../../volume-backups/lapse.ts";
 import { placeOf } from "../../volume-backups/place.ts";
 import { backupOf } from "../record.ts";
@@ -81,7 +81,7 @@ function describe(
   others: readonly BackupSecrets[],
 ): Omit<InventoryVolume, "services"> {
   const { name, nodeIds, path } = awaited;
-  const dump = isHeld(recordsOf(tx), awaited) ? "restored" : hasOnlyDump(asker) && "saved";
+  const dump = isHeld(recordsOf(tx), awaited) ? "restored" : reliesOnDump(asker) && "saved";
   const home = tx.get("volumeHome", name);
   const { last, acceptedSnapshot } = tx.get("volumeBackup", name) ?? {};
   const ofFolder = last !== undefined && isBoundSeries(last.series) ? last.series : undefined;
@@ -99,12 +99,6 @@ function describe(
     isExternal: home?.identity === EXTERNAL,
     ...(moveId !== undefined && { moveId }),
   };
-}
-
-/** True if the service's backups copy its files while it runs, and rely on their command's dump. */
-export function hasOnlyDump(asker: Service | undefined): boolean {
-  const { command, pauseMs } = (asker && settingsOf(asker.spec)) ?? {};
-  return command !== undefined && pauseMs === 0;
 }
 
 /** The cluster's own come first. */

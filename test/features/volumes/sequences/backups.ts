@@ -1,6 +1,15 @@
 /** A backup that is reported as good holds the data. */
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../../../lib/wait.ts";
 import { ok, refused, type Sequences, SOON_MS, type Stage } from "./stage.ts";
@@ -232,6 +241,88 @@ export const BACKUPS: Sequences = {
     },
   },
 
+  E6: {
+    title:
+      "a volume that is written again after `skep down` is a problem if it has lost its backups",
+    async play(stage) {
+      const labels = { "skep.backup": "manual", ...(await createSecrets(stage, "e6")).labels };
+      const db = { image: IMAGE, command: IDLE, volumes: ["data:/data"] };
+      const folder = stage.project("e6", { services: { db }, volumes: { data: {} } });
+      await ok(stage.skepIn(folder, "up"));
+      await update(
+        stage,
+        ...Object.entries(labels).map(([k, v]) => `--label-add=${k}=${v}`),
+        "e6_db",
+      );
+      await ok(backUp(stage, "e6_data"));
+      await ok(stage.skepIn(folder, "down", "--yes"));
+      const problem = /olume e6_data is no longer backed up/;
+      assert.match(await ok(stage.skepIn(folder, "up")), problem);
+      await status(stage, problem);
+      await status(stage, /1 volume is no longer backed up/);
+      await ok(backUp(stage, "--accept-stop", "e6_data"));
+      await status(stage, problem, false);
+    },
+  },
+
+  E11: {
+    title: "data come back into another stack, as single files, and as of a time",
+    async play(stage) {
+      const { folder, labels } = await createSecrets(stage, "live");
+      const up = (name: string, node: number, labels: object) => {
+        const deploy = { labels, placement: { constraints: [`node.hostname==host-${node}`] } };
+        const db = { image: IMAGE, command: IDLE, volumes: ["data:/data"], deploy };
+        return ok(
+          stage.skepIn(stage.project(name, { services: { db }, volumes: { data: {} } }), "up"),
+        );
+      };
+      await Promise.all([
+        up("live", 2, { "skep.backup": "manual", ...labels }),
+        up("stage", 3, {}),
+      ]);
+      const sum = await stage.exec(
+        "live_db",
+        `cd /data; echo first > rows; mkdir -p "a b/empty"; ln -s /etc "a b/link"; chmod 640 rows
+        head -c 20000000 /dev/urandom > "a b/größe"; sha256sum < "a b/größe"`,
+      );
+      await ok(backUp(stage, "live_data"));
+      const at = ["--at", new Date().toISOString()];
+      await stage.exec("live_db", "echo second > /data/rows");
+      await ok(backUp(stage, "live_data"));
+      const before = [(await stage.container("live_db")).id, await snapshots(stage, "live_data")];
+
+      const restore = (...args: string[]) => stage.skep("volume", "restore", ...args);
+      await ok(restore("stage_data", "--from", "live_data"));
+      assert.equal(await stage.exec("stage_db", "cat /data/rows"), "second");
+      await ok(restore("--stack", "stage", "--from", "live", ...at));
+      assert.equal(await stage.exec("stage_db", "cat /data/rows"), "first");
+
+      const here = join(stage.hosts.folder, "live");
+      const extract = (...args: string[]) =>
+        stage.skepIn(here, "volume", "extract", "data", ...args);
+      await ok(extract("rows", ...at));
+      assert.match(await refused(extract("rows")), /rows exists already/);
+      assert.equal(readFileSync(join(here, "rows"), "utf8"), "first\n");
+      assert.equal(statSync(join(here, "rows")).mode & 0o777, 0o640);
+      await ok(extract("/a b/", "copy"));
+      const hash = createHash("sha256").update(readFileSync(join(here, "copy/größe")));
+      assert.equal(hash.digest("hex"), sum.slice(0, 64));
+      assert.equal(readlinkSync(join(here, "copy/link")), "/etc");
+      assert.ok(statSync(join(here, "copy/empty")).isDirectory());
+      await ok(extract(".", "--node", "host-1"));
+      assert.equal(readFileSync(join(here, "live_data/rows"), "utf8"), "second\n");
+      assert.match(await refused(extract("gone")), /host-2: snapshot \w+ has no "gone"/);
+      assert.match(await refused(extract("../x")), /expected a path below/);
+      const after = [(await stage.container("live_db")).id, await snapshots(stage, "live_data")];
+      assert.deepEqual(after, before);
+      assert.ok(!existsSync(join(folder, "stage_data")));
+
+      assert.match(await refused(restore("--stack", "live", "--at", "2d")), /no snapshot from/);
+      await ok(restore("--stack", "live", ...at));
+      assert.equal(await stage.exec("live_db", "cat /data/rows"), "first");
+    },
+  },
+
   "left-out": {
     title: "a backup names the files in an image's VOLUME, and a shell without pipefail",
     async play(stage) {
@@ -247,6 +338,39 @@ export const BACKUPS: Sequences = {
       const output = await ok(backUp(stage, "left"));
       assert.match(output, /neither bash nor an sh with pipefail.*files in \/uploads are left out/);
       assert.doesNotMatch(output, /unused/);
+    },
+  },
+
+  E7: {
+    title: "a snapshot says how it was taken, and a restore and a recovery follow that",
+    hosts: {},
+    async play(stage) {
+      const spare = stage.host(3);
+      await spare.dockerOk("swarm", "leave", "--force");
+      await stage.manager.dockerOk("node", "rm", "--force", spare.name);
+      const dumping = { [COMMAND]: "echo rows > /data/dump.sql" };
+      const [folder] = await Promise.all(
+        ["torn", "whole"].map((one) => deploy(stage, one, dumping)),
+      );
+      await stage.exec("whole", "echo rows > /data/rows");
+      await ok(stage.skep("stop", "whole"));
+      await Promise.all(["torn", "whole"].map((name) => ok(backUp(stage, name))));
+      await update(stage, "--label-add=skep.backup.pause=1m", "torn");
+      assert.match(await ok(stage.skep("volume", "snapshots", "torn")), /running, with a dump/);
+      const restore = (name: string) => ok(stage.skep("volume", "restore", name, "--dry-run"));
+      assert.match(await restore("torn"), /warning: .* Only the dump/);
+      assert.doesNotMatch(await restore("whole"), /warning/);
+
+      const secrets = ["--repository", "torn-url", "--password", "torn-password"];
+      await ok(stage.skep("backup", "schedule", "manual", ...secrets));
+      for (const host of [stage.host(1), stage.host(2)]) host.powerOff();
+      const { stdout, stderr } = await spare.skep(
+        ...["recover", "--yes", "--repository", folder, "--advertise-addr", spare.address],
+        ...["--password-file", join(stage.hosts.folder, "torn-password")],
+      );
+      assert.match(stdout + stderr, /Restored volume whole/);
+      assert.match(stdout + stderr, /recover --start torn/);
+      assert.doesNotMatch(stdout + stderr, /--start whole/);
     },
   },
 
