@@ -111,3 +111,21 @@ test("any problem of a healthy cluster is rejected", () => {
   expect(checkCalm(stateOf([]), told(false, [PROBLEM]))?.promise).toBe(NO_FALSE_ALARM);
   expect(checkCalm(stateOf([]), told(false))).toBeUndefined();
 });
+
+test("the return of a global task's node begins the count again", () => {
+  const witness = new VerdictWitness();
+  const at = (seconds, state) => {
+    const tasks = ["n1", "n2"].map((id) => ({ ...on(0, "preparing", id), id }));
+    const all = stateOf(tasks, { Mode: { Global: {} } });
+    all.put("node", node("n2", { state }));
+    return witness.overdue(all, seconds * 1_000).size;
+  };
+  const seen = [
+    at(0, "ready"),
+    at(50, "down"),
+    at(60, "ready"),
+    at(185, "ready"),
+    at(195, "ready"),
+  ];
+  expect(seen).toEqual([0, 0, 0, 0, 1]);
+});

@@ -160,7 +160,11 @@ export class VerdictWitness {
         wait.steps.add(key);
         wait.dueMs = Math.max(wait.dueMs, now + declaredMs + STALL_MS + SLACK_MS);
       }
-      const isAway = shortfall.tasks.some(
+      // A global service owes no task to a node that is down, so the shortfall lacks those.
+      const unready = tx
+        .by("task", "service", service.id)
+        .filter((task) => isWanted(task) && task.status.state !== "running");
+      const isAway = [...shortfall.tasks, ...unready].some(
         ({ nodeId }) => tx.get("node", nodeId)?.status.state === "down",
       );
       // While the node is down, its problem must name the service. Its return is progress.
