@@ -403,6 +403,10 @@ function maybeComplete({ plan, service, rules, run }: Input): void {
     plan.wake(doneAt);
     return;
   }
+  // The update has passed over these while their nodes were down.
+  const returned = [...startingTasks(plan)].filter(([, id]) => run.made.has(id));
+  for (const [key, id] of returned) run.inFlight.set(key, id);
+  if (returned.length > 0) return;
   plan.view.update = undefined;
   complete(plan, service);
 }

@@ -128,6 +128,22 @@ test("the spec that worked outlasts more interrupted starts than the history hol
   expect(wanted.map(({ specVersion }) => specVersion).sort()).toEqual([1, 2]);
 });
 
+test("an update does not complete because its nodes were away for a moment", async () => {
+  const { cluster, status } = await running(
+    mounting([], { ...GLOBAL, UpdateConfig: { Parallelism: 0 } }),
+  );
+  breakNewSpecs(cluster);
+  await cluster.restart("s");
+  await cluster.run(5);
+  for (const id of NODES) {
+    await cluster.setState(id, "down");
+    await cluster.run(1);
+    await cluster.setState(id, "ready");
+  }
+  await cluster.run(30);
+  expect([status().state, versions(cluster)]).toEqual(["updating", []]);
+});
+
 test("a power cut does not bring back a spec that was never healthy either", async () => {
   const cluster = await VolumeCluster.start();
   breakNewSpecs(cluster, { engineEndedSince: true }, 0);
