@@ -6,7 +6,6 @@ import {
   type BackupReport,
   type ListOrder,
   MAX_LISTED_DROPS,
-  MAX_SNAPSHOTS,
 } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { openDrops } from "../../../shared/features/volume-backups/size-drop.ts";
 import { Slots } from "../../../shared/node/slots.ts";
@@ -16,6 +15,7 @@ import { messageOf } from "../../../shared/util/errors.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
 import { carryOutOrders, type Work } from "../../session/orders-loop.ts";
 import { backUp } from "./back-up-driver.ts";
+import { listReport } from "./decisions.ts";
 import type { Pauser } from "./pause-driver.ts";
 import { Restic, ResticError, type ResticHost } from "./restic-driver.ts";
 import { StallWatch, type WatchedOrder } from "./stall-driver.ts";
@@ -73,17 +73,7 @@ async function list(
     const { finished } = await (await Restic.open(host, access)).list(signal);
     const earlier = finished.filter(({ takenMs }) => takenMs <= untilMs);
     const matching = earlier.filter(({ id }) => id.startsWith(prefix));
-    const snapshots = matching.slice(-MAX_SNAPSHOTS).map(({ id, takenMs, bytes, series, how }) => ({
-      id,
-      takenMs,
-      bytes,
-      series,
-      ...(how && { how }),
-    }));
-    const drops = openDrops(earlier, acceptedSnapshot).slice(-MAX_LISTED_DROPS);
-    const older = matching.length - snapshots.length;
-    const message = `${older} older snapshots are not listed; \`restic snapshots\` lists all`;
-    return { state: "done", snapshots, drops, ...(older > 0 && { message }) };
+    return listReport(matching, openDrops(earlier, acceptedSnapshot).slice(-MAX_LISTED_DROPS));
   } catch (error) {
     if (!(error instanceof ResticError) || error.trouble !== "no repository") throw error;
     return { state: "done", message: error.message };

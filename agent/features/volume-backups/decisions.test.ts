@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { judgeSnapshot, mayWrite, repositoryFault } from "./decisions.ts";
+import { MAX_REPORT_BYTES } from "../../../shared/domain/topic.ts";
+import { judgeSnapshot, listReport, mayWrite, repositoryFault } from "./decisions.ts";
 
 const snapshot = (takenMs: number, more = {}) => ({
   id: `${takenMs}`,
@@ -41,4 +42,17 @@ test.each([
   const task = { serviceId: "s", slot: 1 };
   expect(mayWrite(spec, task, ["data", "db:/srv/data"])).toBe(writes);
   expect(mayWrite(spec, task, ["other"])).toBe(!ReadOnly);
+});
+
+test("a list has 180 snapshots, and fewer only if the report would be too long", () => {
+  const [id, series] = ["a".repeat(64), "s".repeat(25)];
+  const all = Array.from({ length: 200 }, (_, at) =>
+    snapshot(1.8e12 + at, { id, series, bytes: 1e13, how: "still" }),
+  );
+  expect(listReport(all, []).snapshots).toEqual(all.slice(20));
+  const drop = { snapshot: id, beforeSnapshot: id, dump: "語".repeat(200) };
+  const report = listReport(all, Array(4).fill(drop));
+  expect(Buffer.byteLength(JSON.stringify(report))).toBeLessThanOrEqual(MAX_REPORT_BYTES);
+  expect(report.snapshots.at(-1)).toEqual(all.at(-1));
+  expect(report.message).toContain(`${200 - report.snapshots.length} older`);
 });

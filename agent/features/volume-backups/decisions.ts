@@ -1,5 +1,6 @@
 /** Decides whether a backup may use a repository, which tasks it pauses, and whether it may remove old snapshots. */
 import { folderName, overlap, parseFolderName, titleOf } from "../../../shared/domain/folders.ts";
+import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
 import {
   boundFolderOf,
   localVolumesOf,
@@ -7,14 +8,17 @@ import {
 } from "../../../shared/domain/local-volumes.ts";
 import type { SizeDrop, Task } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { MAX_REPORT_BYTES } from "../../../shared/domain/topic.ts";
 import {
   backupCommand,
   backupTitle,
 } from "../../../shared/features/volume-backups/backup-words.ts";
-import type {
-  BackupTarget,
-  Snapshot,
-  VolumeToBackUp,
+import {
+  type BackupReport,
+  type BackupTarget,
+  MAX_SNAPSHOTS,
+  type Snapshot,
+  type VolumeToBackUp,
 } from "../../../shared/features/volume-backups/backups-topic.ts";
 import {
   type MeasuredSnapshot,
@@ -101,4 +105,16 @@ export function judgeSnapshot(
     ? `${titleOf(name)} is empty. Check that the service writes its data there`
     : undefined;
   return { drop, appliesRule: true, warning };
+}
+
+/** Lists as many of the newest snapshots as fit into a report. */
+export function listReport(all: readonly Snapshot[], drops: readonly SizeDrop[]): BackupReport {
+  for (let older = Math.max(0, all.length - MAX_SNAPSHOTS); ; older++) {
+    const snapshots = all.slice(older).map(({ id, takenMs, bytes, series, how }) => {
+      return { id, takenMs, bytes, series, ...(how && { how }) };
+    });
+    const message = `${older} older snapshots are not listed; \`restic snapshots\` lists all`;
+    const report: BackupReport = { state: "done", snapshots, drops, ...(older > 0 && { message }) };
+    if (older === all.length || jsonBytes(report).length <= MAX_REPORT_BYTES) return report;
+  }
 }

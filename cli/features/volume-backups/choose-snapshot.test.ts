@@ -1,5 +1,5 @@
-import { expect, test } from "vitest";
-import { chooseSnapshot, doubtOf, listUntil } from "./choose-snapshot.ts";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { chooseSnapshot, doubtOf, listUntil, parseAt } from "./choose-snapshot.ts";
 
 const snapshot = (digit: string, Series: string, Bytes = 1024) => ({
   ID: digit.repeat(64),
@@ -48,6 +48,34 @@ test("as of a time, neither later snapshots nor their series or drop count", () 
   expect([until(19), until(20)]).toEqual([a, b]);
   expect(() => until(30)).toThrow("have shrunk");
   expect(() => until(9)).toThrow("data has no snapshot from");
+});
+
+test("as of a time, a drop counts that had ended by the newest snapshot of an older node's list", () => {
+  const Snapshots = [1024, 20, 1024].map((bytes, at) => ({
+    ...snapshot("abc"[at], "one", bytes),
+    Time: new Date(at).toISOString(),
+  }));
+  const until = (ms: number) =>
+    chooseSnapshot("data", listUntil("data", { Snapshots }, ms), undefined, 0);
+  expect(() => until(1)).toThrow(/has 20 B in snapshot bbbbbbbb.*\n {2}--snapshot aaaaaaaa/);
+  expect([until(0), until(2)]).toEqual([Snapshots[0], Snapshots[2]]);
+});
+
+const NOW = Date.parse("2026-03-10T00:00Z");
+
+test.each([
+  ["2d", "2026-03-08T00:00Z"],
+  ["2026-03-02", "2026-03-01T23:00Z"],
+  ["2026-03-02 04:00", "2026-03-02T03:00Z"],
+  ["2026-03-02 04:00 UTC", "2026-03-02T04:00Z"],
+  ["2026-03-02T04:00-0500", "2026-03-02T09:00Z"],
+  ["2026-03-02T04:00:05Z", "2026-03-02T04:00:05.999Z"],
+  ["2026-03-02T04:00:05.120Z", "2026-03-02T04:00:05.120Z"],
+  ["1772424000", "2026-03-02T04:00Z"],
+])("in Berlin, --at %s means %s", (text, time) => {
+  vi.stubEnv("TZ", "Europe/Berlin");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(parseAt(text, "--at", NOW)).toBe(Date.parse(time));
 });
 
 test.each([

@@ -8,11 +8,30 @@ import {
   hasOnlyDump,
   shortSnapshotId,
 } from "../../../shared/features/volume-backups/backups-topic.ts";
-import { formatMinute } from "../../../shared/util/clock.ts";
+import { openDrops, reportDrop } from "../../../shared/features/volume-backups/size-drop.ts";
+import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
+import { parseDurationWithDays } from "../../../shared/util/duration.ts";
 import { escapedLine, shellWord } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../exit.ts";
-import { formatAgo } from "../../units.ts";
+import { formatAgo, usageError } from "../../units.ts";
+
+const DATE = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|[+-]\d\d:?\d\d)?)?$/;
+
+/** Stricter than `parseInstant`, because a time that is misread restores other data without a word. */
+export function parseAt(text: string, flag: string, now: Instant = Date.now()): Instant {
+  const ago = parseDurationWithDays(text);
+  if (ago !== undefined) return Math.max(0, Math.round(now - ago));
+  const [, day = "", time = "00:00", zone = ""] = DATE.exec(text) ?? [];
+  // JavaScript reads 31 February as a day of March.
+  const isDay = new Date(day).toJSON()?.startsWith(day);
+  const seconds = /^\d{10}(\.\d+)?$/.test(text) ? Number(text) : Number.NaN;
+  const ms = isDay ? Date.parse(`${day}T${time}${zone.replace("UTC", "Z")}`) : seconds * 1000;
+  // The list of snapshots cuts the fraction off each time, so a second counts to its end.
+  if (ms >= 0 && ms <= now) return Math.round(ms) + (/^..:..:..$/.test(time) ? 999 : 0);
+  const forms = "a time like 2026-03-02T04:00 (local; add Z for UTC), or a duration ago like 2d";
+  throw usageError(flag, text, ms > now ? `a time before now, ${formatMinute(now)}` : forms);
+}
 
 /** Returns the list as it was at that time. A node of 0.4.0 lists the later snapshots too. */
 export function listUntil(volume: string, list: SnapshotList, untilMs: number): SnapshotList {
@@ -23,8 +42,14 @@ export function listUntil(volume: string, list: SnapshotList, untilMs: number): 
     const problem = `${volume} has no snapshot from ${formatMinute(untilMs)} or earlier`;
     throw new CliError(EXIT.notFound, escapedLine(`${problem}; ${why}`));
   }
-  const Drops = (list.Drops ?? []).filter(({ Before }) => Before.Time < newest.Time);
-  return { ...list, Snapshots, Drops };
+  if (Snapshots.length === list.Snapshots?.length) return list;
+  // The node has judged the latest snapshot, and a drop of that time may have ended since.
+  const history = Snapshots.map(({ ID: id, Time, Bytes: bytes, Series: series }) => {
+    return { id, takenMs: Date.parse(Time), bytes, series };
+  });
+  const open = (list.Drops ?? []).filter(({ Before }) => Before.Time < newest.Time);
+  const drops = [...open, ...openDrops(history).map(reportDrop)];
+  return { ...list, Snapshots, Drops: [...new Map(drops.map((d) => [d.Before.ID, d])).values()] };
 }
 
 /** Says what a person must know before tasks start on the snapshot. `isRisky` asks for a yes. */

@@ -2,6 +2,7 @@
 import type { Command } from "commander";
 import { releasesWith } from "../../../shared/domain/feature-level.ts";
 import type { BackupSecrets } from "../../../shared/domain/objects.ts";
+import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
 import type {
   SnapshotList,
   SnapshotReport,
@@ -18,21 +19,22 @@ import {
 } from "../../../shared/features/volume-backups/extract.ts";
 import { repositoryName } from "../../../shared/features/volume-backups/repository.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import type { ApiNode } from "../../commands/api-types.ts";
 import { askPatiently } from "../../commands/follow-progress.ts";
 import { confirm } from "../../confirm-driver.ts";
-import { type CliContext, gather, warn, withOutput } from "../../context.ts";
+import { type CliContext, gather, parsed, warn, withOutput } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
 import { type OutputOptions, renderRows } from "../../output.ts";
-import { formatAgo, parseInstant } from "../../units.ts";
+import { formatAgo } from "../../units.ts";
 import { managersHave } from "../stacks/compose/paths/cluster-facts.ts";
 import { fullVolumeNames } from "../stacks/names/volume-names.ts";
 import { whileStopped } from "../stop/stop-driver.ts";
 import { followMove, successText } from "../volume-moves/follow-move.ts";
-import { chooseSnapshot, doubtOf, listUntil } from "./choose-snapshot.ts";
+import { chooseSnapshot, doubtOf, listUntil, parseAt } from "./choose-snapshot.ts";
 import { freeTarget, saveExtraction } from "./extract-driver.ts";
 import {
   backedUpStack,
@@ -44,7 +46,7 @@ import {
 
 interface RepositoryOptions extends BackupSecrets {
   readonly node?: string;
-  readonly at?: string;
+  readonly at?: Instant;
 }
 
 interface ExtractOptions extends RepositoryOptions {
@@ -64,7 +66,7 @@ interface RestoreOptions extends RepositoryOptions, StackOption {
 const PATH = "/skep/v1/volumes";
 const COLUMNS = { ID: "ID", Time: "TIME", Age: "AGE", Size: "SIZE" };
 const TAKEN = { still: "paused", dump: "running, with a dump", live: "running" };
-const AT_HELP = "Take the newest snapshot until then: a date, or a duration ago like 2d";
+const AT_HELP = "Take the newest snapshot until then: 2026-03-02T04:00 (local), or 2d (ago)";
 
 export function registerRestore(volume: Command, context: CliContext): void {
   const snapshots = volume
@@ -105,13 +107,13 @@ export function registerRestore(volume: Command, context: CliContext): void {
     .argument("[volume...]")
     .addOption(stackOption())
     .option("--snapshot <id>", "One for each volume, in their order. Default: the newest", gather)
-    .option("--at <time>", AT_HELP)
+    .addOption(parsed("--at <time>", AT_HELP, parseAt))
     .option(
       "--from <volume>",
       "Take its snapshots, one for each volume. With --stack, a stack",
       gather,
     )
-    .option("-y, --yes", "Do not ask about a snapshot of which only the dump is reliable")
+    .option("-y, --yes", "Do not ask about a snapshot that relies on a dump, or a new volume")
     .option("--node <node>", "The new home. Default: the present one, or the best for the services")
     .option("--home-is-off", "You confirm that the home, which is down, runs no task any more")
     .option("--dry-run", "Check the repository and the node; stop nothing")
@@ -127,14 +129,13 @@ export function registerRestore(volume: Command, context: CliContext): void {
         throw new CliError(EXIT.usage, "--from: expected one name for each volume, or one stack");
       await requireReading(context, "--from");
     }
-    // One moment for all volumes, however long their lists take.
-    const timed = { ...options, ...(options.at && { at: parseInstant(options.at, "--at") }) };
-    if (stack !== undefined) return restoreStack(context, stack, timed);
+    if (stack !== undefined) return restoreStack(context, stack, options);
     const sources = from && (await namesOf(context, from, options));
     const targets = await namesOf(context, names, from === undefined ? options : {});
     const pairs = targets.map((Name, at) => ({ Name, From: sources?.[at] }));
-    const volumes = await chooseSnapshots(context, pairs, timed);
-    await warnOfDoubts(context, volumes, options);
+    const volumes = await chooseSnapshots(context, pairs, options);
+    const unused = from === undefined ? [] : await unusedAmong(context, targets);
+    await warnOfDoubts(context, [...unused, ...volumes], options);
     const { report, text } = await restoreTogether(context, volumes, options);
     context.write(options.json ? `${JSON.stringify(report, null, 2)}\n` : text);
   });
@@ -150,7 +151,7 @@ function registerExtract(volume: Command, context: CliContext): void {
     .argument("<path>", "Below the volume's top; . is the whole volume")
     .argument("[destination]", "A new name, or a folder to put it in", ".")
     .option("--snapshot <id>", "Default: the newest")
-    .option("--at <time>", AT_HELP)
+    .addOption(parsed("--at <time>", AT_HELP, parseAt))
     .option("--node <node>", "The node that reads the repository. Default: the home, or a manager");
   withSecrets(extract).action(
     async (typed: string, Path: string, destination: string, options: ExtractOptions) => {
@@ -181,16 +182,24 @@ async function requireReading(context: CliContext, what: string): Promise<void> 
   throw new CliError(EXIT.failed, `${needs}. Run \`skep upgrade\` first`);
 }
 
+/** A mistyped target would become a new volume, with a copy of the data that nobody expects. */
+async function unusedAmong(context: CliContext, targets: readonly string[]): Promise<Doubted[]> {
+  const all = await context.api().call<readonly VolumeReport[]>(PATH);
+  const used = all.flatMap(({ Name, NodeID, Services }) => (NodeID || Services[0] ? Name : []));
+  const why = "has no home, and no service waits for it. Check its name with `skep volume ls`";
+  const unused = targets.filter((name) => !used.includes(name));
+  return unused.map((name) => ({ doubt: { text: `volume ${name} ${why}`, isRisky: true } }));
+}
+
 async function warnOfDoubts(
   context: CliContext,
-  volumes: readonly Chosen[],
+  volumes: readonly Doubted[],
   { yes, dryRun }: RestoreOptions,
 ): Promise<void> {
   const doubts = volumes.flatMap(({ doubt }) => doubt ?? []);
   for (const { text } of doubts) warn(context, text);
   const mayAsk = !yes && !dryRun && context.interactive && process.stdin.isTTY;
-  if (mayAsk && doubts.some(({ isRisky }) => isRisky))
-    await confirm(context, "Start the tasks on these files?");
+  if (mayAsk && doubts.some(({ isRisky }) => isRisky)) await confirm(context, "Restore anyway?");
 }
 
 /** A repository may have a volume of the typed name, which the cluster does not know. */
@@ -219,8 +228,7 @@ async function listSnapshots(
   options: RepositoryOptions,
   Prefix = "",
 ): Promise<SnapshotList> {
-  const { at, node: Node } = options;
-  const UntilMs = at === undefined ? undefined : Math.round(+parseInstant(at, "--at") * 1000);
+  const { at: UntilMs, node: Node } = options;
   const request = { Name, Node, Secrets: secretsIn(options), Prefix, UntilMs };
   const { signal } = context;
   for (let list: SnapshotList | undefined; ; ) {
@@ -245,7 +253,8 @@ interface Pair {
   readonly From?: string | undefined;
 }
 
-type Chosen = SnapshotReport & Pair & { readonly doubt: ReturnType<typeof doubtOf> };
+type Doubted = { readonly doubt: ReturnType<typeof doubtOf> };
+type Chosen = SnapshotReport & Pair & Doubted;
 
 async function chooseSnapshots(
   context: CliContext,

@@ -7,6 +7,7 @@ import type { Mount } from "../../../shared/domain/spec.ts";
 import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
 import { mountsOf } from "../../../shared/features/migration/kept-mounts.ts";
 import { BACKUP_LABEL_NAME } from "../../../shared/features/volume-backups/backup-secrets.ts";
+import { ownSourceText } from "../../../shared/features/volume-backups/backup-words.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import type { ApiService } from "../../commands/api-types.ts";
 import { type CliContext, warn } from "../../context.ts";
@@ -58,8 +59,8 @@ export async function stackFilledFrom(
   from: string,
 ): Promise<BackedUpStack> {
   const { name, services, volumes: all } = await readStack(context, stack);
+  if (name === from) throw new CliError(EXIT.usage, escapedLine(ownSourceText(name)));
   const source = await backedUpStack(context, from);
-  if (name === from) return source;
   const mounts = (some: readonly ApiService[], { Services }: VolumeReport): boolean =>
     some.some(({ Spec }) => Services.includes(Spec.Name ?? ""));
   // The restore of a volume that both stacks mount would stop the source, and replace its data.

@@ -2,18 +2,20 @@
 
 import { titleOf } from "../../../shared/domain/folders.ts";
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import type { SizeDrop } from "../../../shared/domain/objects.ts";
 import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import type {
   BackupProgress,
   BackupStart,
-  DropReport,
   SnapshotList,
 } from "../../../shared/features/volume-backups/backup-report.ts";
 import { BACKUP_LABEL_NAME } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { dropWarning } from "../../../shared/features/volume-backups/backup-words.ts";
 import type { BackupReport } from "../../../shared/features/volume-backups/backups-topic.ts";
-import { dropText, openDrops } from "../../../shared/features/volume-backups/size-drop.ts";
+import {
+  dropText,
+  openDrops,
+  reportDrop,
+} from "../../../shared/features/volume-backups/size-drop.ts";
 import {
   boolean,
   choice,
@@ -193,12 +195,6 @@ function othersDrops(tx: ReadTx, job: BackupJob | undefined, name: string): read
     const drop = id === name ? undefined : tx.get("volumeBackup", id)?.drop;
     return drop === undefined ? [] : dropWarning(id, dropText(drop));
   });
-}
-
-function reportDrop(drop: SizeDrop): DropReport {
-  const { snapshot, beforeSnapshot, beforeMs, beforeBytes } = drop;
-  const Before = { ID: beforeSnapshot, Time: new Date(beforeMs).toISOString(), Bytes: beforeBytes };
-  return { ID: snapshot, Before, Message: dropText(drop) };
 }
 
 /** The client repeats the request with the answer's `Query`, until the answer has `Snapshots` or `Error`. */

@@ -1,7 +1,7 @@
 /** Finds what the services' labels want backed up, and what a backup of it needs from a node. */
 
 import { levelOf, releasesWith, runsVersion } from "../../../shared/domain/feature-level.ts";
-import { titleOf } from "../../../shared/domain/folders.ts";
+import { parseFolderName, titleOf } from "../../../shared/domain/folders.ts";
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import {
   type LocalVolume,
@@ -31,6 +31,7 @@ import { lastBackupOf } from "../../volumes/last-backup.ts";
 import { needsHome } from "../../volumes/policy.ts";
 import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
+import { VolumeView } from "../../volumes/volume-view.ts";
 import { isBound, standInHome } from "./bound.ts";
 import { type BackupSettings, DEFAULT_PAUSE_MS, settingsOf } from "./labels.ts";
 import { withPipefail } from "./pipefail.ts";
@@ -195,7 +196,8 @@ export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
   const { service, settings, slot, homes } = job;
   // No task could run the command. A one-off run may write the files, so the backup pauses that.
   const argv = isStopped(service) ? undefined : settings.command;
-  const pauseMs = settings.pauseMs || (argv === settings.command ? 0 : DEFAULT_PAUSE_MS);
+  const mayPause = argv !== settings.command || isAtRest(tx, job);
+  const pauseMs = settings.pauseMs || (mayPause ? DEFAULT_PAUSE_MS : 0);
   const secrets = secretsOfService(tx, service.spec);
   return {
     action: "back-up",
@@ -224,6 +226,16 @@ export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
     pauseMs,
     ...(argv !== undefined && { command: { ...withPipefail(argv), serviceId: service.id, slot } }),
   };
+}
+
+/** True if a pause would hold no task that runs now. Only a node knows who writes a folder. */
+function isAtRest(tx: ReadTx, { service, homes }: BackupJob): boolean {
+  if (!isStopped(service) || homes.some((one) => one.isBound || parseFolderName(one.id)))
+    return false;
+  const view = VolumeView.of(tx);
+  return !homes.some(({ id }) =>
+    view.usesOf(id).some((use) => use.volume.writes && isLive(use.task)),
+  );
 }
 
 function targetsOf({ service, slot }: BackupJob, name: string): Parameters<typeof dumpsOf>[1] {

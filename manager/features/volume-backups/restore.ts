@@ -3,6 +3,7 @@
 import { parseFolderName } from "../../../shared/domain/folders.ts";
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import type { MoveSnapshot, Service } from "../../../shared/domain/objects.ts";
+import { ownSourceText } from "../../../shared/features/volume-backups/backup-words.ts";
 import { isSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { READING_LEVEL } from "../../../shared/features/volume-backups/extract.ts";
 import {
@@ -63,6 +64,7 @@ export const restoreVolumes: ClusterAction = (document) => {
       const { Name, From, ID: id = "", Time = "", Bytes: bytes = 0, Series = "" } = volume ?? {};
       const name = homeNamed(tx, Name);
       const source = From === undefined ? name : homeNamed(tx, From);
+      if (From !== undefined && source === name) refuse("", ownSourceText(name));
       if (source !== name) checkManagersKnow(tx, OTHER_VOLUME);
       if (snapshots.has(name))
         refuse(`Volumes[${index}]`, `${show(name)}: expected each name once`);
@@ -74,7 +76,9 @@ export const restoreVolumes: ClusterAction = (document) => {
       // A faulty secret refuses the request instead of failing the move.
       accessOf(tx, secrets, source);
       const takenMs = Math.max(0, Date.parse(Time) || now);
-      const other = source !== name && { fromVolume: source };
+      // A dry run names the source after the id, because a stored `fromVolume` raises the level.
+      const other =
+        source !== name && (DryRun ? { id: `${id}/${source}` } : { fromVolume: source });
       snapshots.set(name, { snapshot: { id, takenMs, bytes, secrets, ...other } });
     }
     const names = [...snapshots.keys()];

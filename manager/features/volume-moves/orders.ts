@@ -45,8 +45,10 @@ type Pair = { readonly [Role in TransferRole]?: TransferOrder | false };
 function fillSourceOf({ tx, volume: { name, snapshot, copy } }: Input): FillSource {
   if (copy !== undefined) return { kind: "copy", ...copy };
   if (snapshot === undefined) return { kind: "node" };
-  const access = accessOf(tx, snapshot.secrets, snapshot.fromVolume ?? name);
-  return { kind: "snapshot", snapshot: { id: snapshot.id, bytes: snapshot.bytes, access } };
+  // Only a dry run has `ID/VOLUME` here (../volume-backups/restore.ts).
+  const [id = "", source = snapshot.fromVolume ?? name] = snapshot.id.split(/\/(.*)/s);
+  const access = accessOf(tx, snapshot.secrets, source);
+  return { kind: "snapshot", snapshot: { id, bytes: snapshot.bytes, access } };
 }
 
 /**

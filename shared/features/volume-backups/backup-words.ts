@@ -30,3 +30,7 @@ export function stopWarning(name: string, reason: string, hadBackup: boolean): s
   const remedy = `If that is intended, say so with \`${acceptCommand("stop", name)}\``;
   return `${titleOf(name)} is ${hadBackup ? "no longer" : "not"} backed up, because ${reason}. ${remedy}`;
 }
+
+export function ownSourceText(name: string): string {
+  return `--from: ${name} is also the target. Name another target, or leave out --from to restore it from its own snapshots`;
+}

@@ -126,8 +126,8 @@ export interface BackupReport {
   readonly drops?: readonly SizeDrop[];
 }
 
-/** More would not fit into a report. */
-export const MAX_SNAPSHOTS = 175;
+/** About so many fit into a report. */
+export const MAX_SNAPSHOTS = 180;
 export const MAX_LISTED_DROPS = 4;
 const MAX_MESSAGE_LENGTH = 600;
 

@@ -4,6 +4,7 @@
  */
 import type { SizeDrop } from "../../domain/objects.ts";
 import { formatBytes } from "../../util/size.ts";
+import type { DropReport } from "./backup-report.ts";
 import { type Snapshot, shortSnapshotId } from "./backups-topic.ts";
 
 export interface Sizes {
@@ -88,4 +89,10 @@ export function dropText(drop: SizeDrop): string {
   const then = fromBytes === 0 ? "files" : formatBytes(fromBytes);
   const [after, before] = [snapshot, beforeSnapshot].map(shortSnapshotId);
   return `${dump} ${now} in snapshot ${after}, but had ${then} in snapshot ${before}`;
+}
+
+export function reportDrop(drop: SizeDrop): DropReport {
+  const { snapshot, beforeSnapshot, beforeMs, beforeBytes } = drop;
+  const Before = { ID: beforeSnapshot, Time: new Date(beforeMs).toISOString(), Bytes: beforeBytes };
+  return { ID: snapshot, Before, Message: dropText(drop) };
 }

@@ -60,6 +60,20 @@ describe("a schedule", () => {
     ]);
   });
 
+  test.each([
+    [[], 60_000],
+    [["writer"], 0],
+  ])("with the pause off and a stopped service beside %j, pauses for %i ms", async (others, ms) => {
+    await deploy({ "skep.backup.pause": "off" });
+    for (const name of others) await cluster.create(name, mounting(["data"]));
+    await cluster.store.update((tx) => {
+      tx.update("service", { ...tx.by("service", "name", "db")[0], stoppedMs: 1 });
+    });
+    await cluster.run();
+    await cluster.clock.advance(3 * HOUR_MS);
+    expect(ordered().map(({ pauseMs }) => pauseMs)).toEqual([ms]);
+  });
+
   test("makes up for the times that a home has missed with one backup", async () => {
     const home = await deploy();
     await cluster.setState(home, "down");

@@ -1,6 +1,8 @@
 /** The leader lets a volume take another volume's snapshot. */
 import { beforeEach, describe, expect, test } from "vitest";
+import { transferOrders } from "../../../manager/features/volume-moves/orders.ts";
 import { noteRestore } from "../../../manager/volumes/last-backup.ts";
+import { VolumeView } from "../../../manager/volumes/volume-view.ts";
 import { act, backUp, cluster, deploy, SNAPSHOT, startLeader, summary } from "./backup-leader.ts";
 
 beforeEach(startLeader);
@@ -25,6 +27,25 @@ describe("another volume's snapshot", () => {
       "url",
     ]);
     expect(cluster.store.view((tx) => tx.level)).toBe(5);
+  });
+
+  test("is looked for in that volume's repository by a dry run, which keeps the level", async () => {
+    await deploy();
+    await backUp();
+    const { ID } = await act("restore-volumes", { Volumes, DryRun: true });
+    const orders = cluster.store.view((tx) =>
+      transferOrders(tx, VolumeView.of(tx), tx.get("volumeMove", ID)),
+    );
+    const snapshot = { id: SNAPSHOT, access: { location: "/mnt/b/data" } };
+    expect(orders).toMatchObject([{ order: { action: "probe", from: { snapshot } } }]);
+    expect(cluster.store.view((tx) => tx.level)).toBe(4);
+  });
+
+  test("is refused if that volume is the target", async () => {
+    await deploy();
+    await expect(
+      act("restore-volumes", { Volumes: [{ Name: "data", From: "data", ID: SNAPSHOT }] }),
+    ).rejects.toThrow("leave out --from");
   });
 
   test("never counts as the volume's own last backup", async () => {

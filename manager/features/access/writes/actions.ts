@@ -5,6 +5,7 @@
 import { meansFolder, parseFolderName } from "../../../../shared/domain/folders.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
 import { SECRET_ROLES } from "../../../../shared/features/volume-backups/backup-secrets.ts";
+import { isBoundSeries } from "../../../../shared/features/volume-backups/repository.ts";
 import {
   conform,
   list,
@@ -101,6 +102,11 @@ function checkReadable(guard: Guard, asked: ClientWrite, typed: string | undefin
   checkBackupSecrets(guard, asked, name);
   const job = findJob(tx, name);
   const isBound = job?.homes.some((home) => home.id === name && home.isBound);
+  // The record goes with its service, but that of the repository stays.
+  const stored = [...tx.all("backupRepository")].filter(({ volume }) => volume === name);
+  const lasts = [tx.get("volumeBackup", name)?.last, ...stored];
+  if (!isBound && lasts.some((last) => isBoundSeries(last?.series ?? "")))
+    deny(`the last backup of ${show(name)} is of a folder that it no longer binds. Ask an admin`);
   if (!isBound && parseFolderName(name) === undefined) return;
   const { spec, owner } = job?.service ?? deny(`no service backs up ${show(name)}. Ask an admin`);
   const lacking = lackedFor(tx, rights, spec, owner).filter(reachesNode);
