@@ -64,3 +64,30 @@ test.each([
   const next = task("next", "web", { nodeId: "n2", state, specVersion: 2 });
   expect(check(node("n1"), [crashed, next], 2, true) === undefined).toBe(isAllowed);
 });
+
+test.each([
+  ["runs", "running", {}, true],
+  ["is still pulled", "preparing", {}, false],
+  ["runs what is outdated", "running", { ForceUpdate: 1 }, false],
+])(
+  "a new constraint may end a global task if the one that stays %s",
+  (_, state, more, isAllowed) => {
+    const old = service("web", { Mode: { Global: {} } });
+    const Placement = { Constraints: ["node.id==n2"] };
+    const TaskTemplate = { ...old.spec.TaskTemplate, Placement, ...more };
+    const all = new State();
+    const [before, stays] = [OLD, task("stays", "web", { nodeId: "n2", state })].map((one) => ({
+      ...one,
+      slot: 0,
+    }));
+    const after = { ...before, desiredState: "shutdown" };
+    for (const id of ["n1", "n2"]) all.put("node", node(id));
+    all.put("service", { ...old, specVersion: 2, spec: { ...old.spec, TaskTemplate } });
+    all.put("specRevision", revision(old));
+    for (const one of [after, stays]) all.put("task", one);
+    const changes = [{ table: "task", kind: "update", before, after }];
+    expect(checkEntrusted({ changes, origin: { writtenMs: NOW } }, all) === undefined).toBe(
+      isAllowed,
+    );
+  },
+);

@@ -4,7 +4,7 @@
  */
 import type { ChangeBatch, ReadTx } from "../../../manager/store/types.ts";
 import { nodeMeets } from "../../../shared/domain/constraint.ts";
-import type { Task } from "../../../shared/domain/objects.ts";
+import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { compareTaskStates, isWanted } from "../../../shared/domain/task-state.ts";
 import { specOf } from "./orchestration.ts";
 import { Violation } from "./violation.ts";
@@ -71,14 +71,25 @@ function isAsked(tx: Tx, task: Task): boolean {
   const { Mode, TaskTemplate } = service.spec;
   if (Mode?.Global !== undefined && !nodeMeets(TaskTemplate?.Placement?.Constraints, node)) {
     // A new constraint ends a global task once the new spec has started on another node.
-    const hasStarted = ({ specVersion, status }: Task): boolean =>
-      specVersion > task.specVersion && ["starting", "running", "complete"].includes(status.state);
+    const hasStarted = (other: Task): boolean =>
+      (other.specVersion > task.specVersion || fitsAsItIs(tx, other, service)) &&
+      ["starting", "running", "complete"].includes(other.status.state);
     if (tx.by("task", "service", service.id).some(hasStarted)) return true;
   }
   const templates = [specOf(tx, task), service.spec].map((spec) =>
     JSON.stringify(spec?.TaskTemplate),
   );
   return templates[0] !== templates[1] && isRelieved(tx, task);
+}
+
+/** A task stays if only the placement has changed, and its node meets the new constraints. */
+function fitsAsItIs(tx: Tx, task: Task, { spec }: Service): boolean {
+  const node = tx.get("node", task.nodeId);
+  const [own, wanted] = [specOf(tx, task), spec].map((one) =>
+    JSON.stringify({ ...one?.TaskTemplate, Placement: undefined }),
+  );
+  const fits = node !== undefined && nodeMeets(spec.TaskTemplate?.Placement?.Constraints, node);
+  return isWanted(task) && own === wanted && fits;
 }
 
 /** An update ends a task only for another one that is prepared. */
