@@ -111,6 +111,10 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))("images", () => {
   test("a service keeps its image when the tag moves, until it is updated", async () => {
     await build(builder, "shop:7", "second");
     await builder.dockerOk("service", "update", "--force", "--detach", "shop");
+    await eventually("all tasks are replaced", BOUND_MS, async () => {
+      const { UpdateStatus } = await builder.api("/services/shop");
+      return UpdateStatus?.State === "completed";
+    });
     expect(new Set(await versions("shop", 4))).toEqual(new Set(["first"]));
     await builder.dockerOk("service", "update", "--detach", "--image", "shop:7", "shop");
     await eventually("all run the second version", BOUND_MS, async () =>
