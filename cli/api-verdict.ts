@@ -1,6 +1,7 @@
 /** Turns the objects of Docker's API into what a verdict needs to know. A Swarm's do as well. */
 
 import { nodeFrom } from "../shared/domain/api-node.ts";
+import { BASE_LEVEL } from "../shared/domain/feature-level.ts";
 import { LABELS } from "../shared/domain/gen/labels.ts";
 import { KILLED } from "../shared/domain/interrupted.ts";
 import { DEFAULTS, type ServiceSpec } from "../shared/domain/spec.ts";
@@ -134,4 +135,9 @@ export function verdictsOf(
     const facts = serviceFacts(service, own, isAwaited(service.Spec));
     return verdictOf(facts, replicasOf(facts, versionedFacts(own), nodeOf), nodeOf, []);
   });
+}
+
+export function managersLevel(nodes: readonly ApiNode[]): number {
+  const managers = nodes.filter(({ ManagerStatus }) => ManagerStatus !== undefined);
+  return Math.min(...managers.map(({ FeatureLevel = BASE_LEVEL }) => FeatureLevel));
 }

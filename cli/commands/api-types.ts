@@ -46,6 +46,8 @@ export interface ApiService {
   readonly PreviousSpec?: ServiceSpec;
   /** Only from `skep stop` until the service's start. */
   readonly SkepStoppedAt?: string;
+  /** The stop could not ask the task's node for anonymous volumes. */
+  readonly SkepUnasked?: boolean;
   readonly Endpoint?: { readonly Ports?: readonly ApiPort[] };
   readonly UpdateStatus?: {
     readonly State?: string;

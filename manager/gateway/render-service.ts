@@ -141,10 +141,14 @@ function renderJob({ schedule, jobIteration, jobLastExecutionMs }: Service): obj
 }
 
 /** Clients wait for a new service until it runs. For a scheduled job that could be a day. */
-function renderProgress({ spec, schedule, updateStatus, stoppedMs }: Service): object {
+function renderProgress({ spec, schedule, updateStatus, stoppedMs, isUnasked }: Service): object {
   if (stoppedMs !== undefined) {
     const UpdateStatus = { State: "completed", Message: stoppedText(spec.Name) };
-    return { SkepStoppedAt: timestamp(stoppedMs), UpdateStatus };
+    return {
+      SkepStoppedAt: timestamp(stoppedMs),
+      ...(isUnasked && { SkepUnasked: true }),
+      UpdateStatus,
+    };
   }
   if (schedule !== undefined) {
     return { UpdateStatus: { State: "completed", Message: describeSchedule(schedule, spec) } };

@@ -136,10 +136,7 @@ export function putAwayReason(hostname: string, name: string): string {
 function isHomeDown(records: VolumeRecords, { sources }: Way): boolean {
   return sources.some(
     ({ kind, home }) =>
-      kind !== "home" &&
-      kind !== "rejoined" &&
-      home &&
-      records.nodeOf(home.nodeId)?.status.state === "down",
+      kind !== "home" && home && records.nodeOf(home.nodeId)?.status.state === "down",
   );
 }
 

@@ -9,6 +9,7 @@ import type {
   VolumeMove,
 } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx } from "../store/types.ts";
 import { engineOf, isAt, isReachable, type NodeOf } from "./home.ts";
 import { clusterWaits, waitsForHome } from "./policy.ts";
@@ -17,6 +18,8 @@ import { VolumeView } from "./volume-view.ts";
 export interface VolumeRecords {
   readonly nodeOf: NodeOf;
   readonly restored: Cluster["restored"];
+  /** What a recovered cluster has not got back. */
+  readonly awaited: { has(name: string): boolean };
   nodes(): Iterable<Node>;
   homeOf(name: string): VolumeHome | undefined;
   backupOf(name: string): VolumeBackup | undefined;
@@ -36,6 +39,7 @@ export function recordsOf(tx: ReadTx): VolumeRecords {
     get restored() {
       return [...tx.all("cluster")][0]?.restored;
     },
+    awaited: { has: (name) => !!theCluster(tx)?.awaitedVolumes?.some((one) => one.name === name) },
     nodes: () => tx.all("node"),
     homeOf: (name) => tx.get("volumeHome", name),
     backupOf: (name) => tx.get("volumeBackup", name),

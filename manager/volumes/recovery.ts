@@ -110,6 +110,8 @@ function nodeWithData(records: VolumeRecords, home: VolumeHome): Node | undefine
 /** Returns the ready node that has the name of a folder's lost home. No node lists its folders. */
 export function rejoinedAs(records: VolumeRecords, home: VolumeHome): Node | undefined {
   if (!parseFolderName(home.id) || keeperOf(records, home) !== undefined) return undefined;
+  // After a recovery, that name most likely belongs to a replacement with an empty disk.
+  if (records.awaited.has(home.id)) return undefined;
   return [...records.nodes()].find((node) => canAnswer(node) && hostnameOf(node) === home.hostname);
 }
 

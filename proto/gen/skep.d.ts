@@ -950,6 +950,8 @@ export namespace skep {
 
             stoppedMs: number;
 
+            isUnasked: boolean;
+
             owner: string;
 
             static encode(message: skep.v1.Service.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
@@ -1012,6 +1014,8 @@ export namespace skep {
                 migration?: (skep.v1.Migration.$Properties|null);
 
                 stoppedMs?: (number|null);
+
+                isUnasked?: (boolean|null);
 
                 owner?: (string|null);
 

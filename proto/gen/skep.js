@@ -2788,6 +2788,8 @@ export const skep = $root.skep = (() => {
 
             Service.prototype.stoppedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
+            Service.prototype.isUnasked = false;
+
             Service.prototype.owner = "";
 
             // OneOf field names bound to virtual getters and setters
@@ -2865,6 +2867,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Migration.encode(message.migration, writer.uint32(/* id 60, wireType 2 =*/482).fork(), _depth + 1).ldelim();
                 if (message.stoppedMs != null && $Object.hasOwnProperty.call(message, "stoppedMs") && (typeof message.stoppedMs === "object" ? message.stoppedMs.low || message.stoppedMs.high : message.stoppedMs !== 0))
                     writer.uint32(/* id 75, wireType 0 =*/600).int64(message.stoppedMs);
+                if (message.isUnasked != null && $Object.hasOwnProperty.call(message, "isUnasked") && message.isUnasked !== false)
+                    writer.uint32(/* id 76, wireType 0 =*/608).bool(message.isUnasked);
                 if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
                     writer.uint32(/* id 90, wireType 2 =*/722).string(message.owner);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -3110,6 +3114,15 @@ export const skep = $root.skep = (() => {
                                 message.stoppedMs = value;
                             else
                                 delete message.stoppedMs;
+                            continue;
+                        }
+                    case 76: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isUnasked = value;
+                            else
+                                delete message.isUnasked;
                             continue;
                         }
                     case 90: {

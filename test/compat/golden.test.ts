@@ -277,6 +277,16 @@ describe.each(VERSIONS)("the files of version %s", (version) => {
     expect(decodeStoreObject(StoreObject.decode(bytes)).object.volumes).toEqual(volumes);
   });
 
+  test("a stop of that version has left no question open, and a later one's is kept", () => {
+    const { encoded } = releasedObjects(join(folder, "types.proto"));
+    const { StoreObject } = skep.v1;
+    const { object: service } = decodeStoreObject(StoreObject.decode(encoded.get("service")));
+    expect(["stoppedMs" in service, "isUnasked" in service]).toEqual([true, level >= 5]);
+    const later = { ...service, isUnasked: true };
+    const bytes = StoreObject.encode(encodeStoreObject("service", later)).finish();
+    expect(decodeStoreObject(StoreObject.decode(bytes)).object).toEqual(later);
+  });
+
   test("every field of every kind is read, and written again as that version reads it", () => {
     const { encoded, read } = releasedObjects(join(folder, "types.proto"));
     const kinds = TABLE_NAMES.filter((table) => KINDS[table].level <= level);

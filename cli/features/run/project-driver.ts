@@ -52,7 +52,7 @@ export async function startDependencies(
   }));
   const Services = found.flatMap(({ stored }) => (stored?.SkepStoppedAt ? stored.ID : []));
   if (Services.length > 0) {
-    await keepBeforeStart(context, Services);
+    await keepBeforeStart(context, Services, "run");
     await changeServices(context, "start", { Services });
   }
   const changes: StackChange[] = [];

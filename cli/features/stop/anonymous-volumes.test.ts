@@ -1,16 +1,23 @@
 /** The anonymous volumes of a service whose node did not answer at its stop. */
-import { expect, test } from "vitest";
+import { Command } from "commander";
+import { expect, test, vi } from "vitest";
 import { CliError, EXIT, RefusalError } from "../../exit.ts";
 import { findUnkept, keepBeforeStart } from "./anonymous-volumes.ts";
+import { registerStop } from "./command.ts";
+import { whileStopped } from "./stop-driver.ts";
 
 const VOLUME = "a".repeat(64);
 const WITH_VOLUME = { Config: { Volumes: { "/data": {} } } };
 const KEPT = [{ TaskID: "t1", Volumes: { "/data": VOLUME } }];
 
-function db({ isStopped = true, Replicas = 1, Mounts = [] } = {}) {
+function db({ isStopped = true, SkepUnasked = true, Replicas = 1, Mounts = [] } = {}) {
   const TaskTemplate = { ContainerSpec: { Image: "db@sha256:1", Mounts } };
   const Spec = { Name: "db", Mode: { Replicated: { Replicas } }, TaskTemplate };
-  return { ID: "db", Spec, ...(isStopped && { SkepStoppedAt: "2026-03-02T10:00:00Z" }) };
+  return {
+    ID: "db",
+    Spec,
+    ...(isStopped && { SkepStoppedAt: "2026-03-02T10:00:00Z", SkepUnasked }),
+  };
 }
 
 function task(number: number, NodeID: string, State: string) {
@@ -21,14 +28,22 @@ function task(number: number, NodeID: string, State: string) {
 
 /** The node `cut` is silent, but not yet down. */
 function clusterWith({ node = "up", services = [db()], image = WITH_VOLUME, ...more } = {}) {
-  const { tasks = [task(1, node, "running")], refusal } = more;
-  const [kept, notes] = [[], []];
+  const { tasks = [task(1, node, "running")], refusal, FeatureLevel = 5 } = more;
+  const [kept, notes, requests] = [[], [], []];
   const call = async (path, { body } = {}) => {
     if (path === "/services") return services;
+    if (path === "/services/db") return services[0];
+    if (/v1\/(stop|start)$/.test(path)) return { Services: [], length: requests.push(body) };
     if (path === "/tasks") return tasks;
     if (path === "/nodes") {
       const states = Object.entries({ up: "ready", cut: "ready", down: "down" });
-      return states.map(([ID, State]) => ({ ID, Spec: { Name: ID }, Status: { State } }));
+      const manager = { ManagerStatus: {}, FeatureLevel };
+      return states.map(([ID, State]) => ({
+        ID,
+        Spec: { Name: ID },
+        Status: { State },
+        ...manager,
+      }));
     }
     if (path.startsWith("/images/")) {
       if (image === null || path.includes("sha256"))
@@ -38,26 +53,89 @@ function clusterWith({ node = "up", services = [db()], image = WITH_VOLUME, ...m
     if (refusal) throw new RefusalError(EXIT.failed, refusal);
     return { Warnings: [], length: kept.push(body) };
   };
-  const find = async () => {
+  const find = async (path) => {
+    if (path.startsWith("/services/")) return services[0];
     if (node === "cut") throw new CliError(EXIT.unavailable, "no answer");
     return { Mounts: [{ Type: "volume", Name: VOLUME, Destination: "/data" }] };
   };
   const { signal } = new AbortController();
-  const context = { api: () => ({ call, find }), note: (text) => notes.push(text), signal };
-  return { context, kept, notes, start: (id = "db") => keepBeforeStart(context, [id]) };
+  const context = {
+    api: () => ({ call, find }),
+    note: (text) => notes.push(text),
+    write: () => {},
+    now: () => 0,
+    signal,
+  };
+  return {
+    context,
+    kept,
+    notes,
+    requests,
+    start: (id = "db", verb = "start") => keepBeforeStart(context, [id], verb),
+  };
 }
 
-test.for(["down", "cut"])("a stop goes on while the node is %s", async (node) => {
-  const { context } = clusterWith({ node });
-  expect(await findUnkept(context, [db({ isStopped: false }), db()], "stop")).toEqual([]);
+const NOTHING = { unkept: [], unasked: [] };
+const RUNNING = [db({ isStopped: false })];
+
+async function stop(given, ...flags) {
+  const { context, requests, notes } = clusterWith({ services: RUNNING, ...given });
+  const program = new Command();
+  registerStop(program, context);
+  vi.stubEnv("PATH", "");
+  await program
+    .parseAsync(["stop", "-d", ...flags, "db"], { from: "user" })
+    .finally(vi.unstubAllEnvs);
+  return [requests[0].Unasked, ...notes];
+}
+
+test.for(["down", "cut"])("a stop records that the node is %s", async (node) => {
+  for (const services of [RUNNING, [db()]]) {
+    expect(await stop({ node, services })).toEqual([["db"]]);
+    expect(await stop({ node, services }, "--discard-anon-volumes")).toEqual([[]]);
+  }
+  expect(await stop({ node, image: {} })).toEqual([[]]);
+});
+
+test("a stop that a manager of 0.4.0 can't record warns, or is refused as by 0.4.0", async () => {
+  const warning = expect.stringContaining("its start loses them");
+  expect(await stop({ node: "down", FeatureLevel: 4 })).toEqual([[], warning]);
+  await expect(stop({ node: "cut", FeatureLevel: 4 })).rejects.toThrow("Try again");
+});
+
+test.for(["up", "down"])(
+  "nothing is asked after any other stop, on a node that is %s",
+  async (node) => {
+    const services = [db({ SkepUnasked: false })];
+    for (const verb of ["start", "restart", "down"])
+      expect(await findUnkept(clusterWith({ node }).context, services, verb)).toEqual(NOTHING);
+  },
+);
+
+test("a restore goes on without the node that is off, and starts what it has stopped", async () => {
+  const services = [db({ isStopped: false, Replicas: 2 })];
+  const { context, requests } = clusterWith({
+    node: "down",
+    services,
+    tasks: [{ ...task(1, "down", "running"), DesiredState: "shutdown" }],
+  });
+  await whileStopped(context, { stack: "shop", services, isOff: true }, async () => {});
+  expect(requests.at(-1)).toEqual({ Services: ["db"], OnlyResume: true });
+});
+
+test("a run and a restore name a command that has the flag", async () => {
+  const run = clusterWith({ node: "down" }).start("db", "run");
+  await expect(run).rejects.toThrow("`skep start --discard-anon-volumes db`");
+  const several = [db({ isStopped: false, Replicas: 2 })];
+  const restore = findUnkept(clusterWith().context, several, "restore");
+  await expect(restore).rejects.toThrow("`skep stop --discard-anon-volumes db`");
 });
 
 test("the stop of several replicas is refused, because no start can keep their volumes", async () => {
   const several = [db({ isStopped: false, Replicas: 2 })];
   const stop = (image) => findUnkept(clusterWith({ node: "down", image }).context, several, "stop");
   await expect(stop(WITH_VOLUME)).rejects.toThrow("down is down");
-  expect(await stop({})).toEqual([]);
-  expect(await findUnkept(clusterWith().context, [db({ Replicas: 2 })], "start")).toEqual([]);
+  expect(await stop({})).toEqual(NOTHING);
 });
 
 test.for(["running", "shutdown"])("a start keeps the volume of a %s task", async (State) => {
@@ -106,11 +184,13 @@ test.for([
   expect(notes).toEqual([]);
 });
 
-test.for([
-  [{ node: "down", image: null }, "cannot tell whether db has data"],
-  [{ refusal: "its update has not finished" }, "db would lose the data"],
-])("a script's start gets a warning: %j", async ([given, warning]) => {
-  const { start, notes } = clusterWith(given);
+test("a script's start gets a warning if nobody can tell", async () => {
+  const { start, notes } = clusterWith({ node: "down", image: null });
   await start();
-  expect(notes).toEqual([expect.stringContaining(warning)]);
+  expect(notes).toEqual([expect.stringContaining("cannot tell whether db has data")]);
+});
+
+test("a start is refused if the leader does not keep the volume", async () => {
+  const { start } = clusterWith({ refusal: "its update has not finished" });
+  await expect(start()).rejects.toThrow("db would lose the data");
 });

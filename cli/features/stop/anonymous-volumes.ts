@@ -20,7 +20,7 @@ import { imageOf } from "../../../shared/domain/spec-parts.ts";
 import type { SeenContainer } from "../../../shared/domain/stack.ts";
 import { isUnnamed, mountsOf } from "../../../shared/features/migration/kept-mounts.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { isJob, nodesAmong } from "../../api-verdict.ts";
+import { isJob, managersLevel, nodesAmong } from "../../api-verdict.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
 import { confirm } from "../../confirm-driver.ts";
 import { type CliContext, filtersQuery, warn } from "../../context.ts";
@@ -30,9 +30,15 @@ export interface DiscardOption {
   readonly discardAnonVolumes?: boolean;
 }
 
-export interface Unkept extends SeenContainer {
+type Verb = "stop" | "start" | "restart" | "down" | "restore" | "run";
+
+/** A command's question for a service's anonymous volumes. */
+interface Question {
   readonly service: ApiService;
+  readonly verb: Verb;
 }
+
+export type Unkept = Question & SeenContainer;
 
 interface Inspected {
   readonly Mounts?: readonly { Type?: string; Name?: string; Destination?: string }[] | null;
@@ -42,9 +48,9 @@ interface Image {
   readonly Config?: { readonly Volumes?: object | null } | null;
 }
 
-const WAYS_OUT =
-  `Mount a volume there. If the data may go, add --discard-anon-volumes, or give the service the ` +
-  `label ${IMAGE_VOLUMES_LABEL.name}=discard`;
+/** This feature level brought `StopRequest.Unasked`. */
+const UNASKED_LEVEL = 5;
+const LOST_AT_START = "If so, its start loses them, because a manager runs a Skep before 0.5.0";
 
 export function discardOption(): Option {
   return new Option("--discard-anon-volumes", "Go on if the data of an anonymous volume are lost");
@@ -53,23 +59,24 @@ export function discardOption(): Option {
 /**
  * Changes nothing. Refuses a service with several replicas, whose anonymous volumes can't be kept.
  * @param verb a start replaces only containers that have ended. A stop removes no container, so it
- *   goes on if a single replica's node does not answer, and the next command asks again
+ *   goes on if a single replica's node does not answer. A restore has its own rule for nodes that are down
+ * @returns in `unasked`, the ids of the stopped services for which the next command must ask
  */
 export async function findUnkept(
   context: CliContext,
   all: readonly ApiService[],
-  verb: "stop" | "start" | "restart" | "down",
-): Promise<readonly Unkept[]> {
-  // A job's data end with its run anyway, and the stop of several replicas has settled theirs.
+  verb: Verb,
+): Promise<{ readonly unkept: readonly Unkept[]; readonly unasked: readonly string[] }> {
+  const unasked = all.filter(({ SkepUnasked }) => SkepUnasked).map(({ ID }) => ID);
+  // Any other stop has settled the question, and a job's data end with its run anyway.
   const services = all
-    .filter(
-      ({ Spec, SkepStoppedAt }) => !SkepStoppedAt || (verb !== "stop" && isSingleReplica(Spec)),
-    )
+    .filter(({ SkepStoppedAt, SkepUnasked }) => !SkepStoppedAt || (SkepUnasked && verb !== "stop"))
     .filter(
       ({ Spec }) => !isJob(Spec) && !discardsImageVolumes(Spec) && !isHostImage(imageOf(Spec)),
     );
   // `skep plan` sets this variable. A plan's tasks have no containers.
-  if (services.length === 0 || process.env["SKEP_PLAN"] !== undefined) return [];
+  if (services.length === 0 || process.env["SKEP_PLAN"] !== undefined)
+    return { unkept: [], unasked };
   const query = { filters: filtersQuery(services.map(({ ID }) => `service=${ID}`)) };
   const [tasks, nodes] = await Promise.all([
     context.api().call<readonly ApiTask[]>("/tasks", { query }),
@@ -88,16 +95,21 @@ export async function findUnkept(
       const node = nodeOf(task?.NodeID ?? "");
       if (task === undefined || node === undefined) return undefined;
       if (verb === "start" && !SkepStoppedAt && task.Status.State === "running") return undefined;
+      if (verb === "restore" && !canAnswer(task)) return undefined;
+      const question = { service, verb };
       const answer = canAnswer(task)
-        ? await unkeptOf(context, service, task)
+        ? await unkeptOf(context, question, task)
         : new CliError(EXIT.unavailable, `${escapedLine(node.name)} is down`);
       if (!(answer instanceof CliError)) return answer;
       const isAway = answer.exitCode === EXIT.unavailable;
-      if (verb === "stop" && isAway && isSingleReplica(Spec)) return undefined;
       const asksImage = SkepStoppedAt || (isAway && (verb === "stop" || verb === "start"));
       const hasOne = asksImage ? await getsAnonymousVolume(context, Spec) : true;
-      if (hasOne === true) throw doubt(service, answer);
-      if (hasOne === undefined) doubts.push(doubt(service, answer, "If so, they are lost"));
+      if (hasOne === false) return undefined;
+      const canWait = verb === "stop" && isAway && isSingleReplica(Spec);
+      if (canWait && managersLevel(nodes) >= UNASKED_LEVEL) unasked.push(ID);
+      else if (canWait && !canAnswer(task)) doubts.push(doubt(question, answer, LOST_AT_START));
+      else if (hasOne || canWait) throw doubt(question, answer);
+      else doubts.push(doubt(question, answer, "If so, they are lost"));
       return undefined;
     }),
   );
@@ -105,11 +117,15 @@ export async function findUnkept(
   const several = unkept.find(({ service }) => !isSingleReplica(service.Spec));
   if (several !== undefined) throw loss(several, "only a single replica can keep one");
   for (const one of doubts) await guard(context, one);
-  return unkept;
+  return { unkept, unasked };
 }
 
 /** Keeps the volumes of these services, and of the stopped ones that their start starts too. */
-export async function keepBeforeStart(context: CliContext, ids: readonly string[]): Promise<void> {
+export async function keepBeforeStart(
+  context: CliContext,
+  ids: readonly string[],
+  verb: "start" | "run",
+): Promise<void> {
   const all = await context.api().call<readonly ApiService[]>("/services");
   const reached = new Set(all.filter(({ ID }) => ids.includes(ID)));
   for (const { Spec } of reached) {
@@ -117,7 +133,7 @@ export async function keepBeforeStart(context: CliContext, ids: readonly string[
     for (const one of all) if (names.includes(one.Spec.Name?.toLowerCase() ?? "")) reached.add(one);
   }
   const started = [...reached].filter(({ ID, SkepStoppedAt }) => SkepStoppedAt || ids.includes(ID));
-  await keepVolumes(context, await findUnkept(context, started, "start"));
+  await keepVolumes(context, (await findUnkept(context, started, verb)).unkept);
 }
 
 /** Goes by the spec and the image. Returns undefined if the manager can't show the image. */
@@ -169,7 +185,7 @@ function witnessOf(tasks: readonly ApiTask[], isStopped = false): ApiTask | unde
 /** Returns the error if the task's node does not tell. */
 async function unkeptOf(
   context: CliContext,
-  service: ApiService,
+  { service, verb }: Question,
   { ID: TaskID, Status }: ApiTask,
 ): Promise<Unkept | CliError | undefined> {
   // This route finds no container by its task's id, so that `docker inspect TASK` shows the task.
@@ -189,22 +205,32 @@ async function unkeptOf(
       : [],
   );
   const open = anonymous.filter(([path]) => !covers(service.Spec, path));
-  return open.length === 0 ? undefined : { service, TaskID, Volumes: Object.fromEntries(open) };
+  return open.length === 0
+    ? undefined
+    : { service, verb, TaskID, Volumes: Object.fromEntries(open) };
+}
+
+/** A restore and a run lack the flag. */
+function wayOut({ service, verb }: Question): string {
+  if (verb !== "restore" && verb !== "run") return "If the data may go, add --discard-anon-volumes";
+  const command = `skep ${verb === "run" ? "start" : "stop"} --discard-anon-volumes`;
+  return `If the data may go, first run \`${command} ${service.Spec.Name}\``;
 }
 
 function doubt(
-  { Spec }: ApiService,
+  question: Question,
   { exitCode, message }: CliError,
-  next = "Try again when its node answers. If the data may go, add --discard-anon-volumes",
+  next = `Try again when its node answers. ${wayOut(question)}`,
 ): CliError {
-  const what = `cannot tell whether ${Spec.Name} has data in an anonymous volume`;
+  const what = `cannot tell whether ${question.service.Spec.Name} has data in an anonymous volume`;
   return new CliError(exitCode, `${what}: ${message}. ${next}`);
 }
 
-function loss({ service, Volumes }: Unkept, why: string): CliError {
-  const paths = Object.keys(Volumes).join(" and ");
-  const what = `${service.Spec.Name} would lose the data in its anonymous volume at ${paths}`;
-  return new CliError(EXIT.failed, escapedLine(`${what}: ${why}. ${WAYS_OUT}`));
+function loss(one: Unkept, why: string): CliError {
+  const paths = Object.keys(one.Volumes).join(" and ");
+  const what = `${one.service.Spec.Name} would lose the data in its anonymous volume at ${paths}`;
+  const ways = `${wayOut(one)}, or give the service the label ${IMAGE_VOLUMES_LABEL.name}=discard`;
+  return new CliError(EXIT.failed, escapedLine(`${what}: ${why}. Mount a volume there. ${ways}`));
 }
 
 /**
@@ -217,7 +243,7 @@ export async function keepVolumes(
   removes = false,
 ): Promise<void> {
   for (const one of unkept) {
-    const { service, ...body } = one;
+    const { service, verb: _, ...body } = one;
     const path = `/skep/v1/services/${service.ID}/keep-volumes`;
     const answer = await context
       .api()
@@ -227,16 +253,11 @@ export async function keepVolumes(
         body,
       })
       .catch((error: unknown) => {
-        if (error instanceof RefusalError && error.exitCode !== EXIT.unavailable) return error;
-        throw error;
+        const isRefused = error instanceof RefusalError && error.exitCode !== EXIT.unavailable;
+        throw isRefused ? loss(one, error.message) : error;
       });
-    const why = answer instanceof RefusalError ? answer.message : removes && answer.Warnings?.[0];
-    if (why) {
-      if (!service.SkepStoppedAt) throw loss(one, why);
-      // The service's stop may have had --discard-anon-volumes.
-      await guard(context, loss(one, why));
-      continue;
-    }
+    const [warning] = answer.Warnings ?? [];
+    if (removes && warning !== undefined) throw loss(one, warning);
     for (const [path, name] of Object.entries(body.Volumes))
       context.note(
         `${service.Spec.Name} keeps the data at ${escapedLine(path)} in the volume ${name}\n`,

@@ -37,16 +37,21 @@ export function registerStop(program: Command, context: CliContext): void {
       .action(async (names: readonly string[], options: Options) => {
         const { services, named } = await chooseServices(context, names, options);
         const ids = services.map(({ ID }) => ID);
-        if (options.discardAnonVolumes !== true) {
-          if (verb === "start") await keepBeforeStart(context, ids);
-          else await keepVolumes(context, await findUnkept(context, services, verb));
-        }
+        const keeps = options.discardAnonVolumes !== true;
+        if (keeps && verb === "start") await keepBeforeStart(context, ids, verb);
+        const asked = keeps && verb !== "start" ? services : [];
+        const { unkept, unasked } = await findUnkept(context, asked, verb);
+        await keepVolumes(context, unkept);
         const timeoutMs =
           options.timeout === undefined ? DEFAULT_TIMEOUT_MS : options.timeout / 1e6;
         // `skep plan` sets this variable. In a plan the end is reached at once, or never.
         const waits = options.detach !== true && process.env["SKEP_PLAN"] === undefined;
-        if (verb === "stop" && waits) return stopInOrder(context, services, timeoutMs);
-        const request = { Services: ids, Again: named };
+        if (verb === "stop" && waits) return stopInOrder(context, services, timeoutMs, unasked);
+        const request = {
+          Services: ids,
+          Again: named,
+          ...(verb === "stop" && { Unasked: unasked }),
+        };
         const changed = await changeServices(context, verb, request);
         if (waits) await awaitStarted(context, changed, timeoutMs, named.length === 0);
       });

@@ -18,7 +18,7 @@ import { runsOfStack } from "../run/stack-runs.ts";
 import { awaitStack } from "../stacks/await-stack.ts";
 import { DEFAULT_TIMEOUT_MS } from "../stacks/compose/convert/lifecycle.ts";
 import { isFromOlderManager } from "../stacks/stack-api.ts";
-import { findUnkept, keepBeforeStart, keepVolumes } from "./anonymous-volumes.ts";
+import { findUnkept, keepVolumes } from "./anonymous-volumes.ts";
 import { stopOrder } from "./order.ts";
 
 const DOING = { stop: "Stopping", start: "Starting", restart: "Restarting" } as const;
@@ -46,8 +46,9 @@ export async function stopInOrder(
   context: CliContext,
   services: readonly ApiService[],
   timeoutMs: number,
+  unasked: readonly string[],
 ): Promise<void> {
-  const unseen = await stopGroups(context, services, timeoutMs);
+  const unseen = await stopGroups(context, services, timeoutMs, unasked);
   refuseUnseen(unseen);
   context.write(`${namesOf(services)} ${services.length === 1 ? "is" : "are"} stopped.\n`);
 }
@@ -57,12 +58,13 @@ async function stopGroups(
   context: CliContext,
   services: readonly ApiService[],
   timeoutMs: number,
+  Unasked: readonly string[] = [],
 ): Promise<readonly string[]> {
   const deadline = context.now() + timeoutMs;
   const groups = stopOrder(services);
   const unseen: string[] = [];
   for (const [at, group] of groups.entries()) {
-    await changeServices(context, "stop", { Services: group.map(({ ID }) => ID) });
+    await changeServices(context, "stop", { Services: group.map(({ ID }) => ID), Unasked });
     const later = groups.slice(at + 1).flat();
     const rest = later.length === 0 ? "" : `. Run the command again to stop ${namesOf(later)}`;
     try {
@@ -194,7 +196,7 @@ export async function whileStopped(
   const { stack, services, isOff } = subject;
   if (!isOff) await requireOff(context, subject);
   const running = services.filter(({ SkepStoppedAt }) => SkepStoppedAt === undefined);
-  await keepVolumes(context, await findUnkept(context, running, "stop"));
+  await keepVolumes(context, (await findUnkept(context, running, "restore")).unkept);
   try {
     const unseen = await stopGroups(context, running, DEFAULT_TIMEOUT_MS);
     // A node may have gone down during the stop.
@@ -209,7 +211,6 @@ export async function whileStopped(
   if (running.length === 0) return;
   // A migration that had failed must not write the data that `work` has left.
   const request = { Services: running.map(({ ID }) => ID), OnlyResume: true };
-  if (!isOff) await keepBeforeStart(context, request.Services);
   const started = await changeServices(context, "start", request);
   await awaitStarted(context, started, DEFAULT_TIMEOUT_MS, running.length === services.length);
 }

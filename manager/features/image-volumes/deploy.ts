@@ -14,7 +14,7 @@ import {
   keepsImageVolumes,
   originOf,
 } from "../../../shared/domain/image-volumes.ts";
-import type { Service, Task } from "../../../shared/domain/objects.ts";
+import type { Service } from "../../../shared/domain/objects.ts";
 import { isSameSpec, keepUnchanged } from "../../../shared/domain/same-spec.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { SeenVolumes } from "../../../shared/domain/stack.ts";
@@ -25,12 +25,11 @@ import {
   targetOf,
   withMounts,
 } from "../../../shared/features/migration/kept-mounts.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import { lastingName } from "../../../shared/node/lasting-name.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { compareSpecs } from "../../orchestrator/dirty.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
-import { hasRun, isReachable } from "../../volumes/home.ts";
+import { hasRun } from "../../volumes/home.ts";
 import {
   asLasting,
   inFirstSlot,
@@ -112,7 +111,7 @@ function adopted(tx: WriteTx, stored: Service, { spec, seen }: Keeping): Service
   const named = mountsOf(spec).filter((mount) => !isPlaceholder(spec, mount));
   const wanted = withMounts(spec, named);
   // The task of an unchanged service keeps its volumes, so the next deploy may adopt them.
-  const keepsTask = isSameSpec(stored.spec, spec) && !isStopped(stored);
+  const keepsTask = isSameSpec(stored.spec, spec) && !stored.isUnasked;
   const open = keepsTask ? [] : openPaths(wanted, seen.Paths ?? []);
   checkSeen(tx, stored, open, seen);
   return seen.Container ? adoptVolumes(tx, stored, wanted, seen.Container) : stored;
@@ -138,28 +137,28 @@ function restarted(spec: ServiceSpec): ServiceSpec {
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ForceUpdate } };
 }
 
-/** Returns the tasks that run, or a stopped service's last one if its node may have been away. */
-function holdersOf(tx: ReadTx, service: Service): readonly Task[] {
-  const tasks = tx.by("task", "service", service.id);
-  const runs = ({ status }: Task): boolean => status.state === "running";
-  if (!isStopped(service)) return tasks.filter((task) => isWanted(task) && runs(task));
-  const ran = tasks.filter(hasRun).sort((a, b) => a.meta.createdMs - b.meta.createdMs);
-  return ran.slice(-1).filter((task) => runs(task) || !isReachable(tx.get("node", task.nodeId)));
-}
-
-/** A new volume must not take the place of one that such a task has, and nobody has seen. */
+/** A new volume must not take the place of an unseen one of a running task, or of an unasked stop. */
 function checkSeen(tx: ReadTx, stored: Service, paths: readonly string[], seen: SeenVolumes): void {
-  const holders = holdersOf(tx, stored);
+  const { id, spec, isUnasked } = stored;
+  const holders = tx
+    .by("task", "service", id)
+    .filter((task) =>
+      isUnasked ? hasRun(task) : isWanted(task) && task.status.state === "running",
+    )
+    .sort((a, b) => b.meta.createdMs - a.meta.createdMs);
   const [task] = holders;
   if (task === undefined || holders.some((one) => one.id === seen.Container?.TaskID)) return;
-  const path = paths.find((one) => !covers(specOfTask(tx, task) ?? {}, one));
+  const unread = isUnasked && seen.Paths === undefined ? "its image's VOLUME, if any" : undefined;
+  const path = paths.find((one) => !covers(specOfTask(tx, task) ?? {}, one)) ?? unread;
   const node = tx.get("node", task.nodeId);
   if (path === undefined || node === undefined) return;
+  const [which, how] = isUnasked
+    ? ["last", `run \`skep start --discard-anon-volumes ${spec.Name}\``]
+    : ["running", `add --renew-anon-volumes or the label ${IMAGE_VOLUMES_LABEL.name}=discard`];
   refuse(
     "",
-    `${hostnameOf(node)} has not said which volume the ${isStopped(stored) ? "last" : "running"} task has at ${path}, so its data ` +
-      "would be lost. Deploy again when that node answers. To start without the data, add " +
-      `--renew-anon-volumes or the label ${IMAGE_VOLUMES_LABEL.name}=discard`,
+    `${hostnameOf(node)} has not said which volume the ${which} task has at ${path}, so its data ` +
+      `would be lost. Deploy again when that node answers. To start without the data, ${how}`,
     "UNAVAILABLE",
   );
 }

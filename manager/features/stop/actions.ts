@@ -29,7 +29,8 @@ import { hasCompleted, startInOrder } from "./start.ts";
 
 const STOP_LEVEL = 4;
 const MAX_SERVICES = 1_000;
-const REQUEST = object({ Services: list(string), Again: list(string), OnlyResume: boolean });
+const NAMES = list(string);
+const REQUEST = object({ Services: NAMES, Again: NAMES, OnlyResume: boolean, Unasked: NAMES });
 
 type Actions = ReadonlyMap<ServiceId, ChangedService["Action"]>;
 type Act = (
@@ -38,6 +39,7 @@ type Act = (
   context: ClusterActionContext & {
     readonly again: ReadonlySet<ServiceId>;
     readonly onlyResumes: boolean;
+    readonly unasked: readonly string[] | undefined;
   },
 ) => Actions;
 
@@ -47,6 +49,7 @@ function action(act: Act): ClusterAction {
       Services = [],
       Again = [],
       OnlyResume: onlyResumes = false,
+      Unasked: unasked,
     } = conform(document, REQUEST, "");
     if (Services.length === 0 || Services.length > MAX_SERVICES)
       refuse("Services", `expected the names or ids of 1 to ${MAX_SERVICES} services`);
@@ -59,7 +62,7 @@ function action(act: Act): ClusterAction {
         refuseMigrating(service);
         refuseRun(service);
       }
-      const actions = act(tx, services, { ...context, again: idsOf(Again), onlyResumes });
+      const actions = act(tx, services, { ...context, again: idsOf(Again), onlyResumes, unasked });
       const rows = read(tx, new Set([...asked, ...actions.keys()])).map((service) => {
         const Stack = stackOf(service);
         const Action = actions.get(service.id) ?? "none";
@@ -94,12 +97,15 @@ function refuseRun(service: Service): void {
   );
 }
 
-export const stopServices: ClusterAction = action((tx, services, { now }) => {
+export const stopServices: ClusterAction = action((tx, services, { now, unasked }) => {
   checkManagersKnow(tx, { name: "skep stop", level: STOP_LEVEL });
   const running = services.filter((service) => !isStopped(service));
-  for (const service of running) {
+  for (const { isUnasked: was = false, ...service } of services) {
+    const isUnasked = unasked?.includes(service.id) ?? was;
+    if (isStopped(service) && isUnasked === was) continue;
     const schedule = service.schedule && endedRun(service.schedule, "stopped", now);
-    tx.update("service", { ...service, stoppedMs: now, ...(schedule && { schedule }) });
+    const stopped = { stoppedMs: now, ...service, ...(schedule && { schedule }) };
+    tx.update("service", { ...stopped, ...(isUnasked && { isUnasked }) });
   }
   return new Map(running.map(({ id }) => [id, "stop"]));
 });

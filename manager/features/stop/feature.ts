@@ -16,7 +16,9 @@ export const STOP: ManagerFeature = {
       access: "deploy",
       handler: asking("stop-services"),
       plan: true,
-      about: "Stops the `Services` at once, and keeps their specs (`skep stop`).",
+      about:
+        "Stops the `Services` at once, and keeps their specs (`skep stop`). `Unasked` has the ids " +
+        "of those whose node has yet to name their anonymous volumes.",
     },
     {
       method: "POST",

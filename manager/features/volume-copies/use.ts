@@ -14,7 +14,7 @@ import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { beginMove } from "../volume-moves/begin.ts";
 import { reportMove } from "../volume-moves/report.ts";
-import { useFolder } from "../volumes/actions.ts";
+import { useFolders } from "../volumes/actions.ts";
 import { COPIES_VIEW } from "./copies-loop.ts";
 import type { Holdings } from "./reconcile.ts";
 import {
@@ -41,7 +41,7 @@ export const useCopies: ClusterAction = (document) => {
     requireCopies(tx, "skep volume use");
     const target = lookUpLiveNode(tx, Node);
     requireAnswering(target);
-    const left = all.filter(meansFolder).flatMap((path) => useFolder(tx, path, target, now));
+    const left = useFolders(tx, all.filter(meansFolder), target, now);
     const Folders = left.map(({ id, nodeId, hostname }) => ({
       Path: shownName(id),
       From: hostname,

@@ -21,13 +21,15 @@ import type { ClusterAction } from "../../api/action.ts";
 import { checkManagersKnow } from "../../store/managers-level.ts";
 import { KINDS } from "../../store/schema.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
-import { stopAwaiting } from "../../volumes/awaited.ts";
+import { isHeld, stopAwaiting } from "../../volumes/awaited.ts";
 import { storesHomes } from "../../volumes/claim.ts";
 import { copiesOf, isDisputed, settleDisputes } from "../../volumes/copies.ts";
 import { currentHome, isLive } from "../../volumes/current-home.ts";
 import { binds, forgotten, homeAt, isAt, isReachable, writeHome } from "../../volumes/home.ts";
+import { rejoinedAs } from "../../volumes/recovery.ts";
+import { foldersBeside } from "../../volumes/shared-folders.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
-import { VolumeView } from "../../volumes/volume-view.ts";
+import { type Use, VolumeView } from "../../volumes/volume-view.ts";
 import { orderWarnings } from "../../volumes/warnings.ts";
 
 const FORGET = object({ Names: list(string) });
@@ -102,7 +104,9 @@ function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): read
     settleDisputes(tx, name);
     return stay;
   }
-  for (const task of tasksAt(tx, view, home)) {
+  // A global service, for example, uses its node's volume whatever the home is.
+  const uses = view.usesOf(name).filter((use) => !isWanted(use.task) || view.isHomed(use));
+  for (const task of tasksAt(tx, view, home, uses)) {
     if (isWanted(task) && isReachable(view.nodeOf(task.nodeId))) refuseIfStarted(task, home);
     else endTask(tx, task, `the home of ${titleOf(name)} was forgotten`, now);
   }
@@ -116,27 +120,46 @@ function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): read
 }
 
 /**
- * Makes a node the home of a folder, on the operator's word. The managers can't look into the folder,
- * so the node's agent starts a task only on one with content.
+ * Makes a node the home of folders, on the operator's word. The managers can't look into a folder,
+ * so the node's agent starts a task only on one with content. Folders that overlap stay together.
  * @returns the homes that it has replaced
  */
-export function useFolder(
+export function useFolders(
   tx: WriteTx,
-  typed: string,
+  typed: readonly string[],
   target: Node,
   now: Instant,
 ): readonly VolumeHome[] {
   const view = VolumeView.of(tx);
-  return namesOf(view, typed).flatMap((name) => {
-    const home = currentHome(view, name);
+  const names = new Set(typed.flatMap((one) => namesOf(view, one)));
+  const left: VolumeHome[] = [];
+  // The loop also visits what it adds to the set.
+  for (const name of names) {
+    const [home, awaited] = [currentHome(view, name), view.awaited.get(name)];
+    if (awaited !== undefined && isHeld(view, awaited)) {
+      const why = `only the dump of ${titleOf(name)} is reliable. \`skep recover\` says what to do`;
+      refuse("", why, "FAILED_PRECONDITION");
+    }
     if (home === undefined)
       refuse("", `folder ${show(name)} has no home; \`skep volume ls\` lists them`, "NOT_FOUND");
-    stopAwaiting(tx, (one) => one.name === name);
-    if (isAt(home, target.id, view.nodeOf)) return [];
-    for (const task of tasksAt(tx, view, home)) {
-      if (isReachable(view.nodeOf(task.nodeId))) refuseIfStarted(task, home);
+    if (isAt(home, target.id, view.nodeOf)) continue;
+    const beside = foldersBeside(view, name);
+    const uses = [...new Set([name, ...beside])].flatMap((one) => view.usesOf(one));
+    for (const task of tasksAt(tx, view, home, uses)) {
+      if (isReachable(view.nodeOf(task.nodeId)))
+        refuseIfStarted(task, home, `skep stop ${task.serviceName}`);
       endTask(tx, task, `${titleOf(name)} is on ${hostnameOf(target)} now`, now);
     }
+    const behind = beside
+      .flatMap((one) => (names.has(one) ? [] : (currentHome(view, one) ?? [])))
+      .filter((one) => binds(one) && isAt(one, home.nodeId, view.nodeOf));
+    // A machine that has joined again has all of its folders, and each task's advice names only its own.
+    if (behind.some((one) => rejoinedAs(view, one)?.id !== target.id)) {
+      const paths = [...new Set(behind.map(({ id }) => shownName(id)))].join(", ");
+      const why = `${titleOf(name)} overlaps ${paths}, which would stay on ${home.hostname}`;
+      refuse("", `${why}; name them all in one command`, "FAILED_PRECONDITION");
+    }
+    for (const { id } of behind) names.add(id);
     const { series } = home;
     writeHome(tx, view.homes.get(name), {
       ...homeAt(name, target.id, view.nodeOf, undefined),
@@ -144,23 +167,25 @@ export function useFolder(
       identity: expectedElsewhere(home.identity),
       ...(series !== undefined && { series }),
     });
-    return home;
-  });
+    left.push(home);
+  }
+  return left;
 }
 
-function tasksAt(tx: ReadTx, view: VolumeView, home: VolumeHome): readonly Task[] {
-  return view.usesOf(home.id).flatMap((use) => {
-    const task = tx.get("task", use.task.id);
-    if (task === undefined || !isOnNode(task) || !isAt(home, task.nodeId, view.nodeOf)) return [];
-    // A global service, for example, uses its node's volume whatever the home is.
-    return isWanted(task) && !view.isHomed(use) ? [] : task;
-  });
+function tasksAt(tx: ReadTx, view: VolumeView, home: VolumeHome, uses: readonly Use[]): Task[] {
+  return [...new Set(uses.map(({ task }) => task.id))]
+    .flatMap((id) => tx.get("task", id) ?? [])
+    .filter((task) => isOnNode(task) && isAt(home, task.nodeId, view.nodeOf));
 }
 
 /** A task without a container goes on where it is, with the volume that it finds or a new one. */
-function refuseIfStarted(task: Task, { id, hostname }: VolumeHome): void {
+function refuseIfStarted(
+  task: Task,
+  { id, hostname }: VolumeHome,
+  stop = `skep service scale ${task.serviceName}=0`,
+): void {
   if (compareTaskStates(task.status.state, "preparing") <= 0) return;
-  const remedy = `stop it first, as with \`skep service scale ${task.serviceName}=0\``;
+  const remedy = `stop it first, as with \`${stop}\``;
   const message = `${titleOf(id)} is in use by ${slotName(task)} on ${hostname}; ${remedy}`;
   refuse("", message, "FAILED_PRECONDITION");
 }

@@ -118,6 +118,8 @@ export interface Service {
   readonly migration?: Migration;
   /** from `skep stop` until its start, it gets no tasks */
   readonly stoppedMs?: Instant;
+  /** Its stop could not ask the task's node for anonymous volumes, so its start must. */
+  readonly isUnasked?: boolean;
   /** OwnedStack.owner, if a team has its stack */
   readonly owner?: string;
 }
@@ -151,6 +153,7 @@ export function encodeService(value: Service): skep.v1.Service.$Properties {
   if (value.hasAuthExceptions !== undefined) wire.hasAuthExceptions = value.hasAuthExceptions;
   if (value.migration !== undefined) wire.migration = encodeMigration(value.migration);
   if (value.stoppedMs !== undefined) wire.stoppedMs = value.stoppedMs;
+  if (value.isUnasked !== undefined) wire.isUnasked = value.isUnasked;
   if (value.owner !== undefined) wire.owner = value.owner;
   return wire;
 }
@@ -184,6 +187,7 @@ export function decodeService(wire: skep.v1.Service.$Properties): Service {
   if (wire.hasAuthExceptions) value.hasAuthExceptions = wire.hasAuthExceptions;
   if (wire.migration) value.migration = decodeMigration(wire.migration);
   if (wire.stoppedMs) value.stoppedMs = wire.stoppedMs;
+  if (wire.isUnasked) value.isUnasked = wire.isUnasked;
   if (wire.owner) value.owner = wire.owner;
   return value;
 }

@@ -65,7 +65,7 @@ async function shopIn(policy?: "anywhere") {
     return act(deployStack, {
       Spec: { Services: [spec, ...others] },
       AnonymousVolumes: mode,
-      SeenVolumes: { shop_db: { Paths, Container } },
+      SeenVolumes: { shop_db: { Paths: Paths ?? undefined, Container } },
     });
   };
   return {
@@ -328,16 +328,38 @@ describe("a service that runs with an anonymous volume", () => {
     expect([ids(), volumes()]).toEqual([before, []]);
   });
 
-  test("is not started by a deploy until its node is back, after a stop without it", async () => {
-    const { cluster, service, running, up, volumes } = await oldShop();
-    const [{ nodeId }] = running();
-    await cluster.store.update((tx) => tx.update("service", { ...service(), stoppedMs: 1 }));
-    await cluster.run();
-    await cluster.setState(nodeId, "down");
-    expect(await up(db(), { Volumes: null })).toMatch(/has not said which volume the last task/);
-    await cluster.setState(nodeId, "ready");
-    await up(db(), { Volumes: { "/data": ANONYMOUS } });
-    expect([running().map((task) => task.nodeId), volumes()]).toEqual([[nodeId], [ANONYMOUS]]);
+  async function stoppedShop(isUnasked: boolean) {
+    const shop = await oldShop();
+    const stopped = { ...shop.service(), stoppedMs: 1, ...(isUnasked && { isUnasked }) };
+    await shop.cluster.store.update((tx) => tx.update("service", stopped));
+    await shop.cluster.run();
+    return shop;
+  }
+
+  test("is not started by a deploy until its node answers, after a stop without it", async () => {
+    const { cluster, node, running, up, adopt, volumes } = await stoppedShop(true);
+    const refusal = /has not said which volume the last task/;
+    await cluster.setState(node, "down");
+    expect(await up(db(), { Volumes: null })).toMatch(refusal);
+    expect(await up(db(), { Volumes: null, Paths: null })).toMatch(refusal);
+    await cluster.setState(node, "ready");
+    expect(await up(db(), { Volumes: null })).toMatch(refusal);
+    await adopt();
+    expect([running().map((task) => task.nodeId), volumes()]).toEqual([[node], [ANONYMOUS]]);
+  });
+
+  test("keeps it after a stop without its node and an update", async () => {
+    const { cluster, node, running, adopt, volumes } = await stoppedShop(true);
+    await cluster.restart("shop_db");
+    await adopt();
+    expect([running().map((task) => task.nodeId), volumes()]).toEqual([[node], [ANONYMOUS]]);
+  });
+
+  test("is started by a deploy without its node, after any other stop", async () => {
+    const { cluster, node, running, up } = await stoppedShop(false);
+    await cluster.setState(node, "down");
+    await up(db(), { Volumes: null });
+    expect(running()).toHaveLength(1);
   });
 });
 

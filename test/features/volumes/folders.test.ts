@@ -112,15 +112,20 @@ describe("a service that writes a folder", () => {
 });
 
 describe("skep volume use with a folder", () => {
-  const use = ({ store, clock }: VolumeCluster, Node: string, path = "/srv/pg") =>
+  const use = (
+    { store, clock }: VolumeCluster,
+    Node: string,
+    path = "/srv/pg",
+    ...more: string[]
+  ) =>
     store.update((tx) =>
-      useCopies({ Names: [path], Node })(tx, clock.now(), { views: new DutyViews() }),
+      useCopies({ Names: [path, ...more], Node })(tx, clock.now(), { views: new DutyViews() }),
     );
 
   /** The home is down, and the node `new` has its name. */
-  async function reinstalled() {
+  async function reinstalled(second = made("/srv/pg", true)) {
     const { cluster, home } = await withDb();
-    await cluster.create("reader", mounting([made("/srv/pg", true)]));
+    await cluster.create("second", mounting([second]));
     await cluster.run();
     await cluster.setState(home, "down");
     cluster.machine(home).endAll(255);
@@ -142,18 +147,19 @@ describe("skep volume use with a folder", () => {
     cluster.machine("new").folders.set("/srv/pg", "filled:1");
     await cluster.run();
     const word = state === "removed" ? `host-${home}` : "new";
-    const advice = `may still have /srv/pg. To use that: \`skep volume use /srv/pg ${word}\`.`;
+    const when = state === "removed" ? "To use that" : "If the node is off for good";
+    const advice = `may still have /srv/pg. ${when}: \`skep volume use /srv/pg ${word}\`.`;
     expect(cluster.reasonOf("db")).toContain(advice);
     expect(cluster.list()[0].Advice).toContain(advice);
     await use(cluster, word);
     await cluster.run();
-    expect(["db", "reader"].map((name) => cluster.nodeOf(name))).toEqual(["new", "new"]);
+    expect(["db", "second"].map((name) => cluster.nodeOf(name))).toEqual(["new", "new"]);
     expect(cluster.events).toEqual([]);
   });
 
   test("starts on no missing or empty folder, and can be corrected", async () => {
     const { cluster, home } = await reinstalled();
-    await cluster.remove("reader");
+    await cluster.remove("second");
     await use(cluster, "new");
     await cluster.run();
     expect(cluster.reasonOf("db")).toContain("folder /srv/pg is gone from");
@@ -165,6 +171,50 @@ describe("skep volume use with a folder", () => {
     await use(cluster, other, "/srv/pg/");
     await cluster.run();
     expect([cluster.nodeOf("db"), cluster.machine("new").mostWriters]).toEqual([other, 0]);
+  });
+
+  test("leaves no overlapping folder behind, and no task that uses one", async () => {
+    const { cluster, home } = await withDb();
+    const other = NODES.find((id) => id !== home);
+    await cluster.create("worker", mounting([made("/srv/pg/wal")]));
+    await cluster.create("readers", mounting([made("/srv/pg", true)], replicas(2)));
+    await cluster.run();
+    for (const name of ["db", "worker", "readers"]) {
+      await expect(use(cluster, other)).rejects.toThrow("is in use by");
+      await cluster.scale(name, 0);
+      await cluster.run();
+    }
+    await expect(use(cluster, other)).rejects.toThrow(`overlaps /srv/pg/wal, which would stay`);
+    await expect(use(cluster, other, "/srv/pg/wal")).rejects.toThrow("overlaps /srv/pg, which");
+    for (const path of ["/srv/pg", "/srv/pg/wal"])
+      cluster.machine(other).folders.set(path, "filled:1");
+    await use(cluster, other, "/srv/pg", "/srv/pg/wal");
+    for (const name of ["db", "worker"]) await cluster.scale(name, 1);
+    await cluster.run();
+    expect(["db", "worker"].map((name) => cluster.nodeOf(name))).toEqual([other, other]);
+  });
+
+  test("takes overlapping folders along to a machine that has joined again", async () => {
+    const { cluster } = await reinstalled(made("/srv/pg/wal"));
+    for (const path of ["/srv/pg", "/srv/pg/wal"])
+      cluster.machine("new").folders.set(path, "filled:1");
+    const { answer } = await use(cluster, "new");
+    expect(answer.Folders.map(({ Path }) => Path)).toEqual(["/srv/pg", "/srv/pg/wal"]);
+    await cluster.run();
+    expect(["db", "second"].map((name) => cluster.nodeOf(name))).toEqual(["new", "new"]);
+  });
+
+  test("is no advice in a recovered cluster, and ends no wait for a word on a dump", async () => {
+    const { cluster, home } = await reinstalled();
+    const wait = (isHeld: boolean) =>
+      cluster.store.update((tx) => {
+        const awaited = { name: "db:/srv/pg", path: "/srv/pg", nodeIds: [home], isHeld };
+        tx.update("cluster", { ...[...tx.all("cluster")][0], awaitedVolumes: [awaited] });
+      });
+    await wait(false);
+    expect(cluster.list()[0].Advice).toBeUndefined();
+    await wait(true);
+    await expect(use(cluster, "new")).rejects.toThrow("`skep recover` says what to do");
   });
 
   test("refuses a folder in use, and one without a home", async () => {

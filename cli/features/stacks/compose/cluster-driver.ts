@@ -1,13 +1,13 @@
 /** Asks the cluster what the conversion of a project depends on. */
 
 import { type DescribedNode, nodeFrom } from "../../../../shared/domain/api-node.ts";
-import { BASE_LEVEL } from "../../../../shared/domain/feature-level.ts";
 import { isLocalDriver } from "../../../../shared/domain/local-volumes.ts";
 import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import type { FoundVolumes } from "../../../../shared/domain/stack.ts";
 import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
 import { GPU } from "../../../../shared/features/devices/node-devices.ts";
+import { managersLevel } from "../../../api-verdict.ts";
 import type { ApiNode, ApiService } from "../../../commands/api-types.ts";
 import { type CliContext, filtersQuery } from "../../../context.ts";
 import { CliError } from "../../../exit.ts";
@@ -43,9 +43,8 @@ export async function clusterFacts(context: CliContext, stack: string): Promise<
     context.api().call<readonly ApiNode[]>("/nodes", { signal: context.signal }),
     isLimited(context),
   ]);
-  const managers = nodes.filter(({ ManagerStatus }) => ManagerStatus !== undefined);
   return {
-    level: Math.min(...managers.map(({ FeatureLevel = BASE_LEVEL }) => FeatureLevel)),
+    level: managersLevel(nodes),
     nodes: nodes.map(({ Description: { Platform, Resources, Devices } = {} }) => ({
       architecture: Platform?.Architecture ?? "",
       devices: Devices && {

@@ -74,7 +74,11 @@ export async function deployProject(
   const volumes = await findVolumes(context, project, paths.spec.Services, cluster);
   // A part of a project lacks most services.
   const others = options.send ? { ...cluster, running: [] } : cluster;
-  const { pruning, ...orphans } = await planPruning(resolved, paths.spec, others, prune);
+  const {
+    pruning,
+    removals = [],
+    ...orphans
+  } = await planPruning(resolved, paths.spec, others, prune);
   const remarks = [
     ...[converted, paths, volumes].flatMap((step) => step.remarks),
     ...(await externalNetworkRemarks(context, project)),
@@ -101,13 +105,18 @@ export async function deployProject(
   );
   const deploy = {
     Spec: { ...spec, Services: withImagesOfOwners(project, services) },
-    ...pruning,
+    ...(removals.length > 0 ? { Prune: false } : pruning),
     RegistryAuth: logins,
     RerunJobs: options.rerunsJobs === true,
     ...(AnonymousVolumes && { AnonymousVolumes }),
     ...(isPlan && isLimited && { Unbuilt: buildableImages(project) }),
     ...(volumes.found && { FoundVolumes: volumes.found }),
   };
+  // These go first, as in a prune, because a new service may take their ports or volumes.
+  for (const name of removals) {
+    await context.api().call(`/services/${encodeURIComponent(name)}`, { method: "DELETE" });
+    if (!isPlan) context.write(`Removing service ${name}\n`);
+  }
   const resolves = options.resolveImage === "never" ? "never" : "always";
   const result = await (options.send?.(deploy) ?? sendStack(context, stack, deploy, resolves));
   const warnings = result.Warnings.map((warning) => fromManager(project, "notice", warning));

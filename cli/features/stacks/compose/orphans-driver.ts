@@ -1,5 +1,6 @@
 /** Tells the services that a file lacks from those under a profile that is not active, as Compose does. */
 
+import { parseAllDocuments } from "yaml";
 import type { StackDeploy, StackSpec } from "../../../../shared/domain/stack.ts";
 import { ownerOfStep } from "../../../../shared/features/run/step.ts";
 import { CliError } from "../../../exit.ts";
@@ -9,6 +10,15 @@ import type { Remark } from "./remark.ts";
 
 export type Pruning = Pick<StackDeploy, "Prune" | "Keep">;
 
+type Files = Pick<ResolvedProject, "project" | "compose" | "sources" | "hasAllSources">;
+
+interface Planned {
+  readonly pruning: Pruning;
+  readonly remarks: readonly Remark[];
+  /** The orphans that the client removes in place of a leader that would ignore `Keep`. */
+  readonly removals?: readonly string[];
+}
+
 /** This feature level brought `StackDeploy.Keep`. */
 const KEEP_LEVEL = 5;
 const LIST_ALL = ["--profile", "*", "config", "--services"];
@@ -16,25 +26,25 @@ const UNREADABLE = "Compose cannot read the project with all of its profiles";
 
 /** Asks Compose only if the stack has services that the deploy lacks. */
 export async function planPruning(
-  { project, compose }: Pick<ResolvedProject, "project" | "compose">,
+  files: Files,
   { Services }: Pick<StackSpec, "Services">,
   { running, level }: Pick<ClusterFacts, "running" | "level">,
   prunes: boolean,
-): Promise<{ readonly pruning: Pruning; readonly remarks: readonly Remark[] }> {
+): Promise<Planned> {
   const isListed = (name?: string): boolean => Services.some(({ Name }) => Name === name);
   const unlisted = running.filter(({ Name }) => !isListed(Name));
   if (unlisted.length === 0) return { pruning: { Prune: prunes }, remarks: [] };
-  const keys = await compose(LIST_ALL, { failure: UNREADABLE }).catch((error: unknown) => {
+  const listed = await files.compose(LIST_ALL, { failure: UNREADABLE }).catch((error: unknown) => {
     if (!(error instanceof CliError) || error.message !== UNREADABLE) throw error;
   });
+  const keys = listed === undefined ? keysIn(files) : listed.split(/\s+/);
   if (keys === undefined) {
     const names = unlisted.map(({ Name }) => Name).join(", ");
     const why = "docker compose --profile '*' config --services says why";
-    return unpruned(`${UNREADABLE}, so it may have ${names}. Such services stay. ${why}`);
+    return unpruned(`${UNREADABLE}, so it may have ${names}. Nothing is pruned. ${why}`);
   }
   const inactive = keys
-    .split(/\s+/)
-    .map((key) => fullName(project, key))
+    .map((key) => fullName(files.project, key))
     .filter((name) => !isListed(name));
   const [Keep, orphans]: [string[], string[]] = [[], []];
   for (const spec of unlisted) {
@@ -44,14 +54,19 @@ export async function planPruning(
   if (orphans.length === 0) return { pruning: { Prune: false }, remarks: [] };
   const lacks = `the file lacks ${orphans.join(", ")}. Such services stay`;
   if (!prunes) return unpruned(`${lacks}, unless you add --prune`);
-  if (Keep.length === 0 || level >= KEEP_LEVEL)
-    return { pruning: { Prune: true, Keep }, remarks: [] };
-  return unpruned(
-    `${lacks}, because a manager before 0.5.0 would prune ${Keep.join(", ")} too. ` +
-      `Remove them with: skep service rm ${orphans.join(" ")}`,
-  );
+  const removals = Keep.length > 0 && level < KEEP_LEVEL ? orphans : [];
+  return { pruning: { Prune: true, Keep }, remarks: [], removals };
 }
 
-function unpruned(message: string): Awaited<ReturnType<typeof planPruning>> {
+/** Returns the services that the files' text defines, or undefined if other files may define more. */
+function keysIn({ sources, hasAllSources }: Files): readonly string[] | undefined {
+  const documents = sources.flatMap(({ text }) => [...parseAllDocuments(text, { merge: true })]);
+  if (!hasAllSources || documents.some(({ errors }) => errors.length > 0)) return undefined;
+  const files = documents.map((one) => Object(one.toJS({ maxAliasCount: -1 })));
+  if (files.some(({ include }) => include)) return undefined;
+  return files.flatMap(({ services }) => Object.keys(services ?? {}));
+}
+
+function unpruned(message: string): Planned {
   return { pruning: { Prune: false }, remarks: [{ verdict: "notice", path: [], message }] };
 }

@@ -9,10 +9,27 @@ const stepOf = (owner: string) => ({
 const [WEB, OPS, OLD] = ["web", "ops", "old"].map((key) => ({ Name: `shop_${key}` }));
 
 /** The file has web, and ops under a profile that is not active. */
-async function plan(running, prunes: boolean, level = 5, compose = async () => "ops\nweb\n") {
-  const resolved = { project: { name: "shop" }, compose };
+async function plan(
+  running,
+  prunes: boolean,
+  level = 5,
+  compose = async () => "ops\nweb\n",
+  files = {},
+) {
+  const resolved = {
+    project: { name: "shop" },
+    compose,
+    sources: [],
+    hasAllSources: false,
+    ...files,
+  };
   const planned = await planPruning(resolved, { Services: [WEB] }, { running, level }, prunes);
-  return { ...planned.pruning, said: planned.remarks.map(({ message }) => message).join() };
+  const removals = planned.removals?.join() || undefined;
+  return {
+    ...planned.pruning,
+    removals,
+    said: planned.remarks.map(({ message }) => message).join(),
+  };
 }
 
 test("Compose is not asked while the deploy has all services", async () => {
@@ -35,14 +52,19 @@ test("a prune keeps a profile's steps, and no step that an active service has lo
   expect(await plan(running, true)).toEqual({ Prune: true, Keep, said: "" });
 });
 
-test("a manager of 0.4.0 prunes only if no profile's service would go", async () => {
-  expect(await plan([WEB, OLD], true, 4)).toMatchObject({ Prune: true });
-  const said = expect.stringMatching(/skep service rm shop_old$/);
-  expect(await plan([WEB, OPS, OLD], true, 4)).toEqual({ Prune: false, said });
+test("the client prunes if a manager of 0.4.0 would remove a profile's service", async () => {
+  expect(await plan([WEB, OLD], true, 4)).toEqual({ Prune: true, Keep: [], said: "" });
+  expect(await plan([WEB, OPS, OLD], true, 4)).toMatchObject({ removals: "shop_old", said: "" });
 });
 
-test("nothing is pruned if Compose can't read the other profiles", async () => {
+test("the files' text decides if Compose can't read the other profiles, unless it lacks a part", async () => {
   const compose = (_args, { failure }) => Promise.reject(new CliError(EXIT.failed, failure));
   const said = expect.stringContaining("so it may have shop_ops");
-  expect(await plan([WEB, OPS], true, 5, compose)).toEqual({ Prune: false, said });
+  const withText = (text: string, hasAllSources = true) =>
+    plan([WEB, OPS, OLD], true, 5, compose, { sources: [{ text }], hasAllSources });
+  const text =
+    "x: &x { ops: !reset {} }\nservices:\n  <<: *x\n  # old: {}\n---\nservices: { web: {} }\n";
+  expect(await withText(text)).toEqual({ Prune: true, Keep: ["shop_ops"], said: "" });
+  expect(await withText(text, false)).toEqual({ Prune: false, said });
+  expect(await withText("include: [ops.yaml]")).toEqual({ Prune: false, said });
 });

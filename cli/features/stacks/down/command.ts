@@ -120,7 +120,7 @@ async function down(
   const exists = members.length + others.flat().length > 0;
   const discards = deletes || discardAnonVolumes === true;
   const asking = { ...context, interactive: context.interactive && !yes };
-  const unkept = discards ? [] : await findUnkept(asking, services, "down");
+  const { unkept } = await findUnkept(asking, discards ? [] : services, "down");
   const read = (): Promise<StackVolumes> =>
     readStackVolumes(context, stack, { project, services, deletes });
   let listed = await read();
@@ -129,7 +129,7 @@ async function down(
     const names = exists ? members.map(({ Spec }) => Spec.Name ?? "") : undefined;
     await ask(context, questionText(stack, names, doomed, discards && exists));
   }
-  await keepVolumes(asking, unkept, true);
+  await keepVolumes(context, unkept, true);
   if (unkept.length > 0) listed = await read();
   const { unseen } = await readLeft(context, members);
   const order = stopOrder(services).map((group) => group.map(({ ID }) => ID));

@@ -61,9 +61,13 @@ test("down and restart refuse if the node that knows of anonymous volumes is dow
   const context = contextWith({
     "/tasks": [{ ID: "t", ServiceID: "s", NodeID: "n", Status }],
     "/nodes": [{ ID: "n", Spec: { Name: "node-2" }, Status: { State: "down" } }],
+    "/images/db/json": { Config: { Volumes: { "/data": {} } } },
   });
-  const services = [{ ID: "s", Spec: { Name: "db", Mode: { Replicated: { Replicas: 1 } } } }];
+  const TaskTemplate = { ContainerSpec: { Image: "db" } };
+  const services = [
+    { ID: "s", Spec: { Name: "db", Mode: { Replicated: { Replicas: 1 } }, TaskTemplate } },
+  ];
   for (const verb of ["down", "restart"])
     await expect(findUnkept(context, services, verb)).rejects.toThrow("node-2 is down");
-  expect(await findUnkept(context, services, "stop")).toEqual([]);
+  expect((await findUnkept(context, services, "stop")).unkept).toEqual([]);
 });

@@ -38,6 +38,8 @@ export interface ResolvedProject extends Pick<Input, "project" | "folder" | "fil
   /** What `docker compose config` has printed. */
   readonly printed: string;
   readonly sources: readonly Source[];
+  /** False if a file is a pipe or a URL. */
+  readonly hasAllSources: boolean;
   /** Runs a command of `docker compose` on this project. */
   readonly compose: (args: readonly string[], run?: Run) => Promise<string>;
 }
@@ -107,6 +109,7 @@ export async function resolveProject(
     variables,
     printed,
     sources,
+    hasAllSources: sources.length > 0 && sources.length === paths.length,
     compose,
   };
 }
