@@ -41,7 +41,9 @@ test("no number of headers pushes the caller's out", async () => {
   const { seen, send } = await start();
   const many = (length) => Array.from({ length }, (_, at) => `h${at}: 1`);
   expect(await send("GET /services", many(400))).toMatch(/^HTTP\/1.1 200 /);
-  const refused = await send("GET /services", many(1_100));
+  const refused = await send("GET /services", many(600));
+  // An old Node drops the headers beyond 1,000, and a new one refuses the request itself.
+  expect(await send("GET /services", many(1_100))).toMatch(/^HTTP\/1.1 4/);
   expect(seen).toEqual([{ url: "/services", caller, body: "" }]);
   expect(refused).toContain("headers: expected at most 500");
 });
