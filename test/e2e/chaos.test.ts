@@ -23,7 +23,7 @@ describe.skipIf(unavailable("ip"))("chaos", () => {
     const story = notes.join("\n");
     expect(outcome.verdict, story).toEqual({ kind: "linearizable" });
     expect(outcome.lost, story).toEqual([]);
-    expect(outcome.refusedLog, story).toContain("remove it from the swarm and join it again");
+    expect(outcome.refusedLog, story).toContain("remove this one from the swarm and join it again");
     // Fewer answers would prove little.
     expect(outcome.answered, story).toBeGreaterThan(200);
   });
