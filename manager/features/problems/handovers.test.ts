@@ -173,3 +173,13 @@ describe("a global service", () => {
     expect(cluster.tasks("app").map(({ status }) => status.state)).toEqual(["running"]);
   });
 });
+
+test("a wait for a node stays a problem while an agent restarts", async () => {
+  const cluster = await ProblemCluster.withManagers();
+  await cluster.create("web", on("nowhere"));
+  await cluster.run(20);
+  await cluster.setState("d", "disconnected");
+  await cluster.run(20);
+  expect(cluster.reasonOf("web")).toContain("not available for new tasks");
+  expect(cluster.news).toEqual(["+ web waits for a node"]);
+});

@@ -96,12 +96,16 @@ export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undef
   const homes = awaitedHomes(scene, task);
   const kind = homes.length > 0 ? "waiting-volume" : "waiting-tasks";
   const { returning } = scene.tally;
+  const awaitsAgent =
+    homes.some(({ nodeId }) => returning.has(nodeId)) ||
+    (returning.size > 0 && err.includes(UNAVAILABLE));
+  // An agent's restart is not the cause of a wait that is a problem already.
+  const isOpen = (): boolean => scene.hasLasted(kind, scene.service.id, Number.POSITIVE_INFINITY);
   const isHandover =
     (task.desiredState === "ready" && ENDS_WITH_A_STOP.test(err)) ||
     awaitsStop(scene, task) ||
     /^waits (a moment|for the end of)/.test(err) ||
-    homes.some(({ nodeId }) => returning.has(nodeId)) ||
-    (returning.size > 0 && err.includes(UNAVAILABLE));
+    (awaitsAgent && !isOpen());
   // The check of stalled starts finds a handover that does not end.
   if (isHandover) return undefined;
   if (!scene.hasLasted(kind, scene.service.id, NO_PLACE_MS, task.id)) return undefined;
