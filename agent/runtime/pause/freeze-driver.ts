@@ -1,6 +1,7 @@
 /** Freezes and thaws a task: a container through its engine, and processes with signals. */
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
+import { messageOf } from "../../../shared/util/errors.ts";
 import { EngineClient } from "../../engine/client-driver.ts";
 import type { EngineContainer } from "../../engine/engine-types.ts";
 import { sendSignal } from "../process/task-folder-driver.ts";
@@ -15,12 +16,23 @@ interface Stat {
   readonly session: number;
 }
 
+const FREEZE_TRIES = 5;
 const POLL_MS = 10;
 /** A parent that waits in `vfork` for its stopped child never stops, but it can't write either. */
 const MAX_POLLS = 300;
 
 export async function freeze(target: PauseTarget): Promise<void> {
-  await (target.kind === "container" ? setPaused(target, true) : stopProcesses(target));
+  await (target.kind === "container" ? pause(target, FREEZE_TRIES) : stopProcesses(target));
+}
+
+/** With cgroup v1 on a busy machine, runc may give up. It thaws the container then. */
+async function pause(target: Container, tries: number): Promise<void> {
+  try {
+    await setPaused(target, true);
+  } catch (error) {
+    if (tries === 1 || !messageOf(error).includes("unable to freeze")) throw error;
+    await pause(target, tries - 1);
+  }
 }
 
 /** Does nothing for a task that runs or has ended. */
