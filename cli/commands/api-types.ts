@@ -47,7 +47,7 @@ export interface ApiService {
   /** Only from `skep stop` until the service's start. */
   readonly SkepStoppedAt?: string;
   /** The stop could not ask the task's node for anonymous volumes. */
-  readonly SkepUnasked?: boolean;
+  readonly SkepUncheckedVolumes?: boolean;
   readonly Endpoint?: { readonly Ports?: readonly ApiPort[] };
   readonly UpdateStatus?: {
     readonly State?: string;

@@ -17,6 +17,7 @@ import { loginFor } from "../features/stacks/compose/images/logins-driver.ts";
 import { NEW_IMAGE_TIMEOUT_MS } from "../features/stacks/stack-api.ts";
 import { readAsDocker } from "../flags/docker-arguments.ts";
 import { withEnvironment, withFileIds, withNetworkNames } from "../flags/lookups-driver.ts";
+import { type GuardOptions, guarded, requireGuards, withGuards } from "../guard-driver.ts";
 import type { OutputRow } from "../output.ts";
 import { LIST_FLAGS, SINGLE_FLAGS } from "../service-flags.ts";
 import { parseCount, usageError } from "../units.ts";
@@ -35,7 +36,7 @@ const COLUMNS = {
   Ports: "PORTS",
 };
 
-export interface WaitOptions {
+export interface WaitOptions extends GuardOptions {
   readonly detach?: boolean;
   readonly quiet?: boolean;
   /** Nanoseconds. */
@@ -72,10 +73,12 @@ export function registerService(program: Command, context: CliContext): void {
     .description("List the tasks of services")
     .argument("<service...>");
   registerServiceLogs(service, context);
-  withWait(service.command("scale").description("Set the number of replicas"))
+  withGuards(withWait(service.command("scale")))
+    .description("Set the number of replicas")
     .argument("<service=replicas...>")
     .action((pairs: string[], options: WaitOptions) => scale(context, pairs, options));
-  withWait(service.command("rollback").description("Go back to the spec before the last update"))
+  withGuards(withWait(service.command("rollback")))
+    .description("Go back to the spec before the last update")
     .argument("<service>")
     .option("--to <version>", "Go back to this version of `skep service history`")
     .action((name: string, options: WaitOptions & { readonly to?: string }) =>
@@ -83,6 +86,13 @@ export function registerService(program: Command, context: CliContext): void {
         ? update(context, name, options)
         : act(context, name, "rollback", options, { To: parseCount(options.to, "--to") }),
     );
+  service
+    .command("accept-data")
+    .description("Accept that services run without their earlier data. Nothing is deleted")
+    .argument("<service...>")
+    .action(async (names: string[]) => {
+      for (const name of names) await act(context, name, "accept-data", { detach: true });
+    });
   registerHistory(service, context);
   withWait(service.command("restart").description("Replace all tasks, by the update policy"))
     .argument("<service...>")
@@ -124,7 +134,7 @@ function addFlags(command: Command, names: "create" | "update"): Command {
   }
   readAsDocker(command);
   command.option("--no-resolve-image", "Do not pin the image to its digest");
-  return withWait(command).option(
+  return withGuards(withWait(command)).option(
     "--with-registry-auth [base64]",
     "Send docker's login to the nodes, or this value of the API's X-Registry-Auth",
   );
@@ -199,7 +209,7 @@ function registerUpdate(service: Command, context: CliContext): void {
 /** A rollback would silently drop every flag that changes the spec. */
 function refuseChanges(flags: FlagValues): void {
   const harmless =
-    /^(?:rollback|detach|quiet|healthcheck|(?:no-)?resolve-image|with-registry-auth)$/;
+    /^(?:rollback|detach|quiet|careful|yes|healthcheck|(?:no-)?resolve-image|with-registry-auth)$/;
   const other = Object.keys(flags).find((name) => !harmless.test(name));
   if (other !== undefined) throw new CliError(EXIT.usage, `--rollback conflicts with --${other}`);
 }
@@ -280,7 +290,7 @@ async function scale(
     const before = await getService(context, name);
     const { ID, Version, Spec } = before;
     const spec = scaledServiceSpec(Spec, replicas);
-    await write(context, `/services/${ID}/update`, spec, {}, { version: Version.Index });
+    await write(context, `/services/${ID}/update`, spec, options, { version: Version.Index });
     // The manager's warning has said why the count of such a service stays.
     if (rangeOf(Spec) === undefined) context.write(`${name} scaled to ${replicas}\n`);
     scaled.push(before);
@@ -298,14 +308,15 @@ export async function act(
 ): Promise<void> {
   const before = await getService(context, name);
   const { ID, Spec } = before;
+  await requireGuards(context, options);
   // An older manager answers with no body.
-  const answer = await context
-    .api()
-    .call<{ Warnings?: string[] } | undefined>(`/skep/v1/services/${ID}/${action}`, {
+  const answer = await guarded(context, options, (guard) =>
+    context.api().call<{ Warnings?: string[] } | undefined>(`/skep/v1/services/${ID}/${action}`, {
       method: "POST",
-      query: { warnings: 1 },
+      query: { warnings: 1, ...guard },
       body,
-    });
+    }),
+  );
   for (const warning of answer?.Warnings ?? []) warn(context, warning);
   context.write(`${Spec.Name}\n`);
   const resumesRollback =
@@ -326,23 +337,27 @@ async function write(
   context: CliContext,
   path: string,
   body: ServiceSpec,
-  { withRegistryAuth, resolveImage, image, quiet }: WriteOptions,
+  options: WriteOptions,
   query: CallOptions["query"] = {},
 ): Promise<{ readonly ID: string }> {
+  const { withRegistryAuth, resolveImage, image, quiet } = options;
+  await requireGuards(context, options);
   const auth =
     withRegistryAuth === true
       ? await loginFor(body.TaskTemplate?.ContainerSpec?.Image ?? "", process.env, context.signal)
       : withRegistryAuth;
   const headers = auth === undefined ? {} : { "X-Registry-Auth": auth };
   const resolves = image !== undefined && resolveImage !== false;
-  const sent = context.api().call<{ ID: string; Warnings?: string[] | null }>(path, {
-    method: "POST",
-    query: { ...query, [RESOLVE_IMAGE]: resolves ? "always" : "never" },
-    body,
-    headers,
-    ...(resolves && { timeoutMs: NEW_IMAGE_TIMEOUT_MS }),
+  const answer = await guarded(context, options, (guard) => {
+    const sent = context.api().call<{ ID: string; Warnings?: string[] | null }>(path, {
+      method: "POST",
+      query: { ...query, ...guard, [RESOLVE_IMAGE]: resolves ? "always" : "never" },
+      body,
+      headers,
+      ...(resolves && { timeoutMs: NEW_IMAGE_TIMEOUT_MS }),
+    });
+    return withImageProgress(context, resolves && !quiet ? [image] : [], sent);
   });
-  const answer = await withImageProgress(context, resolves && !quiet ? [image] : [], sent);
   for (const line of answer.Warnings ?? []) {
     if (line.startsWith(NEXT_RUNS)) context.note(`${escapedLine(line)}\n`);
     else warn(context, line);

@@ -1,5 +1,6 @@
 /** Actions are the writes that Docker's API lacks. The leader parses and runs them. */
 
+import type { Guard } from "../../shared/domain/guard.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { conform, parseJson, refuse, type Shape } from "../../shared/util/document.ts";
@@ -14,6 +15,7 @@ export interface ActionContext {
   readonly client: string;
   readonly features: readonly ManagerFeature[];
   readonly views: ViewReader;
+  readonly guard?: Guard | undefined;
 }
 
 // biome-ignore lint/suspicious/noConfusingVoidType: most actions return nothing

@@ -13,6 +13,7 @@ import type { RaftDetails } from "../raft/options.ts";
 import type { Store } from "../store/types.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
+import type { CopiedLists } from "../volumes/mounts/lists.ts";
 import type { SwarmEvent } from "./event.ts";
 import type { ManagerFeature } from "./feature.ts";
 import type { LogLine } from "./log-types.ts";
@@ -65,6 +66,8 @@ export type PlanQuestion = {
       readonly url: string;
       readonly registryAuth: string | undefined;
       readonly body: Uint8Array;
+      /** The nodes' volumes. They come with the plan's first write. */
+      readonly lists?: CopiedLists;
     }
   | { readonly kind: "report" }
   | { readonly kind: "why"; readonly name: string }

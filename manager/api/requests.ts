@@ -1,5 +1,6 @@
 /** Control's requests, as they come over the wire. The leader checks them. */
 import type { skep } from "../../proto/messages.ts";
+import { GUARD_PARAMETER, GUARDS, type Guard } from "../../shared/domain/guard.ts";
 import { refuse } from "../../shared/util/document.ts";
 
 const CREATED = ["service", "network", "secret", "config", "volume", "ui-token"] as const;
@@ -18,6 +19,8 @@ export interface Sender {
   readonly client?: string;
   /** As skepd's header has it. A write without one is a manager's own. */
   readonly caller?: string;
+  /** A `Guard`, or empty. */
+  readonly guard?: string;
 }
 
 type Sent<Message> = Omit<DecodedRequest<Message>, keyof Sender> & Sender;
@@ -82,8 +85,8 @@ export function updateRequest(
 export function checkCreate(
   request: DecodedRequest<skep.v1.CreateRequest.$Properties>,
 ): CreateRequest {
-  const { kind, specJson, registryAuth, client, caller } = request;
-  return { kind: oneOf("kind", kind, CREATED), specJson, registryAuth, client, caller };
+  const { kind, specJson, registryAuth, client, caller, guard } = request;
+  return { kind: oneOf("kind", kind, CREATED), specJson, registryAuth, client, caller, guard };
 }
 
 export function checkUpdate(
@@ -110,6 +113,10 @@ export function checkRemove(
   const { force, client, caller } = request;
   const kind = oneOf("kind", request.kind, REMOVED);
   return { kind, id: request.id || refuse("id", "expected a value"), force, client, caller };
+}
+
+export function guardOf({ guard = "" }: Sender): Guard | undefined {
+  return guard === "" ? undefined : oneOf(GUARD_PARAMETER, guard.slice(0, 40), GUARDS);
 }
 
 const MAX_POINTS = 500;

@@ -24,21 +24,20 @@ import {
 } from "../orchestrator/next-spec.ts";
 import { modeOf } from "../orchestrator/policy.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
-import type { ViewReader } from "../topics/duty-views.ts";
 import { withPresentVolumes } from "../volumes/lasting-mounts.ts";
 import { decidedOn } from "./decided-on.ts";
 import { keepVersions } from "./file-versions.ts";
 import { find } from "./find.ts";
+import { type Guarding, settleMounts } from "./mount-writes.ts";
 import { checkService } from "./service-checks.ts";
 import { checkNameIsFree, resolveNetworks } from "./service-references.ts";
 import { withoutUndeployed } from "./undeployed.ts";
 
 const MAX_CLIENT_CHARACTERS = 100;
 
-export interface WriteContext {
+export interface WriteContext extends Guarding {
   readonly now: Instant;
   readonly features: readonly ManagerFeature[];
-  readonly views: ViewReader;
 }
 
 /** @returns warnings for the client */
@@ -47,8 +46,9 @@ export function createService(
   id: ServiceId,
   given: ServiceSpec,
   { registryAuth: auth, client = "" }: CreateRequest,
-  { now, features, views }: WriteContext,
+  context: WriteContext,
 ): readonly string[] {
+  const { now, features, views } = context;
   checkNameIsFree(tx, given.Name ?? "");
   const spec = resolveNetworks(tx, completeSpec(features, given, undefined));
   const warnings = checkService(tx, spec, undefined, features, now, views);
@@ -56,7 +56,7 @@ export function createService(
   const asked = { service: write.service, stored: undefined, isRollback: false, now };
   tx.create("service", { ...admitted(tx, asked, features), specSince: tx.index });
   keepRevision(tx, askedBy(write.revision, client));
-  return warnings;
+  return [...warnings, ...settleMounts(tx, id, undefined, context)];
 }
 
 /** @returns warnings for the client */
@@ -64,8 +64,9 @@ export function updateService(
   tx: WriteTx,
   request: UpdateRequest,
   spec: ServiceSpec,
-  { now, features, views }: WriteContext,
+  context: WriteContext,
 ): readonly string[] {
+  const { now, features, views } = context;
   const service = find(tx, "service", request.id as ServiceId);
   const auth = authOf(service, request);
   const rollback = request.rollback === "previous";
@@ -104,7 +105,7 @@ export function updateService(
   const next = admitted(tx, change, features);
   tx.update("service", { ...next, ...decidedOn(tx, service, request.versionIndex) });
   keepRevision(tx, askedBy(write.revision, request.client));
-  return warnings;
+  return [...warnings, ...settleMounts(tx, service.id, service, context)];
 }
 
 /** Each feature gets the service as the features before it have left it. */

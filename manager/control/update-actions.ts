@@ -11,6 +11,7 @@ import { historyOf, isFinished } from "../orchestrator/history.ts";
 import { returnedService, rolledBackService } from "../orchestrator/next-spec.ts";
 import { withStatus } from "../orchestrator/update-status.ts";
 import type { WriteTx } from "../store/types.ts";
+import { settleMounts } from "./mount-writes.ts";
 import { checkService } from "./service-checks.ts";
 import { writeSpec } from "./service-writes.ts";
 
@@ -72,7 +73,7 @@ export function abortUpdate(
   const warnings = checkService(tx, previousSpec, service, features, now, views);
   const back = rolledBackService({ ...service, previousSpec }, service.previousRegistryAuth, now);
   writeSpec(tx, back, client);
-  return warnings;
+  return [...warnings, ...settleMounts(tx, id, service, context)];
 }
 
 /** Keeps the number of replicas, which says nothing about the version. Returns warnings. */
@@ -98,15 +99,16 @@ export function returnToVersion(
 function returnTo(
   tx: WriteTx,
   service: Service,
-  { now, client, features, views }: ActionContext,
+  context: ActionContext,
   to: SpecRevision,
 ): readonly string[] {
+  const { now, client, features, views } = context;
   const spec = { ...to.spec, ...(service.spec.Mode && { Mode: service.spec.Mode }) };
   const warnings = checkService(tx, spec, service, features, now, views);
   const message = `manually requested rollback to version ${to.specVersion}`;
   const target = { spec, specVersion: to.specVersion };
   writeSpec(tx, returnedService(service, target, service.registryAuth, now, message), client);
-  return warnings;
+  return [...warnings, ...settleMounts(tx, service.id, service, context)];
 }
 
 /** A new spec has no status until the orchestrator has seen it. */

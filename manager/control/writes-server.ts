@@ -23,6 +23,7 @@ import {
   type ClusterActionResult,
   type CreateRequest,
   type CreateResult,
+  guardOf,
   NO_BYTES,
   type RemoveRequest,
   type Sender,
@@ -40,6 +41,7 @@ import { NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";
 import { createFile, parseFile, removeFile, updateFile } from "./file-writes.ts";
 import { find } from "./find.ts";
 import { named } from "./generated-name.ts";
+import { withFreshLists } from "./mount-writes.ts";
 import { isNodeLocalSpec, parseNetworkSpec } from "./network-rules.ts";
 import { createNetwork, removeNetwork } from "./network-writes.ts";
 import {
@@ -63,7 +65,9 @@ import { createUiToken, parseUiToken, removeUiToken } from "./ui-token-writes.ts
 
 /** A write may return warnings for the client. */
 // biome-ignore lint/suspicious/noConfusingVoidType: most writes return nothing
-type Write = (tx: WriteTx) => readonly string[] | void;
+type Write = (tx: WriteTx, context: WriteContext) => readonly string[] | void;
+
+type Asked = Pick<ClientWrite, "call" | "name" | "subject" | "argumentsJson">;
 
 export interface WritePorts extends MemoryOption {
   readonly store: Store;
@@ -94,16 +98,16 @@ export class LeaderWrites {
     const fresh = newId<string>(this.#ports.rng);
     const id = request.kind === "network" && isNodeLocalSpec(document) ? nodeLocalId(fresh) : fresh;
     const asked = { call: "create", name: request.kind, subject: id } as const;
-    const plan = this.#asked(request, asked, this.#planCreate(request, document, id));
-    return { id, warnings: await this.#write(id, plan, signal) };
+    const plan = this.#planCreate(request, document, id);
+    return { id, warnings: await this.#write(request, asked, plan, signal) };
   }
 
   /** Returns the write's warnings, and for a service those of the features' `checkWritten`. */
-  async #write(id: string, plan: Write, signal: AbortSignal): Promise<string[]> {
+  async #write(sender: Sender, what: Asked, plan: Write, signal: AbortSignal): Promise<string[]> {
     const { store, features, views = NO_VIEWS } = this.#ports;
-    const specNow = () => store.view((tx) => tx.get("service", id as ServiceId)?.spec);
+    const specNow = () => store.view((tx) => tx.get("service", what.subject as ServiceId)?.spec);
     const before = specNow();
-    const warnings = [...((await store.update(plan, signal, true)) ?? [])];
+    const warnings = [...((await this.#store(sender, what, plan, signal, true)) ?? [])];
     const spec = specNow();
     if (spec === undefined) return warnings;
     for (const { checkWritten } of features) {
@@ -118,8 +122,7 @@ export class LeaderWrites {
     switch (request.kind) {
       case "service": {
         const spec = parseServiceSpec(named(document, this.#ports.rng), this.#labels);
-        const context = this.#context();
-        return this.#limited(id, (tx) =>
+        return this.#limited(id, (tx, context) =>
           createService(tx, id as ServiceId, spec, request, context),
         );
       }
@@ -147,8 +150,7 @@ export class LeaderWrites {
 
   async update(request: UpdateRequest, signal: AbortSignal): Promise<UpdateResult> {
     const asked = { call: "update", name: request.kind, subject: request.id } as const;
-    const plan = this.#asked(request, asked, await this.#planUpdate(request));
-    return { warnings: await this.#write(request.id, plan, signal) };
+    return { warnings: await this.#write(request, asked, await this.#planUpdate(request), signal) };
   }
 
   async #planSwarmUpdate(request: UpdateRequest, spec: SwarmSpec): Promise<(tx: WriteTx) => void> {
@@ -174,8 +176,9 @@ export class LeaderWrites {
         // If the spec changes before the write, the write fails as out of sequence.
         const stored = store.view((tx) => tx.get("service", request.id as ServiceId));
         const spec = parseServiceSpec(document, this.#labels, stored?.spec);
-        const context = this.#context();
-        return this.#limited(request.id, (tx) => updateService(tx, request, spec, context));
+        return this.#limited(request.id, (tx, context) =>
+          updateService(tx, request, spec, context),
+        );
       }
       case "node": {
         const spec = parseNodeSpec(document);
@@ -198,8 +201,7 @@ export class LeaderWrites {
 
   async remove(request: RemoveRequest, signal: AbortSignal): Promise<object> {
     const asked = { call: "remove", name: request.kind, subject: request.id } as const;
-    const write = this.#asked(request, asked, (tx) => this.#remove(tx, request));
-    await this.#ports.store.update(write, signal);
+    await this.#store(request, asked, (tx) => this.#remove(tx, request), signal);
     return {};
   }
 
@@ -234,14 +236,15 @@ export class LeaderWrites {
   ): Promise<ServiceActionResult> {
     const ofFeatures = this.#ports.features.map(({ serviceActions = {} }) => serviceActions);
     const act = parseAction([SERVICE_ACTIONS, ...ofFeatures], request);
-    const context = { ...this.#context(), client: request.client ?? "" };
+    const { client = "" } = request;
     const id = request.serviceId as ServiceId;
-    const write = this.#asked(
+    const warnings = await this.#store(
       request,
       { call: "service-action", name: request.action, subject: id },
-      this.#limited(id, (tx) => act(tx, find(tx, "service", id), context)),
+      this.#limited(id, (tx, context) => act(tx, find(tx, "service", id), { ...context, client })),
+      signal,
     );
-    return { warnings: [...((await this.#ports.store.update(write, signal)) ?? [])] };
+    return { warnings: [...(warnings ?? [])] };
   }
 
   async actOnCluster(
@@ -250,26 +253,25 @@ export class LeaderWrites {
   ): Promise<ClusterActionResult> {
     const ofFeatures = this.#ports.features.map(({ clusterActions = {} }) => clusterActions);
     const act = parseAction([{ "task-limit": setTaskLimit }, ...ofFeatures], request);
-    const { store, rng, memory, hostNetworks } = this.#ports;
-    const context = {
-      ...this.#context(),
+    const { rng, memory, hostNetworks } = this.#ports;
+    const more = {
       subject: request.subject ?? "",
       client: request.client ?? "",
       newId: () => newId<string>(rng),
       hostNetworks,
       memory,
     };
-    const write = this.#asked(
+    const result = await this.#store(
       request,
       {
         call: "cluster-action",
         name: request.action,
-        subject: context.subject,
+        subject: more.subject,
         argumentsJson: request.argumentsJson,
       },
-      (tx) => act(tx, context.now, context),
+      (tx, context) => act(tx, context.now, { ...context, ...more }),
+      signal,
     );
-    const result = await store.update(write, signal);
     return "answer" in result
       ? { warnings: [], answerJson: jsonBytes(result.answer) }
       : { warnings: [...result], answerJson: NO_BYTES };
@@ -281,26 +283,30 @@ export class LeaderWrites {
   }
 
   /** Every write of a client passes the features' `aroundWrite`. */
-  #asked<R>(
-    { caller = "" }: Sender,
-    what: Pick<ClientWrite, "call" | "name" | "subject" | "argumentsJson">,
-    write: (tx: WriteTx) => R,
-  ): (tx: WriteTx) => R {
-    const { features, rng, now } = this.#ports;
-    const asked = {
-      caller: parseApiCaller(caller),
-      ...what,
-      now: now(),
-      newId: () => newId<string>(rng),
-    };
-    return features.reduceRight(
-      (inner, { aroundWrite }) => (aroundWrite ? (tx) => aroundWrite(tx, asked, inner) : inner),
-      write,
-    );
+  #store<R>(
+    sender: Sender,
+    what: Asked,
+    write: (tx: WriteTx, context: WriteContext) => R,
+    signal: AbortSignal,
+    overtakes?: boolean,
+  ): Promise<R> {
+    const { store, features, rng, views: all = NO_VIEWS } = this.#ports;
+    const [caller, guard] = [parseApiCaller(sender.caller ?? ""), guardOf(sender)];
+    return withFreshLists(all, signal, (views) => {
+      const now = this.#ports.now();
+      const asked = { caller, ...what, now, newId: () => newId<string>(rng) };
+      const whole = features.reduceRight(
+        (inner, { aroundWrite }) => (aroundWrite ? (tx) => aroundWrite(tx, asked, inner) : inner),
+        (tx: WriteTx) => write(tx, { now, features, views, guard }),
+      );
+      return store.update(whole, signal, overtakes);
+    });
   }
 
   #limited(serviceId: string, write: Write): Write {
-    return withinTaskLimit(serviceId as ServiceId, this.#ports.memory, write);
+    const { memory } = this.#ports;
+    return (tx, context) =>
+      withinTaskLimit(serviceId as ServiceId, memory, (inner) => write(inner, context))(tx);
   }
 
   #membership(): RaftGroupView {
@@ -309,10 +315,5 @@ export class LeaderWrites {
       members: consensus.status().members,
       canRemove: (raftId) => consensus.canRemoveMember(raftId),
     };
-  }
-
-  #context(): WriteContext {
-    const { features, views = NO_VIEWS } = this.#ports;
-    return { now: this.#ports.now(), features, views };
   }
 }

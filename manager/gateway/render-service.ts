@@ -141,12 +141,18 @@ function renderJob({ schedule, jobIteration, jobLastExecutionMs }: Service): obj
 }
 
 /** Clients wait for a new service until it runs. For a scheduled job that could be a day. */
-function renderProgress({ spec, schedule, updateStatus, stoppedMs, isUnasked }: Service): object {
+function renderProgress({
+  spec,
+  schedule,
+  updateStatus,
+  stoppedMs,
+  hasUncheckedVolumes,
+}: Service): object {
   if (stoppedMs !== undefined) {
     const UpdateStatus = { State: "completed", Message: stoppedText(spec.Name) };
     return {
       SkepStoppedAt: timestamp(stoppedMs),
-      ...(isUnasked && { SkepUnasked: true }),
+      ...(hasUncheckedVolumes && { SkepUncheckedVolumes: true }),
       UpdateStatus,
     };
   }

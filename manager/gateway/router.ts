@@ -8,6 +8,7 @@ import {
   requireSupported,
   splitTarget,
 } from "../../shared/domain/docker-api.ts";
+import { GUARD_PARAMETER } from "../../shared/domain/guard.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { ManagerFeature } from "../api/feature.ts";
 import type { GatewayPorts } from "../api/ports.ts";
@@ -70,7 +71,8 @@ export function createRouter(ports: GatewayPorts, requiresCaller = false): Route
     return async ({ header, body, signal }) => {
       const [client = "", text = ""] = [header(CLIENT_HEADER), header(CALLER_HEADER)];
       const caller = parseApiCaller(text, requiresCaller);
-      const control = sentBy(ports.control, { client, caller: text });
+      const guard = query.get(GUARD_PARAMETER);
+      const control = sentBy(ports.control, { client, caller: text, ...(guard && { guard }) });
       const request = {
         header,
         body,

@@ -41,6 +41,8 @@ export interface PlanContext extends FailoverContext {
   readonly leavesByMove?: (service: Service) => boolean;
   /** Returns the home of a volume that can't make that move. */
   readonly stuckHomeOf?: (service: Service) => VolumeHome | undefined;
+  /** The homes of volumes and folders, by name. */
+  readonly homes?: ReadonlyMap<string, VolumeHome>;
   /** True if some task of the cluster is about to give up what it holds. */
   readonly isRoomComing?: () => boolean;
   /** True if a well node would take a task that waits on a sick one. A yes reserves the room. */

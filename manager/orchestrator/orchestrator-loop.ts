@@ -170,11 +170,12 @@ export class OrchestratorLoop {
     this.#view.dirty.delete(id);
     const view = this.#view.services.get(id);
     if (view === undefined) return [];
-    const { nodes, historyLimit, waitsForVolumes } = this.#view;
+    const { nodes, homes, historyLimit, waitsForVolumes } = this.#view;
     const { clock, rng } = this.#options;
     let isRoomComing: boolean | undefined;
     const plan = reconcileService(view, {
       nodes,
+      homes,
       historyLimit,
       waitsForVolumes,
       isAwaited: (service) => this.#view.isAwaited(service),

@@ -18,6 +18,7 @@ export class OrchestratorView {
   readonly dirty: Set<ServiceId> = new Set();
   readonly dirtyNodes: Set<string> = new Set();
   readonly followers: Followers = new Followers();
+  readonly homes: Map<string, VolumeHome> = new Map();
   /** The homes whose volumes should follow their services, and can't. */
   readonly #stuck = new Map<string, VolumeHome>();
   historyLimit: number | undefined;
@@ -112,6 +113,8 @@ export class OrchestratorView {
   }
 
   #putHome(name: string, home: VolumeHome | undefined): void {
+    if (home === undefined) this.homes.delete(name);
+    else this.homes.set(name, home);
     if (home?.staysBecause === undefined) {
       this.#stuck.delete(name);
       return;

@@ -1,9 +1,12 @@
 /** Plans replicated services: as many occupied slots as replicas. */
 
 import { hasLastingMounts } from "../../shared/domain/image-volumes.ts";
+import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { wantedReplicas } from "../../shared/domain/replica-range.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import { keeperSlotOf } from "../volumes/mounts/splits.ts";
+import { waitsFor } from "../volumes/policy.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { removals } from "./orchestrator-actions.ts";
@@ -50,7 +53,7 @@ interface Candidate {
 /**
  * Takes from the nodes with most tasks first; there, tasks that don't run, then the highest slots.
  */
-function scaleDown(plan: Plan, { spec }: Service, replicas: number): void {
+function scaleDown(plan: Plan, service: Service, replicas: number): void {
   const occupied = [...plan.view.slots.values()].filter((slot) => slot.occupied);
   const candidates = occupied.map((slot) => candidateOf(plan, slot));
   candidates.sort(
@@ -63,13 +66,27 @@ function scaleDown(plan: Plan, { spec }: Service, replicas: number): void {
     candidate.copy = copies.get(candidate.nodeId) ?? 0;
     copies.set(candidate.nodeId, candidate.copy + 1);
   }
-  // Only the first slot has the data of the image's VOLUME.
-  const first = hasLastingMounts(spec) && candidates.find(({ slot }) => slot.key === "1");
-  if (first) first.copy = -1;
+  const key = String(slotWithData(plan, service, occupied));
+  const keeper = candidates.find(({ slot }) => slot.key === key);
+  if (keeper) keeper.copy = -1;
   candidates.sort((a, b) => a.copy - b.copy);
   for (const { slot } of candidates.slice(replicas).slice(-MAX_REMOVALS)) {
     plan.act(...removals(slot.tasks));
   }
+}
+
+/** Only the first slot has the data of the image's VOLUME. */
+function slotWithData(
+  { context: { homes, nodes, waitsForVolumes } }: Plan,
+  { id, spec }: Service,
+  slots: readonly Slot[],
+): number | undefined {
+  if (hasLastingMounts(spec)) return 1;
+  const [home] = localVolumesOf(spec, id, 1)
+    .filter((volume) => !volume.perSlot && waitsFor(spec, volume, waitsForVolumes))
+    .flatMap(({ name }) => homes?.get(name) ?? []);
+  const tasks = home ? slots.flatMap((slot) => slot.tasks) : [];
+  return home && keeperSlotOf(home, tasks, (nodeId) => nodes.get(nodeId));
 }
 
 function candidateOf(plan: Plan, slot: Slot): Candidate {

@@ -151,7 +151,7 @@ export async function openServices(base: ManagerBase): Promise<ManagerServices> 
   });
   const withImage = { ...common, image: () => store.image() };
   const consistency = new Consistency({ ...withImage, managers: managersOverGrpc(tls) }, signal);
-  const plans = new PlanThreads({ ...withImage, nodeId });
+  const plans = new PlanThreads({ ...withImage, nodeId, control });
   onStop(() => plans.closeAll());
   const services: ManagerServices = {
     common,

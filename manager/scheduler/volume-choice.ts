@@ -10,7 +10,7 @@ import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { runOf } from "../../shared/features/run/label.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { recoveryAdvice } from "../volumes/advice.ts";
-import { earlierWriter, isSameSlot, type Need } from "../volumes/claim.ts";
+import { earlierWriter, isKeeper, isSameSlot, type Need } from "../volumes/claim.ts";
 import { hasNamesake } from "../volumes/copies.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
 import { binds, engineOf, hasRun, isAt } from "../volumes/home.ts";
@@ -187,6 +187,11 @@ function waitFor(
     keepers.length === homes.length &&
     keepers.every(({ node }) => node.status.state === "ready") &&
     homes.every(({ fault }) => fault === undefined);
+  if (isKeeper(input.view.volumes, input.task)) {
+    const one = `skep service scale ${input.task.serviceName}=1`;
+    const first = `To move or restore the data, first run one replica: \`${one}\`.`;
+    return { kind: "wait", reason: [cause, first, waysOut(input, names)].join(" ") };
+  }
   const advice = areUp ? undefined : recoveryAdvice(input.view.volumes, homes, now);
   const text = areUp ? (moveAdvice(input, homes, keepers) ?? rollbackAdvice(input)) : advice?.text;
   const reason = [cause, text, !advice?.isPending && waysOut(input, names)]

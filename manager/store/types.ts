@@ -13,6 +13,7 @@ import type {
   Config,
   HostCertificate,
   LastingVolume,
+  MountRecord,
   Network,
   Node,
   OwnedStack,
@@ -57,6 +58,7 @@ export interface Tables {
   readonly ownedStack: OwnedStack;
   readonly ownedVolume: OwnedVolume;
   readonly uploadedImage: UploadedImage;
+  readonly mountRecord: MountRecord;
   readonly auditRecord: AuditRecord;
 }
 
@@ -97,6 +99,7 @@ export interface Indexes {
   /** `form`: `pattern` or `name`. */
   readonly ownedVolume: "form";
   readonly uploadedImage: "owner";
+  readonly mountRecord: "service" | "stack" | "storage";
   readonly auditRecord: never;
 }
 

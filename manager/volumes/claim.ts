@@ -15,6 +15,7 @@ import { canAnswer } from "./copies.ts";
 import { currentHome, isLive } from "./current-home.ts";
 import { binds, checkOf, homeAt, isAt, isReachable, type Rules, writeHome } from "./home.ts";
 import { keeperOf } from "./records.ts";
+import { overlapping } from "./shared-folders.ts";
 import type { Use, VolumeView } from "./volume-view.ts";
 
 export function storesHomes(tx: ReadTx): boolean {
@@ -37,11 +38,16 @@ export function needsOf(view: VolumeView, task: Task): readonly Need[] {
   return view
     .volumesOf(task)
     .map((volume) => ({ task, volume }))
-    .filter((use) => view.isHomed(use))
+    .filter((use) => view.isHomed(use) || view.isKeeper(use))
     .map((use) => {
       const { name } = use.volume;
       return { name, home: currentHome(view, name), ...view.rulesOf(asOwners(view, use)) };
     });
+}
+
+/** True if the task is the one of several replicas that stays with a volume's data. */
+export function isKeeper(view: VolumeView, task: Task): boolean {
+  return view.volumesOf(task).some((volume) => view.isKeeper({ task, volume }));
 }
 
 /** A step of `pre_start` has its service's rules for a volume that both mount. */
@@ -63,10 +69,12 @@ export function isSameSlot(a: Task, b: Task): boolean {
  */
 export function earlierWriter(view: VolumeView, task: Task, need: Need): Task | undefined {
   if (!need.oneWriter) return undefined;
-  const { home } = need;
-  return view.usesOf(need.name).find(({ task: other, volume }) => {
+  const uses = [need.name, ...formerNames(view, need)].flatMap((name) => view.usesOf(name));
+  return uses.find(({ task: other, volume }) => {
     if (other.id === task.id || !volume.writes || !isOnNode(other)) return false;
+    const home = volume.name === need.name ? need.home : currentHome(view, volume.name);
     const isRemoved = view.service(other.serviceId) === undefined;
+    if (volume.name !== need.name && !isRemoved) return false;
     if (!isRemoved && writerNameOf(view, other) !== writerNameOf(view, task)) return false;
     // A service that allows several writers does not stop for its step.
     const isStepOf = ownerOfStep(view.service(task.serviceId)?.spec ?? {}) === other.serviceName;
@@ -80,6 +88,17 @@ export function earlierWriter(view: VolumeView, task: Task, need: Need): Task | 
     }
     return canReport && isSameSlot(task, other) && !isWanted(other);
   })?.task;
+}
+
+/** A folder's home has its service's name, so a renamed service knows the folder by another one. */
+function formerNames(view: VolumeView, { name, home }: Need): readonly string[] {
+  return overlapping(view, name).filter((other) => {
+    const theirs = other === name ? undefined : currentHome(view, other);
+    if (!binds(theirs)) return false;
+    return binds(home)
+      ? isAt(home, theirs.nodeId, view.nodeOf)
+      : other.split("_", 1)[0] === name.split("_", 1)[0];
+  });
 }
 
 /** True if the task may run on until its service's step is prepared beside it. */

@@ -24,9 +24,9 @@ import {
 import { labelOf } from "../../shared/domain/label-values.ts";
 import { type LocalVolume, localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service } from "../../shared/domain/objects.ts";
-import { mostReplicas } from "../../shared/domain/replica-range.ts";
+import { hasOneTask } from "../../shared/domain/replica-range.ts";
 import { isPerNode } from "../../shared/domain/service-mode.ts";
-import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { mountsOf } from "../../shared/features/migration/kept-mounts.ts";
 import type { ReadTx } from "../store/types.ts";
 import { VOLUME_LABEL } from "./labels.ts";
@@ -51,9 +51,7 @@ export function needsHome(spec: ServiceSpec, volume: LocalVolume): boolean {
 
 /** True if one task of the service at a time uses the volume. */
 export function hasOneUser(spec: ServiceSpec, volume: LocalVolume): boolean {
-  const job = spec.Mode?.ReplicatedJob;
-  const atOnce = job ? (job.MaxConcurrent ?? DEFAULTS.job.MaxConcurrent) : mostReplicas(spec);
-  return volume.perSlot || atOnce <= 1;
+  return volume.perSlot || hasOneTask(spec);
 }
 
 /** The volumes of the service's first slot that have a home, or get one. */

@@ -22,6 +22,7 @@ import type {
   VolumeMove,
 } from "../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
+import { isPerNode } from "../../shared/domain/service-mode.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { runOf } from "../../shared/features/run/label.ts";
@@ -33,6 +34,7 @@ import { theCluster } from "../store/the-cluster.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { Followers } from "./followers.ts";
 import { isOnEveryNode, type Rules } from "./home.ts";
+import { keeperSlotOf } from "./mounts/splits.ts";
 import {
   clusterWaits,
   forbidsSecondWriter,
@@ -81,6 +83,8 @@ export class VolumeView implements VolumeRecords {
   /** By the names of their volumes. */
   readonly #moves = new Map<string, Map<string, VolumeMove>>();
   readonly #copies = new Map<string, Map<string, VolumeCopy>>();
+  /** The answers of `keeperSlotOf`, by the volume's name, until one of its tasks or a node changes. */
+  readonly #keepers = new Map<string, Map<ServiceId, number>>();
   /** When each stack got its newest service. */
   readonly #stacks = new Map<string, Instant>();
 
@@ -124,6 +128,7 @@ export class VolumeView implements VolumeRecords {
       case "node":
         if (after !== undefined) this.#nodes.set(after.id, after);
         else this.#nodes.delete(before.id);
+        this.#keepers.clear();
         if (before?.status.state !== after?.status.state || before?.spec !== after?.spec)
           this.#touchFaulty();
         if (before?.heardRestoreMs !== after?.heardRestoreMs) this.revision++;
@@ -161,12 +166,14 @@ export class VolumeView implements VolumeRecords {
     for (const volume of volumes) {
       cached(this.#uses, volume.name, () => new Map()).set(task.id, { task, volume });
       this.touched.add(volume.name);
+      this.#keepers.delete(volume.name);
     }
   }
 
   removeTask({ id, serviceId }: Task): void {
     for (const { name } of this.#taskVolumes.get(serviceId)?.get(id) ?? NONE) {
       deleteFrom(this.#uses, name, id);
+      this.#keepers.delete(name);
       this.touched.add(name);
     }
     deleteFrom(this.#taskVolumes, serviceId, id);
@@ -213,6 +220,25 @@ export class VolumeView implements VolumeRecords {
   isHomed({ task, volume }: Use): boolean {
     const service = this.#services.get(task.serviceId);
     return service !== undefined && needsHome(service.spec, volume);
+  }
+
+  /** True for the one of several replicas that waits for the data which the service had alone. */
+  isKeeper({ task, volume }: Use): boolean {
+    const { serviceId } = task;
+    const [spec, home] = [this.#services.get(serviceId)?.spec, this.homes.get(volume.name)];
+    if (!home || !spec || isPerNode(spec) || spec.Mode?.ReplicatedJob || volume.folder)
+      return false;
+    if (needsHome(spec, volume) || !waitsFor(spec, volume, this.#clusterWaits)) return false;
+    const keeper = cached(
+      cached(this.#keepers, volume.name, () => new Map()),
+      serviceId,
+      () => {
+        const all = [...(this.#uses.get(volume.name)?.values() ?? NONE)].map((use) => use.task);
+        const own = all.filter((one) => one.serviceId === serviceId);
+        return keeperSlotOf(home, own, this.nodeOf) ?? 0;
+      },
+    );
+    return keeper === task.slot;
   }
 
   rulesOf({ task, volume }: Use): Rules {
@@ -337,6 +363,7 @@ export class VolumeView implements VolumeRecords {
   #putHome(name: string, home: VolumeHome | undefined): void {
     if (home === undefined) this.homes.delete(name);
     else this.homes.set(name, home);
+    this.#keepers.delete(name);
     this.touched.add(name);
     this.revision++;
   }

@@ -950,7 +950,9 @@ export namespace skep {
 
             stoppedMs: number;
 
-            isUnasked: boolean;
+            hasUncheckedVolumes: boolean;
+
+            files: string[];
 
             owner: string;
 
@@ -1015,7 +1017,9 @@ export namespace skep {
 
                 stoppedMs?: (number|null);
 
-                isUnasked?: (boolean|null);
+                hasUncheckedVolumes?: (boolean|null);
+
+                files?: (string[]|null);
 
                 owner?: (string|null);
 
@@ -2551,6 +2555,90 @@ export namespace skep {
             }
 
             type $Shape = skep.v1.LastingVolume.$Properties;
+        }
+
+        interface IMountRecord extends skep.v1.MountRecord.$Properties {
+        }
+
+        class MountRecord {
+
+            constructor(properties?: skep.v1.MountRecord.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            id: string;
+
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            state: string;
+
+            stack: string;
+
+            service: string;
+
+            writer: string;
+
+            sinceMs: number;
+
+            image: string;
+
+            target: string;
+
+            name: string;
+
+            device: string;
+
+            subpath: string;
+
+            origin: string;
+
+            nodeIds: string[];
+
+            needsImage: boolean;
+
+            static encode(message: skep.v1.MountRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MountRecord & skep.v1.MountRecord.$Shape;
+        }
+
+        namespace MountRecord {
+
+            interface $Properties {
+
+                id?: (string|null);
+
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                state?: (string|null);
+
+                stack?: (string|null);
+
+                service?: (string|null);
+
+                writer?: (string|null);
+
+                sinceMs?: (number|null);
+
+                image?: (string|null);
+
+                target?: (string|null);
+
+                name?: (string|null);
+
+                device?: (string|null);
+
+                subpath?: (string|null);
+
+                origin?: (string|null);
+
+                nodeIds?: (string[]|null);
+
+                needsImage?: (boolean|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.MountRecord.$Properties;
         }
 
         interface IVolumeBackup extends skep.v1.VolumeBackup.$Properties {
@@ -5100,9 +5188,11 @@ export namespace skep {
 
             uploadedImage?: (skep.v1.UploadedImage.$Properties|null);
 
+            mountRecord?: (skep.v1.MountRecord.$Properties|null);
+
             level: number;
 
-            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume"|"backupRepository"|"clusterBackup"|"backupDrill"|"access"|"ownedStack"|"ownedVolume"|"auditRecord"|"uploadedImage");
+            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume"|"backupRepository"|"clusterBackup"|"backupDrill"|"access"|"ownedStack"|"ownedVolume"|"auditRecord"|"uploadedImage"|"mountRecord");
 
             static encode(message: skep.v1.StoreObject.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
@@ -5163,9 +5253,11 @@ export namespace skep {
 
                 uploadedImage?: (skep.v1.UploadedImage.$Properties|null);
 
+                mountRecord?: (skep.v1.MountRecord.$Properties|null);
+
                 level?: (number|null);
 
-                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume"|"backupRepository"|"clusterBackup"|"backupDrill"|"access"|"ownedStack"|"ownedVolume"|"auditRecord"|"uploadedImage");
+                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volume"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume"|"backupRepository"|"clusterBackup"|"backupDrill"|"access"|"ownedStack"|"ownedVolume"|"auditRecord"|"uploadedImage"|"mountRecord");
 
                 $unknowns?: Uint8Array[];
             }
@@ -5196,10 +5288,11 @@ export namespace skep {
               ownedVolume?: skep.v1.OwnedVolume.$Shape|null;
               auditRecord?: skep.v1.AuditRecord.$Shape|null;
               uploadedImage?: skep.v1.UploadedImage.$Shape|null;
+              mountRecord?: skep.v1.MountRecord.$Shape|null;
               level?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume: skep.v1.Volume.$Shape; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome: skep.v1.VolumeHome.$Shape; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "stackVersion"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion: skep.v1.StackVersion.$Shape; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup: skep.v1.VolumeBackup.$Shape; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "hostCertificate"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate: skep.v1.HostCertificate.$Shape; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "receiver"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver: skep.v1.Receiver.$Shape; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "volumeCopy"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy: skep.v1.VolumeCopy.$Shape; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "lastingVolume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume: skep.v1.LastingVolume.$Shape; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "backupRepository"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository: skep.v1.BackupRepository.$Shape; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "clusterBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup: skep.v1.ClusterBackup.$Shape; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "backupDrill"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill: skep.v1.BackupDrill.$Shape; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "access"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access: skep.v1.Access.$Shape; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "ownedStack"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack: skep.v1.OwnedStack.$Shape; ownedVolume?: null; auditRecord?: null; uploadedImage?: null }|{ object?: "ownedVolume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume: skep.v1.OwnedVolume.$Shape; auditRecord?: null; uploadedImage?: null }|{ object?: "auditRecord"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord: skep.v1.AuditRecord.$Shape; uploadedImage?: null }|{ object?: "uploadedImage"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage: skep.v1.UploadedImage.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume: skep.v1.Volume.$Shape; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome: skep.v1.VolumeHome.$Shape; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "stackVersion"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion: skep.v1.StackVersion.$Shape; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup: skep.v1.VolumeBackup.$Shape; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "hostCertificate"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate: skep.v1.HostCertificate.$Shape; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "receiver"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver: skep.v1.Receiver.$Shape; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "volumeCopy"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy: skep.v1.VolumeCopy.$Shape; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "lastingVolume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume: skep.v1.LastingVolume.$Shape; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "backupRepository"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository: skep.v1.BackupRepository.$Shape; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "clusterBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup: skep.v1.ClusterBackup.$Shape; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "backupDrill"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill: skep.v1.BackupDrill.$Shape; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "access"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access: skep.v1.Access.$Shape; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "ownedStack"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack: skep.v1.OwnedStack.$Shape; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "ownedVolume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume: skep.v1.OwnedVolume.$Shape; auditRecord?: null; uploadedImage?: null; mountRecord?: null }|{ object?: "auditRecord"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord: skep.v1.AuditRecord.$Shape; uploadedImage?: null; mountRecord?: null }|{ object?: "uploadedImage"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage: skep.v1.UploadedImage.$Shape; mountRecord?: null }|{ object?: "mountRecord"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volume?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord: skep.v1.MountRecord.$Shape })
             );
         }
 
@@ -6210,6 +6303,8 @@ export namespace skep {
 
             caller: string;
 
+            guard: string;
+
             static encode(message: skep.v1.CreateRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CreateRequest & skep.v1.CreateRequest.$Shape;
@@ -6228,6 +6323,8 @@ export namespace skep {
                 client?: (string|null);
 
                 caller?: (string|null);
+
+                guard?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -6302,6 +6399,8 @@ export namespace skep {
 
             caller: string;
 
+            guard: string;
+
             static encode(message: skep.v1.UpdateRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UpdateRequest & skep.v1.UpdateRequest.$Shape;
@@ -6336,6 +6435,8 @@ export namespace skep {
                 client?: (string|null);
 
                 caller?: (string|null);
+
+                guard?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -6674,6 +6775,8 @@ export namespace skep {
 
             caller: string;
 
+            guard: string;
+
             static encode(message: skep.v1.ServiceActionRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceActionRequest & skep.v1.ServiceActionRequest.$Shape;
@@ -6692,6 +6795,8 @@ export namespace skep {
                 client?: (string|null);
 
                 caller?: (string|null);
+
+                guard?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -6746,6 +6851,8 @@ export namespace skep {
 
             caller: string;
 
+            guard: string;
+
             static encode(message: skep.v1.ClusterActionRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterActionRequest & skep.v1.ClusterActionRequest.$Shape;
@@ -6764,6 +6871,8 @@ export namespace skep {
                 client?: (string|null);
 
                 caller?: (string|null);
+
+                guard?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -2730,6 +2730,7 @@ export const skep = $root.skep = (() => {
                 this.history = [];
                 this.completed = [];
                 this.httpPlaces = [];
+                this.files = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -2788,7 +2789,9 @@ export const skep = $root.skep = (() => {
 
             Service.prototype.stoppedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
-            Service.prototype.isUnasked = false;
+            Service.prototype.hasUncheckedVolumes = false;
+
+            Service.prototype.files = $util.emptyArray;
 
             Service.prototype.owner = "";
 
@@ -2867,8 +2870,11 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Migration.encode(message.migration, writer.uint32(/* id 60, wireType 2 =*/482).fork(), _depth + 1).ldelim();
                 if (message.stoppedMs != null && $Object.hasOwnProperty.call(message, "stoppedMs") && (typeof message.stoppedMs === "object" ? message.stoppedMs.low || message.stoppedMs.high : message.stoppedMs !== 0))
                     writer.uint32(/* id 75, wireType 0 =*/600).int64(message.stoppedMs);
-                if (message.isUnasked != null && $Object.hasOwnProperty.call(message, "isUnasked") && message.isUnasked !== false)
-                    writer.uint32(/* id 76, wireType 0 =*/608).bool(message.isUnasked);
+                if (message.hasUncheckedVolumes != null && $Object.hasOwnProperty.call(message, "hasUncheckedVolumes") && message.hasUncheckedVolumes !== false)
+                    writer.uint32(/* id 76, wireType 0 =*/608).bool(message.hasUncheckedVolumes);
+                if (message.files != null && message.files.length)
+                    for (let i = 0; i < message.files.length; ++i)
+                        writer.uint32(/* id 77, wireType 2 =*/618).string(message.files[i]);
                 if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
                     writer.uint32(/* id 90, wireType 2 =*/722).string(message.owner);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -3120,9 +3126,17 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.bool())
-                                message.isUnasked = value;
+                                message.hasUncheckedVolumes = value;
                             else
-                                delete message.isUnasked;
+                                delete message.hasUncheckedVolumes;
+                            continue;
+                        }
+                    case 77: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.files && message.files.length))
+                                message.files = [];
+                            message.files.push(reader.stringVerify());
                             continue;
                         }
                     case 90: {
@@ -7807,6 +7821,268 @@ export const skep = $root.skep = (() => {
             };
 
             return LastingVolume;
+        })();
+
+        v1.MountRecord = (function() {
+
+            const MountRecord = function (properties) {
+                this.nodeIds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            MountRecord.prototype.id = "";
+
+            MountRecord.prototype.meta = null;
+
+            MountRecord.prototype.state = "";
+
+            MountRecord.prototype.stack = "";
+
+            MountRecord.prototype.service = "";
+
+            MountRecord.prototype.writer = "";
+
+            MountRecord.prototype.sinceMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            MountRecord.prototype.image = "";
+
+            MountRecord.prototype.target = "";
+
+            MountRecord.prototype.name = "";
+
+            MountRecord.prototype.device = "";
+
+            MountRecord.prototype.subpath = "";
+
+            MountRecord.prototype.origin = "";
+
+            MountRecord.prototype.nodeIds = $util.emptyArray;
+
+            MountRecord.prototype.needsImage = false;
+
+            MountRecord.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.state);
+                if (message.stack != null && $Object.hasOwnProperty.call(message, "stack") && message.stack !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.stack);
+                if (message.service != null && $Object.hasOwnProperty.call(message, "service") && message.service !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.service);
+                if (message.writer != null && $Object.hasOwnProperty.call(message, "writer") && message.writer !== "")
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.writer);
+                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs") && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
+                    writer.uint32(/* id 7, wireType 0 =*/56).int64(message.sinceMs);
+                if (message.image != null && $Object.hasOwnProperty.call(message, "image") && message.image !== "")
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.image);
+                if (message.target != null && $Object.hasOwnProperty.call(message, "target") && message.target !== "")
+                    writer.uint32(/* id 9, wireType 2 =*/74).string(message.target);
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 10, wireType 2 =*/82).string(message.name);
+                if (message.device != null && $Object.hasOwnProperty.call(message, "device") && message.device !== "")
+                    writer.uint32(/* id 11, wireType 2 =*/90).string(message.device);
+                if (message.subpath != null && $Object.hasOwnProperty.call(message, "subpath") && message.subpath !== "")
+                    writer.uint32(/* id 12, wireType 2 =*/98).string(message.subpath);
+                if (message.origin != null && $Object.hasOwnProperty.call(message, "origin") && message.origin !== "")
+                    writer.uint32(/* id 13, wireType 2 =*/106).string(message.origin);
+                if (message.nodeIds != null && message.nodeIds.length)
+                    for (let i = 0; i < message.nodeIds.length; ++i)
+                        writer.uint32(/* id 14, wireType 2 =*/114).string(message.nodeIds[i]);
+                if (message.needsImage != null && $Object.hasOwnProperty.call(message, "needsImage") && message.needsImage !== false)
+                    writer.uint32(/* id 15, wireType 0 =*/120).bool(message.needsImage);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            MountRecord.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.MountRecord();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.state = value;
+                            else
+                                delete message.state;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.service = value;
+                            else
+                                delete message.service;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.writer = value;
+                            else
+                                delete message.writer;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.sinceMs = value;
+                            else
+                                delete message.sinceMs;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.image = value;
+                            else
+                                delete message.image;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.target = value;
+                            else
+                                delete message.target;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.device = value;
+                            else
+                                delete message.device;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.subpath = value;
+                            else
+                                delete message.subpath;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.origin = value;
+                            else
+                                delete message.origin;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.nodeIds && message.nodeIds.length))
+                                message.nodeIds = [];
+                            message.nodeIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.needsImage = value;
+                            else
+                                delete message.needsImage;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return MountRecord;
         })();
 
         v1.VolumeBackup = (function() {
@@ -15402,13 +15678,15 @@ export const skep = $root.skep = (() => {
 
             StoreObject.prototype.uploadedImage = null;
 
+            StoreObject.prototype.mountRecord = null;
+
             StoreObject.prototype.level = 0;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             $Object.defineProperty(StoreObject.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy", "lastingVolume", "backupRepository", "clusterBackup", "backupDrill", "access", "ownedStack", "ownedVolume", "auditRecord", "uploadedImage"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy", "lastingVolume", "backupRepository", "clusterBackup", "backupDrill", "access", "ownedStack", "ownedVolume", "auditRecord", "uploadedImage", "mountRecord"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -15469,6 +15747,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.AuditRecord.encode(message.auditRecord, writer.uint32(/* id 24, wireType 2 =*/194).fork(), _depth + 1).ldelim();
                 if (message.uploadedImage != null && $Object.hasOwnProperty.call(message, "uploadedImage"))
                     $root.skep.v1.UploadedImage.encode(message.uploadedImage, writer.uint32(/* id 25, wireType 2 =*/202).fork(), _depth + 1).ldelim();
+                if (message.mountRecord != null && $Object.hasOwnProperty.call(message, "mountRecord"))
+                    $root.skep.v1.MountRecord.encode(message.mountRecord, writer.uint32(/* id 26, wireType 2 =*/210).fork(), _depth + 1).ldelim();
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
                     writer.uint32(/* id 40, wireType 0 =*/320).uint32(message.level);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -15677,6 +15957,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.uploadedImage = $root.skep.v1.UploadedImage.decode(reader, reader.size(), $undefined, _depth + 1, message.uploadedImage);
                             message.object = "uploadedImage";
+                            continue;
+                        }
+                    case 26: {
+                            if (wireType !== 2)
+                                break;
+                            message.mountRecord = $root.skep.v1.MountRecord.decode(reader, reader.size(), $undefined, _depth + 1, message.mountRecord);
+                            message.object = "mountRecord";
                             continue;
                         }
                     case 40: {
@@ -18590,6 +18877,8 @@ export const skep = $root.skep = (() => {
 
             CreateRequest.prototype.caller = "";
 
+            CreateRequest.prototype.guard = "";
+
             CreateRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -18607,6 +18896,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.client);
                 if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
                     writer.uint32(/* id 21, wireType 2 =*/170).string(message.caller);
+                if (message.guard != null && $Object.hasOwnProperty.call(message, "guard") && message.guard !== "")
+                    writer.uint32(/* id 22, wireType 2 =*/178).string(message.guard);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18683,6 +18974,15 @@ export const skep = $root.skep = (() => {
                                 message.caller = value;
                             else
                                 delete message.caller;
+                            continue;
+                        }
+                    case 22: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.guard = value;
+                            else
+                                delete message.guard;
                             continue;
                         }
                     }
@@ -18836,6 +19136,8 @@ export const skep = $root.skep = (() => {
 
             UpdateRequest.prototype.caller = "";
 
+            UpdateRequest.prototype.guard = "";
+
             UpdateRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -18869,6 +19171,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.client);
                 if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
                     writer.uint32(/* id 21, wireType 2 =*/170).string(message.caller);
+                if (message.guard != null && $Object.hasOwnProperty.call(message, "guard") && message.guard !== "")
+                    writer.uint32(/* id 22, wireType 2 =*/178).string(message.guard);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -19017,6 +19321,15 @@ export const skep = $root.skep = (() => {
                                 message.caller = value;
                             else
                                 delete message.caller;
+                            continue;
+                        }
+                    case 22: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.guard = value;
+                            else
+                                delete message.guard;
                             continue;
                         }
                     }
@@ -19975,6 +20288,8 @@ export const skep = $root.skep = (() => {
 
             ServiceActionRequest.prototype.caller = "";
 
+            ServiceActionRequest.prototype.guard = "";
+
             ServiceActionRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -19992,6 +20307,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.client);
                 if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
                     writer.uint32(/* id 21, wireType 2 =*/170).string(message.caller);
+                if (message.guard != null && $Object.hasOwnProperty.call(message, "guard") && message.guard !== "")
+                    writer.uint32(/* id 22, wireType 2 =*/178).string(message.guard);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20068,6 +20385,15 @@ export const skep = $root.skep = (() => {
                                 message.caller = value;
                             else
                                 delete message.caller;
+                            continue;
+                        }
+                    case 22: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.guard = value;
+                            else
+                                delete message.guard;
                             continue;
                         }
                     }
@@ -20192,6 +20518,8 @@ export const skep = $root.skep = (() => {
 
             ClusterActionRequest.prototype.caller = "";
 
+            ClusterActionRequest.prototype.guard = "";
+
             ClusterActionRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -20209,6 +20537,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.client);
                 if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
                     writer.uint32(/* id 21, wireType 2 =*/170).string(message.caller);
+                if (message.guard != null && $Object.hasOwnProperty.call(message, "guard") && message.guard !== "")
+                    writer.uint32(/* id 22, wireType 2 =*/178).string(message.guard);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20285,6 +20615,15 @@ export const skep = $root.skep = (() => {
                                 message.caller = value;
                             else
                                 delete message.caller;
+                            continue;
+                        }
+                    case 22: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.guard = value;
+                            else
+                                delete message.guard;
                             continue;
                         }
                     }

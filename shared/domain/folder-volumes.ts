@@ -4,8 +4,7 @@
  */
 
 import { type ConstrainedNode, nodeMeets } from "./constraint.ts";
-import { mostReplicas } from "./replica-range.ts";
-import { isPerNode } from "./service-mode.ts";
+import { hasOneTask } from "./replica-range.ts";
 import type { Mount, ServiceSpec } from "./spec.ts";
 
 /** A label of the volume, whose value is the folder's path inside the project, like `data/db`. */
@@ -40,11 +39,6 @@ export function spelledPath(name: string): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-export function hasOneTask(service: ServiceSpec): boolean {
-  const atOnce = service.Mode?.ReplicatedJob?.MaxConcurrent ?? mostReplicas(service);
-  return !isPerNode(service) && atOnce <= 1;
 }
 
 /**

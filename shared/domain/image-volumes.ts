@@ -7,9 +7,8 @@ import { parseEngineOptions } from "../features/devices/engine-options.ts";
 import { isUnnamed, mountsOf, targetOf } from "../features/migration/kept-mounts.ts";
 import { LABELS } from "./gen/labels.ts";
 import { labelOf } from "./label-values.ts";
-import { mostReplicas } from "./replica-range.ts";
+import { hasOneTask } from "./replica-range.ts";
 import { type Label, oneOf } from "./service-labels.ts";
-import { isPerNode } from "./service-mode.ts";
 import type { Mount, ServiceSpec } from "./spec.ts";
 
 const LEVEL = 4;
@@ -64,7 +63,7 @@ export function discardsImageVolumes(spec: ServiceSpec): boolean {
 }
 
 export function isSingleReplica(spec: ServiceSpec): boolean {
-  return !isPerNode(spec) && spec.Mode?.ReplicatedJob === undefined && mostReplicas(spec) <= 1;
+  return hasOneTask(spec) && spec.Mode?.ReplicatedJob === undefined;
 }
 
 /** No image has a use for more, and the list may come from a node. */

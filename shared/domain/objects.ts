@@ -53,6 +53,7 @@ export type {
   Meta,
   Migration,
   MigrationPlace,
+  MountRecord,
   MovedVolume,
   MoveSnapshot,
   Network,
@@ -125,6 +126,14 @@ export type MoveCause = "command" | "restore" | "drain" | "constraint" | "rebala
 /** An `other` copy has the volume's own name, but is not the one that the home's record means. */
 export type CopyRole = "old" | "incoming" | "other";
 export type CopyFate = "delete" | "set-aside";
+
+/**
+ * - `kept`: the mount last wrote these data.
+ * - `left`: the service went on without them, and nobody has accepted that.
+ * - `split`: the operator has accepted that only some of the service's tasks have them.
+ * - `forgotten`: the operator has given the volume up, although a node may still have it.
+ */
+export type MountState = "kept" | "left" | "split" | "forgotten";
 
 export const MIGRATION_STAGES = ["held", "prepared", "standby", "serving"] as const;
 export type MigrationStage = (typeof MIGRATION_STAGES)[number];

@@ -2,6 +2,7 @@
 import { labelOf } from "../domain/label-values.ts";
 import type { Service } from "../domain/objects.ts";
 import type { Label } from "../domain/service-labels.ts";
+import { isPerNode } from "../domain/service-mode.ts";
 import { DEFAULTS, type ServiceSpec } from "../domain/spec.ts";
 import { HTTP_LABEL } from "../features/sites/labels.ts";
 import type { Unclear } from "../util/typed-text.ts";
@@ -56,6 +57,13 @@ export function wantedReplicas({ scale, spec }: Pick<Service, "scale" | "spec">)
 /** The number of replicas that a replicated service can reach without another request. */
 export function mostReplicas(spec: ServiceSpec): number {
   return rangeOf(spec)?.max ?? writtenReplicas(spec);
+}
+
+/** True if the service never runs two tasks at a time, except during an update. */
+export function hasOneTask(spec: ServiceSpec): boolean {
+  const job = spec.Mode?.ReplicatedJob;
+  const atOnce = job ? (job.MaxConcurrent ?? DEFAULTS.job.MaxConcurrent) : mostReplicas(spec);
+  return !isPerNode(spec) && atOnce <= 1;
 }
 
 function parseRange(text: string): Range | undefined {

@@ -21,6 +21,10 @@ export interface StackDeploy {
   readonly Prune?: boolean;
   /** The names of services that `Prune` leaves. A leader of 0.4.0 ignores this field. */
   readonly Keep?: readonly string[];
+  /** The project's Compose files, like `shop/compose.yaml`. Empty if they have no names. */
+  readonly Files?: readonly string[];
+  /** With `Files`: the names of the stack's services that those don't define, under any profile. */
+  readonly Orphans?: readonly string[];
   /** Values of the header `X-Registry-Auth`, by the service's name. Others keep what they have. */
   readonly RegistryAuth?: Readonly<Record<string, string>>;
   /** Answers as a deploy would, and changes nothing. */
@@ -75,6 +79,18 @@ export interface StackRemark {
   readonly Message: string;
   /** True for a refusal that is about the caller's rights. */
   readonly IsDenied?: boolean;
+  /** True for a refusal that only `guard=refuse` brings about. */
+  readonly IsGuarded?: boolean;
+}
+
+export type MountOutcome = "goes-on" | "new" | "leaves" | "splits" | "adds-writer";
+
+export interface MountReport {
+  readonly Service: string;
+  readonly Target: string;
+  /** A volume's name, or a folder's path. With `leaves`, it is the one that has the earlier data. */
+  readonly Storage: string;
+  readonly Outcome: MountOutcome;
 }
 
 export interface StackResult {
@@ -85,6 +101,8 @@ export interface StackResult {
   /** The leader's time at a deploy. Its clock also gives tasks their `UpdatedAt`. Absent before 0.4.0. */
   readonly DeployedAt?: string;
   readonly Changes: readonly StackChange[];
+  /** What becomes of the data of the changed services, if they have any. Absent before 0.5.0. */
+  readonly Mounts?: readonly MountReport[];
   readonly Warnings: readonly StackRemark[];
   /** Only a `Check` has any, for all objects at once. A deploy fails with them instead. */
   readonly Refusals: readonly StackRemark[];

@@ -281,8 +281,8 @@ describe.each(VERSIONS)("the files of version %s", (version) => {
     const { encoded } = releasedObjects(join(folder, "types.proto"));
     const { StoreObject } = skep.v1;
     const { object: service } = decodeStoreObject(StoreObject.decode(encoded.get("service")));
-    expect(["stoppedMs" in service, "isUnasked" in service]).toEqual([true, level >= 5]);
-    const later = { ...service, isUnasked: true };
+    expect(["stoppedMs" in service, "hasUncheckedVolumes" in service]).toEqual([true, level >= 5]);
+    const later = { ...service, hasUncheckedVolumes: true };
     const bytes = StoreObject.encode(encodeStoreObject("service", later)).finish();
     expect(decodeStoreObject(StoreObject.decode(bytes)).object).toEqual(later);
   });

@@ -12,6 +12,7 @@ import {
   HOLDING,
   MAX_COPIES_PER_HOLDING,
   MAX_HOLDINGS,
+  WHOLE_LIST,
 } from "../../../shared/features/volume-copies/copies-topic.ts";
 import type { Clock, Timer } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
@@ -165,5 +166,7 @@ export class CopiesLoop {
       this.#topic.report(HOLDING + name, { kind: "holding", copies, hasUnknownTask });
     }
     this.#held = names;
+    const isWhole = this.#ports.disk !== undefined && names.length < MAX_HOLDINGS;
+    this.#topic.report(WHOLE_LIST, isWhole ? { kind: "answer", id: "" } : undefined);
   }
 }

@@ -2,6 +2,7 @@
 import { type Command, Option } from "commander";
 import { type CliContext, gather, parsed } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
+import { type GuardOptions, withGuards } from "../../guard-driver.ts";
 import { usageError } from "../../units.ts";
 import { awaitStack } from "./await-stack.ts";
 import { registerStackCommands } from "./commands.ts";
@@ -10,7 +11,7 @@ import { changeLine, deployProject, printStackFile } from "./compose/deploy-driv
 import { type ImageOptions, RESOLVE_CHOICES } from "./compose/images/images-driver.ts";
 import { type ProjectOptions, resolveProject } from "./compose/project/project-driver.ts";
 
-interface CommandOptions extends ProjectOptions, ImageOptions {
+interface CommandOptions extends ProjectOptions, ImageOptions, GuardOptions {
   readonly dryRun?: boolean;
   readonly prune?: boolean;
   readonly renewAnonVolumes?: boolean;
@@ -79,7 +80,7 @@ export function withProjectOptions(command: Command): Command {
 }
 
 function withDeployOptions(command: Command): Command {
-  return withProjectOptions(command)
+  return withGuards(withProjectOptions(command))
     .option("--dry-run", "Print the project as a stack file, and change nothing")
     .option("--prune", "Remove services that the file no longer has")
     .option(

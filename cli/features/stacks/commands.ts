@@ -12,6 +12,7 @@ import type { ApiService } from "../../commands/api-types.ts";
 import { addTasks } from "../../commands/task-rows.ts";
 import { type CliContext, filtersQuery, parsed, warn, withOutput } from "../../context.ts";
 import { CliError, EXIT, RefusalError } from "../../exit.ts";
+import { type GuardOptions, guarded, requireGuards, withGuards } from "../../guard-driver.ts";
 import { capital, type OutputOptions, renderObject, renderRows } from "../../output.ts";
 import { formatAgo, parseCount } from "../../units.ts";
 import { awaitStack } from "./await-stack.ts";
@@ -44,7 +45,7 @@ interface TimeoutOption {
   readonly timeout?: number;
 }
 
-interface RollbackOptions extends OutputOptions, TimeoutOption {
+interface RollbackOptions extends OutputOptions, TimeoutOption, GuardOptions {
   readonly to?: string;
   readonly detach?: boolean;
 }
@@ -66,7 +67,7 @@ export function registerStackCommands(stack: Command, context: CliContext): void
     .description("List the versions that a stack can go back to")
     .argument("<stack>")
     .action((name: string, options: OutputOptions) => listVersions(context, name, options));
-  withOutput(stack.command("rollback"), false)
+  withGuards(withOutput(stack.command("rollback"), false))
     .description("Bring back the services, secrets and configs of an earlier version")
     .argument("<stack>")
     .option("--to <version>", "A version of `skep stack history`. Default: before the last change")
@@ -143,7 +144,10 @@ async function rollBack(
   options: RollbackOptions,
 ): Promise<void> {
   const body = options.to === undefined ? {} : { To: parseCount(options.to, "--to") };
-  const result = await needingVersions(postToStack<StackRollback>(context, name, "rollback", body));
+  await requireGuards(context, options);
+  const result = await guarded(context, options, (guard) =>
+    needingVersions(postToStack<StackRollback>(context, name, "rollback", body, guard)),
+  );
   for (const { Kind, Name, Message } of result.Warnings) {
     warn(context, `${Kind} ${Name}: ${Message}`);
   }

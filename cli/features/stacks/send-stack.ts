@@ -4,6 +4,7 @@ import type { StackDeploy, StackResult } from "../../../shared/domain/stack.ts";
 import { withImageProgress } from "../../commands/image-progress.ts";
 import type { CliContext } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
+import { type GuardOptions, guarded } from "../../guard-driver.ts";
 import { sendOneByOne } from "./send-one-by-one.ts";
 import { isFromOlderManager, postToStack } from "./stack-api.ts";
 
@@ -29,6 +30,7 @@ export async function sendStack(
   name: string,
   deploy: StackDeploy,
   resolveImage: "always" | "never" = "always",
+  guards: GuardOptions = {},
 ): Promise<StackResult> {
   checkSize(name, deploy);
   const isCheck = deploy.Check === true;
@@ -37,8 +39,14 @@ export async function sendStack(
     const images = deploy.Spec.Services.flatMap(
       (one) => one.TaskTemplate?.ContainerSpec?.Image ?? [],
     );
-    const sent = postToStack<StackResult>(context, name, "deploy", deploy, query);
-    const result = await withImageProgress(context, isCheck ? [] : images, sent);
+    const send = (guard: object): Promise<StackResult> => {
+      const sent = postToStack<StackResult>(context, name, "deploy", deploy, {
+        ...query,
+        ...guard,
+      });
+      return withImageProgress(context, isCheck ? [] : images, sent);
+    };
+    const result = await (isCheck ? send({}) : guarded(context, guards, send));
     const isChanged = result.Changes.some(({ Action }) => Action !== "none");
     if (!isCheck && isChanged && result.Version === undefined) context.note(NO_VERSION);
     return result;

@@ -10,13 +10,13 @@ const VOLUME = "a".repeat(64);
 const WITH_VOLUME = { Config: { Volumes: { "/data": {} } } };
 const KEPT = [{ TaskID: "t1", Volumes: { "/data": VOLUME } }];
 
-function db({ isStopped = true, SkepUnasked = true, Replicas = 1, Mounts = [] } = {}) {
+function db({ isStopped = true, SkepUncheckedVolumes = true, Replicas = 1, Mounts = [] } = {}) {
   const TaskTemplate = { ContainerSpec: { Image: "db@sha256:1", Mounts } };
   const Spec = { Name: "db", Mode: { Replicated: { Replicas } }, TaskTemplate };
   return {
     ID: "db",
     Spec,
-    ...(isStopped && { SkepStoppedAt: "2026-03-02T10:00:00Z", SkepUnasked }),
+    ...(isStopped && { SkepStoppedAt: "2026-03-02T10:00:00Z", SkepUncheckedVolumes }),
   };
 }
 
@@ -75,7 +75,7 @@ function clusterWith({ node = "up", services = [db()], image = WITH_VOLUME, ...m
   };
 }
 
-const NOTHING = { unkept: [], unasked: [] };
+const NOTHING = { unkept: [], unchecked: [] };
 const RUNNING = [db({ isStopped: false })];
 
 async function stop(given, ...flags) {
@@ -86,7 +86,7 @@ async function stop(given, ...flags) {
   await program
     .parseAsync(["stop", "-d", ...flags, "db"], { from: "user" })
     .finally(vi.unstubAllEnvs);
-  return [requests[0].Unasked, ...notes];
+  return [requests[0].Unchecked, ...notes];
 }
 
 test.for(["down", "cut"])("a stop records that the node is %s", async (node) => {
@@ -106,7 +106,7 @@ test("a stop that a manager of 0.4.0 can't record warns, or is refused as by 0.4
 test.for(["up", "down"])(
   "nothing is asked after any other stop, on a node that is %s",
   async (node) => {
-    const services = [db({ SkepUnasked: false })];
+    const services = [db({ SkepUncheckedVolumes: false })];
     for (const verb of ["start", "restart", "down"])
       expect(await findUnkept(clusterWith({ node }).context, services, verb)).toEqual(NOTHING);
   },

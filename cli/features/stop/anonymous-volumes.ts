@@ -22,9 +22,9 @@ import { isUnnamed, mountsOf } from "../../../shared/features/migration/kept-mou
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { isJob, managersLevel, nodesAmong } from "../../api-verdict.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
-import { confirm } from "../../confirm-driver.ts";
-import { type CliContext, filtersQuery, warn } from "../../context.ts";
+import { type CliContext, filtersQuery } from "../../context.ts";
 import { CliError, EXIT, RefusalError } from "../../exit.ts";
+import { type GuardOptions, guard } from "../../guard-driver.ts";
 
 export interface DiscardOption {
   readonly discardAnonVolumes?: boolean;
@@ -48,8 +48,8 @@ interface Image {
   readonly Config?: { readonly Volumes?: object | null } | null;
 }
 
-/** This feature level brought `StopRequest.Unasked`. */
-const UNASKED_LEVEL = 5;
+/** This feature level brought `StopRequest.Unchecked`. */
+const UNCHECKED_LEVEL = 5;
 const LOST_AT_START = "If so, its start loses them, because a manager runs a Skep before 0.5.0";
 
 export function discardOption(): Option {
@@ -60,23 +60,29 @@ export function discardOption(): Option {
  * Changes nothing. Refuses a service with several replicas, whose anonymous volumes can't be kept.
  * @param verb a start replaces only containers that have ended. A stop removes no container, so it
  *   goes on if a single replica's node does not answer. A restore has its own rule for nodes that are down
- * @returns in `unasked`, the ids of the stopped services for which the next command must ask
+ * @returns in `unchecked`, the ids of the stopped services for which the next command must ask
  */
 export async function findUnkept(
   context: CliContext,
   all: readonly ApiService[],
   verb: Verb,
-): Promise<{ readonly unkept: readonly Unkept[]; readonly unasked: readonly string[] }> {
-  const unasked = all.filter(({ SkepUnasked }) => SkepUnasked).map(({ ID }) => ID);
+  guards: GuardOptions = {},
+): Promise<{ readonly unkept: readonly Unkept[]; readonly unchecked: readonly string[] }> {
+  const unchecked = all
+    .filter(({ SkepUncheckedVolumes }) => SkepUncheckedVolumes)
+    .map(({ ID }) => ID);
   // Any other stop has settled the question, and a job's data end with its run anyway.
   const services = all
-    .filter(({ SkepStoppedAt, SkepUnasked }) => !SkepStoppedAt || (SkepUnasked && verb !== "stop"))
+    .filter(
+      ({ SkepStoppedAt, SkepUncheckedVolumes }) =>
+        !SkepStoppedAt || (SkepUncheckedVolumes && verb !== "stop"),
+    )
     .filter(
       ({ Spec }) => !isJob(Spec) && !discardsImageVolumes(Spec) && !isHostImage(imageOf(Spec)),
     );
   // `skep plan` sets this variable. A plan's tasks have no containers.
   if (services.length === 0 || process.env["SKEP_PLAN"] !== undefined)
-    return { unkept: [], unasked };
+    return { unkept: [], unchecked };
   const query = { filters: filtersQuery(services.map(({ ID }) => `service=${ID}`)) };
   const [tasks, nodes] = await Promise.all([
     context.api().call<readonly ApiTask[]>("/tasks", { query }),
@@ -106,7 +112,7 @@ export async function findUnkept(
       const hasOne = asksImage ? await getsAnonymousVolume(context, Spec) : true;
       if (hasOne === false) return undefined;
       const canWait = verb === "stop" && isAway && isSingleReplica(Spec);
-      if (canWait && managersLevel(nodes) >= UNASKED_LEVEL) unasked.push(ID);
+      if (canWait && managersLevel(nodes) >= UNCHECKED_LEVEL) unchecked.push(ID);
       else if (canWait && !canAnswer(task)) doubts.push(doubt(question, answer, LOST_AT_START));
       else if (hasOne || canWait) throw doubt(question, answer);
       else doubts.push(doubt(question, answer, "If so, they are lost"));
@@ -116,8 +122,12 @@ export async function findUnkept(
   const unkept = found.filter((one) => one !== undefined);
   const several = unkept.find(({ service }) => !isSingleReplica(service.Spec));
   if (several !== undefined) throw loss(several, "only a single replica can keep one");
-  for (const one of doubts) await guard(context, one);
-  return { unkept, unasked };
+  await guard(
+    context,
+    guards,
+    doubts.map(({ message }) => message),
+  );
+  return { unkept, unchecked };
 }
 
 /** Keeps the volumes of these services, and of the stopped ones that their start starts too. */
@@ -125,6 +135,7 @@ export async function keepBeforeStart(
   context: CliContext,
   ids: readonly string[],
   verb: "start" | "run",
+  guards: GuardOptions = {},
 ): Promise<void> {
   const all = await context.api().call<readonly ApiService[]>("/services");
   const reached = new Set(all.filter(({ ID }) => ids.includes(ID)));
@@ -133,7 +144,7 @@ export async function keepBeforeStart(
     for (const one of all) if (names.includes(one.Spec.Name?.toLowerCase() ?? "")) reached.add(one);
   }
   const started = [...reached].filter(({ ID, SkepStoppedAt }) => SkepStoppedAt || ids.includes(ID));
-  await keepVolumes(context, (await findUnkept(context, started, verb)).unkept);
+  await keepVolumes(context, (await findUnkept(context, started, verb, guards)).unkept);
 }
 
 /** Goes by the spec and the image. Returns undefined if the manager can't show the image. */
@@ -156,12 +167,6 @@ async function getsAnonymousVolume(
   if (image === undefined) return hasLastingMounts(spec) ? false : undefined;
   const paths = parseVolumePaths(Object.keys(image.Config?.Volumes ?? {}));
   return paths.some((path) => !covers(spec, path));
-}
-
-/** A terminal asks, and a script gets a warning. */
-async function guard(context: CliContext, { message }: CliError): Promise<void> {
-  warn(context, message);
-  if (context.interactive && process.stdin.isTTY === true) await confirm(context, "Go on?");
 }
 
 /**

@@ -1,6 +1,7 @@
 /** `skep stop`, `start` and `restart`. manager/features/stop/README.md says what they keep. */
 import type { Command } from "commander";
 import { type CliContext, parsed } from "../../context.ts";
+import { carefulOption, type GuardOptions } from "../../guard-driver.ts";
 import { DEFAULT_TIMEOUT_MS } from "../stacks/compose/convert/lifecycle.ts";
 import { type ProjectChoice, withProjectChoice } from "../stacks/names/read-project-driver.ts";
 import {
@@ -13,7 +14,7 @@ import {
 import { chooseServices } from "./chosen-services.ts";
 import { awaitStarted, changeServices, stopInOrder } from "./stop-driver.ts";
 
-interface Options extends ProjectChoice, DiscardOption {
+interface Options extends ProjectChoice, DiscardOption, GuardOptions {
   readonly detach?: boolean;
   /** Nanoseconds. */
   readonly timeout?: number;
@@ -33,24 +34,25 @@ export function registerStop(program: Command, context: CliContext): void {
       .argument("[service|stack...]", "Default: the stack of this folder's Compose file")
       .option("-d, --detach", detach)
       .addOption(discardOption())
+      .addOption(carefulOption())
       .addOption(parsed("--timeout <duration>", "Wait at most this long. Default: 10m"))
       .action(async (names: readonly string[], options: Options) => {
         const { services, named } = await chooseServices(context, names, options);
         const ids = services.map(({ ID }) => ID);
         const keeps = options.discardAnonVolumes !== true;
-        if (keeps && verb === "start") await keepBeforeStart(context, ids, verb);
+        if (keeps && verb === "start") await keepBeforeStart(context, ids, verb, options);
         const asked = keeps && verb !== "start" ? services : [];
-        const { unkept, unasked } = await findUnkept(context, asked, verb);
+        const { unkept, unchecked } = await findUnkept(context, asked, verb, options);
         await keepVolumes(context, unkept);
         const timeoutMs =
           options.timeout === undefined ? DEFAULT_TIMEOUT_MS : options.timeout / 1e6;
         // `skep plan` sets this variable. In a plan the end is reached at once, or never.
         const waits = options.detach !== true && process.env["SKEP_PLAN"] === undefined;
-        if (verb === "stop" && waits) return stopInOrder(context, services, timeoutMs, unasked);
+        if (verb === "stop" && waits) return stopInOrder(context, services, timeoutMs, unchecked);
         const request = {
           Services: ids,
           Again: named,
-          ...(verb === "stop" && { Unasked: unasked }),
+          ...(verb === "stop" && { Unchecked: unchecked }),
         };
         const changed = await changeServices(context, verb, request);
         if (waits) await awaitStarted(context, changed, timeoutMs, named.length === 0);

@@ -46,9 +46,9 @@ export async function stopInOrder(
   context: CliContext,
   services: readonly ApiService[],
   timeoutMs: number,
-  unasked: readonly string[],
+  unchecked: readonly string[],
 ): Promise<void> {
-  const unseen = await stopGroups(context, services, timeoutMs, unasked);
+  const unseen = await stopGroups(context, services, timeoutMs, unchecked);
   refuseUnseen(unseen);
   context.write(`${namesOf(services)} ${services.length === 1 ? "is" : "are"} stopped.\n`);
 }
@@ -58,13 +58,13 @@ async function stopGroups(
   context: CliContext,
   services: readonly ApiService[],
   timeoutMs: number,
-  Unasked: readonly string[] = [],
+  Unchecked: readonly string[] = [],
 ): Promise<readonly string[]> {
   const deadline = context.now() + timeoutMs;
   const groups = stopOrder(services);
   const unseen: string[] = [];
   for (const [at, group] of groups.entries()) {
-    await changeServices(context, "stop", { Services: group.map(({ ID }) => ID), Unasked });
+    await changeServices(context, "stop", { Services: group.map(({ ID }) => ID), Unchecked });
     const later = groups.slice(at + 1).flat();
     const rest = later.length === 0 ? "" : `. Run the command again to stop ${namesOf(later)}`;
     try {

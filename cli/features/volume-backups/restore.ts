@@ -25,9 +25,9 @@ import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import type { ApiNode } from "../../commands/api-types.ts";
 import { askPatiently } from "../../commands/follow-progress.ts";
-import { confirm } from "../../confirm-driver.ts";
 import { type CliContext, gather, parsed, warn, withOutput } from "../../context.ts";
 import { CliError, EXIT } from "../../exit.ts";
+import { carefulOption, type GuardOptions, guard } from "../../guard-driver.ts";
 import { type OutputOptions, renderRows } from "../../output.ts";
 import { formatAgo } from "../../units.ts";
 import { managersHave } from "../stacks/compose/paths/cluster-facts.ts";
@@ -53,10 +53,9 @@ interface ExtractOptions extends RepositoryOptions {
   readonly snapshot?: string;
 }
 
-interface RestoreOptions extends RepositoryOptions, StackOption {
+interface RestoreOptions extends RepositoryOptions, StackOption, GuardOptions {
   readonly snapshot?: readonly string[];
   readonly from?: readonly string[];
-  readonly yes?: boolean;
   readonly homeIsOff?: boolean;
   readonly dryRun?: boolean;
   readonly detach?: boolean;
@@ -114,6 +113,7 @@ export function registerRestore(volume: Command, context: CliContext): void {
       gather,
     )
     .option("-y, --yes", "Do not ask about a snapshot that relies on a dump, or a new volume")
+    .addOption(carefulOption())
     .option("--node <node>", "The new home. Default: the present one, or the best for the services")
     .option("--home-is-off", "You confirm that the home, which is down, runs no task any more")
     .option("--dry-run", "Check the repository and the node; stop nothing")
@@ -194,12 +194,13 @@ async function unusedAmong(context: CliContext, targets: readonly string[]): Pro
 async function warnOfDoubts(
   context: CliContext,
   volumes: readonly Doubted[],
-  { yes, dryRun }: RestoreOptions,
+  options: RestoreOptions,
 ): Promise<void> {
   const doubts = volumes.flatMap(({ doubt }) => doubt ?? []);
-  for (const { text } of doubts) warn(context, text);
-  const mayAsk = !yes && !dryRun && context.interactive && process.stdin.isTTY;
-  if (mayAsk && doubts.some(({ isRisky }) => isRisky)) await confirm(context, "Restore anyway?");
+  for (const { text, isRisky } of doubts) if (!isRisky) warn(context, text);
+  const risks = doubts.flatMap(({ text, isRisky }) => (isRisky ? text : []));
+  const yes = options.yes === true || options.dryRun === true;
+  await guard(context, { ...options, yes }, risks, "Restore anyway?");
 }
 
 /** A repository may have a volume of the typed name, which the cluster does not know. */

@@ -75,6 +75,7 @@ function placesOf(tx: ReadTx, change: Change): readonly Place[] {
     case "specRevision":
     case "stackVersion":
     case "lastingVolume":
+    case "mountRecord":
     case "backupRepository":
       return [];
     default:

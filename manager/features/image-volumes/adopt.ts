@@ -38,7 +38,7 @@ export function adoptVolumes(
   if (task === undefined || own === undefined || task.desiredState === "remove") return stored;
   const isCurrent = changeSince(stored, task, () => own) !== "task";
   // A task that has failed with another spec is not the one whose data the service would keep.
-  if (!isCurrent && task.status.state !== "running" && !stored.isUnasked) return stored;
+  if (!isCurrent && task.status.state !== "running" && !stored.hasUncheckedVolumes) return stored;
   const found = Object.entries(Volumes).filter(
     ([path]) => !covers(own, path) && !covers(wanted, path),
   );

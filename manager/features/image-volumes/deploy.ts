@@ -111,7 +111,7 @@ function adopted(tx: WriteTx, stored: Service, { spec, seen }: Keeping): Service
   const named = mountsOf(spec).filter((mount) => !isPlaceholder(spec, mount));
   const wanted = withMounts(spec, named);
   // The task of an unchanged service keeps its volumes, so the next deploy may adopt them.
-  const keepsTask = isSameSpec(stored.spec, spec) && !stored.isUnasked;
+  const keepsTask = isSameSpec(stored.spec, spec) && !stored.hasUncheckedVolumes;
   const open = keepsTask ? [] : openPaths(wanted, seen.Paths ?? []);
   checkSeen(tx, stored, open, seen);
   return seen.Container ? adoptVolumes(tx, stored, wanted, seen.Container) : stored;
@@ -137,22 +137,23 @@ function restarted(spec: ServiceSpec): ServiceSpec {
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ForceUpdate } };
 }
 
-/** A new volume must not take the place of an unseen one of a running task, or of an unasked stop. */
+/** A new volume must not take the place of an unseen one of a running task, or of a stop that could not ask. */
 function checkSeen(tx: ReadTx, stored: Service, paths: readonly string[], seen: SeenVolumes): void {
-  const { id, spec, isUnasked } = stored;
+  const { id, spec, hasUncheckedVolumes } = stored;
   const holders = tx
     .by("task", "service", id)
     .filter((task) =>
-      isUnasked ? hasRun(task) : isWanted(task) && task.status.state === "running",
+      hasUncheckedVolumes ? hasRun(task) : isWanted(task) && task.status.state === "running",
     )
     .sort((a, b) => b.meta.createdMs - a.meta.createdMs);
   const [task] = holders;
   if (task === undefined || holders.some((one) => one.id === seen.Container?.TaskID)) return;
-  const unread = isUnasked && seen.Paths === undefined ? "its image's VOLUME, if any" : undefined;
+  const unread =
+    hasUncheckedVolumes && seen.Paths === undefined ? "its image's VOLUME, if any" : undefined;
   const path = paths.find((one) => !covers(specOfTask(tx, task) ?? {}, one)) ?? unread;
   const node = tx.get("node", task.nodeId);
   if (path === undefined || node === undefined) return;
-  const [which, how] = isUnasked
+  const [which, how] = hasUncheckedVolumes
     ? ["last", `run \`skep start --discard-anon-volumes ${spec.Name}\``]
     : ["running", `add --renew-anon-volumes or the label ${IMAGE_VOLUMES_LABEL.name}=discard`];
   refuse(

@@ -30,6 +30,7 @@ import { updateInParts } from "../../store/update-in-parts.ts";
 import type { MemoryOption } from "../../task-limit/limit.ts";
 import { NO_USAGE } from "../../telemetry/recent-usage.ts";
 import { DutyViews } from "../../topics/duty-views.ts";
+import { listsFrom, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { homedVolumesOf } from "../../volumes/policy.ts";
 import { visibleTo } from "../access/reads/visible.ts";
 import { rightsOf } from "../access/rights.ts";
@@ -71,6 +72,7 @@ export class PlannedCluster {
   readonly #answer: (question: PlanQuestion & { readonly kind: "request" }) => Promise<ApiAnswer>;
   readonly #life = new AbortController();
   readonly #log = new ChangeLog();
+  readonly #views = new DutyViews();
   #begun: Promise<void> | undefined;
   #finished = true;
   /** The clock stands, because a volume's first task waits for the rest of its stack. */
@@ -100,7 +102,7 @@ export class PlannedCluster {
     this.#clock = clock;
     this.#features = features;
     this.#memory = origin.memory;
-    const find = createRouter(portsOf(origin, clock, store, consensus, features));
+    const find = createRouter(portsOf(origin, clock, store, consensus, features, this.#views));
     this.#answer = async ({ method, url, registryAuth, body, caller }) => {
       const headers = new Map([
         ["x-registry-auth", registryAuth],
@@ -138,6 +140,8 @@ export class PlannedCluster {
       );
       return json({ Objects, Finished: this.#finished });
     }
+    if (question.lists)
+      this.#views.publish(VOLUME_LISTS, listsFrom(question.lists), this.#life.signal);
     const answer = await this.#answer(question);
     if (answer.kind === "stream") {
       throw new ClusterError("UNIMPLEMENTED", "a plan runs no containers, so it has no logs");
@@ -266,6 +270,7 @@ function portsOf(
   store: RaftStore,
   consensus: LoopbackConsensus,
   features: readonly ManagerFeature[],
+  views: DutyViews,
 ): GatewayPorts {
   const now = (): Instant => clock.now();
   const unable = (what: string) => (): never => {
@@ -275,6 +280,7 @@ function portsOf(
     ...{ store, consensus, rng: systemRng(), now },
     memory: origin.memory,
     features,
+    views,
     leader: { call: unable("leads itself") },
     freshSecrets: () => ({ workerSecret: "", managerSecret: "", unlockKey: new Uint8Array() }),
     prepareRotation: unable("cannot rotate the root certificate"),

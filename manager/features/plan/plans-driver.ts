@@ -9,15 +9,18 @@ import { hostNetworks } from "../../../shared/node/host-networks.ts";
 import { IS_BUILT, packageFile } from "../../../shared/node/package-file.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import type { Clock, Timer } from "../../../shared/util/clock.ts";
+import { parseJson } from "../../../shared/util/document.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import { type NodeId, newId } from "../../../shared/util/ids.ts";
 import type { Rng } from "../../../shared/util/rng.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import type { PlanQuestion, Plans } from "../../api/ports.ts";
+import { type LeaderRequests, NO_BYTES } from "../../api/requests.ts";
 import type { ApiAnswer } from "../../api/route.ts";
 import { REQUEST_TIMEOUT_MS } from "../../api/timeout.ts";
 import type { Consensus, StateImage } from "../../raft/consensus.ts";
 import type { MemoryOption } from "../../task-limit/limit.ts";
+import type { CopiedLists } from "../../volumes/mounts/lists.ts";
 import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";
 
 export interface PlansOptions extends MemoryOption {
@@ -27,6 +30,8 @@ export interface PlansOptions extends MemoryOption {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly features: readonly ManagerFeature[];
+  /** Asks the leader which volumes the nodes have. */
+  readonly control?: Pick<LeaderRequests, "actOnCluster">;
 }
 
 export type ToPlan =
@@ -57,6 +62,7 @@ interface Entry {
   /** The id of the limited login that has opened it. */
   readonly accessId: string | undefined;
   idle: Timer;
+  lists?: Promise<CopiedLists>;
 }
 
 export class PlanThreads implements Plans {
@@ -96,7 +102,10 @@ export class PlanThreads implements Plans {
     if (entry === undefined) throw new ClusterError("NOT_FOUND", `plan ${id} not found`);
     entry.idle.cancel();
     try {
-      return await (await entry.plan).ask(question);
+      const isWrite = question.kind === "request" && question.method !== "GET";
+      if (!isWrite || entry.lists !== undefined) return await (await entry.plan).ask(question);
+      entry.lists = this.#volumeLists();
+      return await (await entry.plan).ask({ ...question, lists: await entry.lists });
     } finally {
       entry.idle.cancel();
       if (this.#open.has(id)) entry.idle = this.#closeLater(id);
@@ -116,6 +125,19 @@ export class PlanThreads implements Plans {
 
   async closeAll(): Promise<void> {
     await Promise.all([...this.#open.keys()].map((id) => this.close(id)));
+  }
+
+  /** An older leader has no such action, and would not look at the lists either. */
+  async #volumeLists(): Promise<CopiedLists> {
+    const asked = { action: "copy-volume-lists", argumentsJson: NO_BYTES };
+    const signal = withTimeout(new AbortController().signal, REQUEST_TIMEOUT_MS);
+    try {
+      const result = await this.#options.control?.actOnCluster(asked, signal);
+      return result === undefined ? {} : (parseJson(result.answerJson) as CopiedLists);
+    } catch (error) {
+      if (error instanceof ClusterError && error.code === "FAILED_PRECONDITION") return {};
+      throw error;
+    }
   }
 
   /** For a limited caller, the plans of others are missing. */

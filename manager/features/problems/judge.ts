@@ -33,6 +33,7 @@ import { type Finding, serviceSubject } from "./finding.ts";
 import { floatingAddressFindings } from "./floating-addresses.ts";
 import { diskFindings } from "./full-disks.ts";
 import { type Ledger, record } from "./ledger.ts";
+import { leftDataFindings } from "./left-data.ts";
 import { localBackupFindings } from "./local-backups.ts";
 import { lostNodeFindings, untilNodeIsListed } from "./lost-nodes.ts";
 import { edgeFindings, engineFindings, versionFindings } from "./node-checks.ts";
@@ -109,7 +110,8 @@ export class Judge {
   apply(tx: ReadTx, change: Change): void {
     this.#tally.apply(tx, change);
     if (change.table === "service") this.#counted.delete((change.after ?? change.before).id);
-    if (change.table === "clusterBackup") this.#survey = undefined;
+    if (change.table === "clusterBackup" || change.table === "mountRecord")
+      this.#survey = undefined;
     if (change.table === "volumeBackup" || change.table === "volumeCopy") this.#survey = undefined;
     if (change.table === "node" && change.kind === "remove") this.#disks.delete(change.before.id);
   }
@@ -248,6 +250,7 @@ export class Judge {
       ...siteCertificateFindings(scene, sites, (host) => ownerOfHost(tx, host)),
       ...clusterCertificateFindings(scene, nodes, validityOf),
       ...disputeFindings(scene),
+      ...leftDataFindings(scene),
       ...backupFindings(
         scene,
         views.read(COPIES_VIEW),

@@ -53,6 +53,7 @@ const ORDER: readonly ProblemKind[] = [
   "edge",
   "crash-loop",
   "rejected-tasks",
+  "left-data",
   "waiting-volume",
   "waiting-tasks",
   "update",

@@ -18,6 +18,7 @@ import { isUpToDate } from "../../orchestrator/up-to-date.ts";
 import { type Movable, type Move, planMoves } from "../../scheduler/rebalance.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
+import { isKeeper } from "../../volumes/claim.ts";
 import { clusterWaits, hasFollowingVolumes, staysAtHome } from "../../volumes/policy.ts";
 import { staysAtFolder } from "../../volumes/shared-folders.ts";
 import { beginVolumeMove, isWorthVolumeMove, movingWithVolumes } from "./following-volumes.ts";
@@ -102,7 +103,9 @@ export function planRebalance(
   }
   const movable = [...services].map((service): Movable => {
     const tasks = runningTasks(tx, service);
-    return { service, tasks: tasks.filter((task) => !busy.has(task.id) && !stays(service, task)) };
+    const isFree = (task: Task): boolean =>
+      !busy.has(task.id) && !stays(service, task) && !isKeeper(view.volumes, task);
+    return { service, tasks: tasks.filter(isFree) };
   });
   return planMoves(view, movable, limit, now).filter((move) => isWorthVolumeMove(tx, move));
 }

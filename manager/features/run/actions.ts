@@ -41,9 +41,11 @@ import { wantedService } from "../stacks/deploy.ts";
 import { ensureFile } from "../stacks/file-writes.ts";
 import { adoptVolumes } from "../stacks/found-volumes.ts";
 import { membersOf } from "../stacks/members.ts";
+import { composeFilesOf, settleStackMounts } from "../stacks/mount-writes.ts";
 import { ensureNetwork } from "../stacks/network-writes.ts";
-import { allOrNothing } from "../stacks/outcome.ts";
-import { checkStackName, forEachObject, parseDeploy } from "../stacks/parse-deploy.ts";
+import { allOrNothing, type StackWrite } from "../stacks/outcome.ts";
+import { checkStackName, type Deploy, forEachObject, parseDeploy } from "../stacks/parse-deploy.ts";
+import type { WantedService } from "../stacks/service-writes.ts";
 import { runDataOf } from "./run-data.ts";
 import { type Origin, runSpecOf } from "./run-spec.ts";
 import { CLIENTS } from "./runs-loop.ts";
@@ -149,23 +151,33 @@ const runFromFile: ClusterAction = (document) => {
         });
       }
       const [Run] = forEachObject(write, deploy, "service", (one, name) =>
-        wantedService(write, deploy, one, name).map(({ spec, stored, login }) => {
-          const id = stored?.id ?? (write.newId() as ServiceId);
-          const lenders = membersOf(tx, "service", write.stack).map((member) => member.spec);
-          return createRun(
-            tx,
-            { id, spec: withBorrowedVolumes(spec, lenders), login },
-            request,
-            context,
-          );
-        }),
+        wantedService(write, deploy, one, name).map((wanted) =>
+          runWanted(write, deploy, wanted, request),
+        ),
       ).flat();
-      if (Run) adoptVolumes(tx, write.stack, deploy.found, [requireRun(tx, Run.ID).service]);
       return { ...write.outcome.result(undefined), Run };
     });
     return { answer: { ...result, IsCheck: deploy.isCheck } };
   };
 };
+
+function runWanted(
+  write: StackWrite,
+  deploy: Deploy,
+  { spec: given, stored: before, login }: WantedService,
+  request: RunRequest,
+): CreatedRun {
+  const { tx, stack, now } = write;
+  const id = before?.id ?? (write.newId() as ServiceId);
+  const lenders = membersOf(tx, "service", stack).map((member) => member.spec);
+  const spec = withBorrowedVolumes(given, lenders);
+  const run = createRun(tx, { id, spec, login }, request, write);
+  adoptVolumes(tx, stack, deploy.found, [requireRun(tx, run.ID).service]);
+  const after = { ...(before ?? newService(id, spec, login, now).service), spec };
+  const files = composeFilesOf(write, deploy);
+  settleStackMounts(write, { changes: [{ before, after }], files }, true);
+  return run;
+}
 
 export const RUN_ACTIONS: Readonly<Record<string, ClusterAction>> = {
   "run-service": runService,

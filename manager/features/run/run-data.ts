@@ -9,7 +9,7 @@ import {
 import { labelOf } from "../../../shared/domain/label-values.ts";
 import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
-import { mostReplicas } from "../../../shared/domain/replica-range.ts";
+import { hasOneTask } from "../../../shared/domain/replica-range.ts";
 import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import type { Mount } from "../../../shared/domain/spec.ts";
 import { isOnNode, isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
@@ -61,13 +61,12 @@ export function runDataOf(tx: ReadTx, origin: Origin, request: RunRequest): RunD
     const path = parseFolderName(name)?.path;
     return path === undefined ? [] : [[path, { ...notes?.[path], Node: nodeId }] as const];
   });
-  const atOnce = spec.Mode?.ReplicatedJob?.MaxConcurrent ?? mostReplicas(spec);
   return {
     mounts: mounts.map((mount) => (taken.includes(mount) ? { ...mount, ReadOnly: true } : mount)),
     readOnly: taken.map(targetOf),
     isSoleWriter: !mounts.some(isTaken) && mountsOf(spec).some(writesData),
     slot,
-    isReplica: isPerNode(spec) || atOnce > 1,
+    isReplica: !hasOneTask(spec),
     nodeId: hasLocalData && homes.length === 0 ? model?.nodeId : undefined,
     paths: notes || moved.length > 0 ? { ...notes, ...Object.fromEntries(moved) } : undefined,
   };

@@ -25,6 +25,7 @@ import { failingIn } from "./failing.ts";
 import { ensureFile } from "./file-writes.ts";
 import { adoptVolumes } from "./found-volumes.ts";
 import { membersOf, nameOf, ownObject } from "./members.ts";
+import { changesOf, composeFilesOf, noteFiles, settleStackMounts } from "./mount-writes.ts";
 import { ensureNetwork } from "./network-writes.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
@@ -55,8 +56,9 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   const history = historyOfStack(tx, stack, failingIn(write));
   const listed = new Set(deploy.documents.service.map(({ Name }) => nameKey(Name)));
   const isUnlisted = (service: Service): boolean => !listed.has(nameKey(nameOf(service)));
-  if (deploy.prunes)
-    removeServices(write, (one) => isUnlisted(one) && !deploy.kept.has(nameKey(nameOf(one))));
+  const isPruned = (one: Service): boolean =>
+    isUnlisted(one) && !deploy.kept.has(nameKey(nameOf(one)));
+  const removed = deploy.prunes ? removeServices(write, isPruned) : [];
   forEachObject(write, deploy, "network", (one) => ensureNetwork(write, parseNetworkSpec(one)));
   const files = FILE_KINDS.flatMap((kind) =>
     forEachObject(write, deploy, kind, (one) => ensureFile(write, kind, parseFile(one))),
@@ -77,6 +79,19 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   const changed = [...wanted.filter((one) => !isUnchanged(one)), ...followers];
   writeServices(write, changed, { kind: "deploy", cause: `deploy of the stack ${stack}` });
   adoptVolumes(tx, stack, deploy.found);
+  const leaving = settleStackMounts(write, {
+    changes: changesOf(write, changed, deploy),
+    removed,
+    files: composeFilesOf(write, deploy),
+    renews: deploy.anonymousVolumes === "renew",
+  });
+  for (const {
+    spec: { Name = "" },
+    notices = [],
+  } of wanted) {
+    if (!leaving.includes(Name)) outcome.warn("service", Name, notices);
+  }
+  noteFiles(write, wanted, deploy.files);
   const renewed = afterDeploy(write, (service) => !deploy.isPart || !isUnlisted(service));
   const retries = wanted
     .filter(isUnchanged)
@@ -132,8 +147,7 @@ export function wantedService(
     return [{ spec, stored, login }];
   const renewal = renews ? write.newId().slice(0, RENEWAL_LENGTH) : undefined;
   const kept = keepVolumes(tx, { spec, stored, seen: deploy.seen.get(name) ?? {}, renewal });
-  outcome.warn("service", name, kept.notices);
-  return [{ spec: kept.spec, stored: kept.stored, login, isAdopted: kept.stored !== stored }];
+  return [{ ...kept, login, isAdopted: kept.stored !== stored }];
 }
 
 function checkUpdate(stored: ServiceSpec, spec: ServiceSpec): void {

@@ -1,5 +1,6 @@
 /** Collects what a deploy or a rollback does to each object, and what it refuses. */
 import type {
+  MountReport,
   StackChange,
   StackObjectKind,
   StackRemark,
@@ -22,6 +23,7 @@ class Outcome {
   readonly changes: StackChange[] = [];
   readonly warnings: StackRemark[] = [];
   readonly refusals: StackRemark[] = [];
+  readonly mounts: MountReport[] = [];
 
   /** Records a refusal of `step` and returns undefined, so that the other objects get their turn. */
   attempt<R>(Kind: StackObjectKind, Name: string, step: () => R): R | undefined {
@@ -52,6 +54,7 @@ class Outcome {
     return {
       ...(version !== undefined && { Version: version }),
       Changes: this.changes,
+      ...(this.mounts.length > 0 && { Mounts: this.mounts }),
       Warnings: this.warnings,
       Refusals: this.refusals,
     };

@@ -23,6 +23,8 @@ import type { StackWrite } from "./outcome.ts";
 
 /** The leader checks a stack in one go, and answers nobody else meanwhile. */
 const MAX_OBJECTS = 500;
+const MAX_FILES = 100;
+const MAX_FILE_NAME = 512;
 const STACK_NAME = /^[a-zA-Z0-9][\w.-]{0,62}$/;
 
 const NAMED = object({ Name: string });
@@ -36,6 +38,8 @@ const DEPLOY = object({
   Spec: object({ Networks: OBJECTS, Secrets: OBJECTS, Configs: OBJECTS, Services: OBJECTS }),
   Prune: boolean,
   Keep: list(string),
+  Files: list(string),
+  Orphans: list(string),
   RegistryAuth: map(string),
   Check: boolean,
   IsPart: boolean,
@@ -50,6 +54,10 @@ export interface Deploy {
   readonly prunes: boolean;
   /** The keys of the names that a prune leaves. */
   readonly kept: ReadonlySet<string>;
+  /** Undefined unless the client has read Compose files. */
+  readonly files: readonly string[] | undefined;
+  /** The keys of the names that those files don't define. */
+  readonly orphans: ReadonlySet<string>;
   readonly isCheck: boolean;
   readonly isPart: boolean;
   readonly rerunsJobs: boolean;
@@ -74,6 +82,8 @@ export function parseDeploy(document: unknown): Deploy {
   for (const [field, { length }] of Object.entries({ Networks, Secrets, Configs, Services })) {
     if (length > MAX_OBJECTS) refuse(`Spec.${field}`, `${length}: expected at most ${MAX_OBJECTS}`);
   }
+  if (given.Files?.some((file, at) => at >= MAX_FILES || file.length > MAX_FILE_NAME))
+    refuse("Files", `expected at most ${MAX_FILES} names of ${MAX_FILE_NAME} characters`);
   const logins = new Map<string, Uint8Array>();
   for (const [name, text] of Object.entries(RegistryAuth)) {
     const field = `RegistryAuth[${show(name)}]`;
@@ -90,6 +100,8 @@ export function parseDeploy(document: unknown): Deploy {
     documents,
     prunes: Prune,
     kept: new Set(given.Keep?.map(nameKey)),
+    files: given.Files,
+    orphans: new Set(given.Orphans?.map(nameKey)),
     isCheck: Check,
     isPart: given.IsPart === true,
     rerunsJobs: RerunJobs,

@@ -32,6 +32,7 @@ import { differenceOf } from "./difference.ts";
 import { failingIn } from "./failing.ts";
 import { reviveFile } from "./file-writes.ts";
 import { membersOf, nameOf, ownObject, stackOf } from "./members.ts";
+import { changesOf, settleStackMounts } from "./mount-writes.ts";
 import { ensureNetwork } from "./network-writes.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { acceptRollbacks } from "./retries.ts";
@@ -80,7 +81,7 @@ function apply(write: StackWrite, to: number | undefined): StackRollback {
   const target = chooseTarget(stack, history, to);
   const { version } = target;
   // No update changes a service's mode, so such a service is made anew.
-  removeServices(write, (service) => {
+  const removed = removeServices(write, (service) => {
     const spec = specIn(version, nameOf(service));
     return spec === undefined || modeOf(spec) !== modeOf(service.spec);
   });
@@ -104,6 +105,7 @@ function apply(write: StackWrite, to: number | undefined): StackRollback {
   for (const one of changed) outcome.warn("service", nameOf(one), imageWarnings(one));
   const cause = `rollback of the stack ${stack} to its version ${version.version}`;
   writeServices(write, changed, { kind: "rollback", cause });
+  settleStackMounts(write, { changes: changesOf(write, changed), removed });
   const next = finishWrite(write, history, files, `rollback to version ${version.version}`);
   acceptRollbacks(write.tx, wanted.filter(isUnchanged));
   return { ...outcome.result(next), To: version.version };

@@ -1,4 +1,5 @@
 /** The routes that deploy and roll back a stack, and list stacks and their versions. */
+import { guardRefusal } from "../../../shared/domain/guard.ts";
 import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
 import type { StackVersion } from "../../../shared/domain/objects.ts";
 import type { ServiceDifference } from "../../../shared/domain/settings-report.ts";
@@ -30,7 +31,9 @@ export function actingOnStack(action: string): Handler {
     const { answerJson } = await ports.control.actOnCluster(asked, request.signal);
     const { IsCheck, ...result } = parseJson(answerJson) as StackResult & { IsCheck?: boolean };
     if (result.Refusals.length === 0 || IsCheck) return json(audited(ports, asked, result));
-    const message = refusalText(subject, result.Refusals);
+    const refusals = result.Refusals.filter(({ IsGuarded }) => !IsGuarded);
+    if (refusals.length === 0) refuse("", guardRefusal(result.Refusals.map((one) => one.Message)));
+    const message = refusalText(subject, refusals);
     if (!result.Refusals.some(isDenial)) return refuse("", message);
     // The audit would record a thrown text whole, and the other refusals may quote a variable.
     audited(ports, asked, result);

@@ -30,6 +30,8 @@ export interface WantedService {
   readonly login: Uint8Array | undefined;
   /** This deploy has given `stored` the anonymous volumes of its task, which is a change too. */
   readonly isAdopted?: boolean;
+  /** Say what becomes of its anonymous volumes. */
+  readonly notices?: readonly string[];
 }
 
 export interface Reason {
@@ -44,12 +46,17 @@ interface Planned {
   readonly stored: Service | undefined;
 }
 
-export function removeServices(write: StackWrite, isUnwanted: (service: Service) => boolean): void {
+export function removeServices(
+  write: StackWrite,
+  isUnwanted: (service: Service) => boolean,
+): readonly Service[] {
   const { tx, stack, outcome } = write;
-  for (const service of membersOf(tx, "service", stack).filter(isUnwanted)) {
+  const removed = membersOf(tx, "service", stack).filter(isUnwanted);
+  for (const service of removed) {
     removeService(tx, service.id, write.features);
     outcome.note("remove", "service", nameOf(service), service.id);
   }
+  return removed;
 }
 
 export function isUnchanged({ spec, stored, isAdopted }: WantedService): boolean {

@@ -30,7 +30,7 @@ import { hasCompleted, startInOrder } from "./start.ts";
 const STOP_LEVEL = 4;
 const MAX_SERVICES = 1_000;
 const NAMES = list(string);
-const REQUEST = object({ Services: NAMES, Again: NAMES, OnlyResume: boolean, Unasked: NAMES });
+const REQUEST = object({ Services: NAMES, Again: NAMES, OnlyResume: boolean, Unchecked: NAMES });
 
 type Actions = ReadonlyMap<ServiceId, ChangedService["Action"]>;
 type Act = (
@@ -39,7 +39,7 @@ type Act = (
   context: ClusterActionContext & {
     readonly again: ReadonlySet<ServiceId>;
     readonly onlyResumes: boolean;
-    readonly unasked: readonly string[] | undefined;
+    readonly unchecked: readonly string[] | undefined;
   },
 ) => Actions;
 
@@ -49,7 +49,7 @@ function action(act: Act): ClusterAction {
       Services = [],
       Again = [],
       OnlyResume: onlyResumes = false,
-      Unasked: unasked,
+      Unchecked: unchecked,
     } = conform(document, REQUEST, "");
     if (Services.length === 0 || Services.length > MAX_SERVICES)
       refuse("Services", `expected the names or ids of 1 to ${MAX_SERVICES} services`);
@@ -62,7 +62,12 @@ function action(act: Act): ClusterAction {
         refuseMigrating(service);
         refuseRun(service);
       }
-      const actions = act(tx, services, { ...context, again: idsOf(Again), onlyResumes, unasked });
+      const actions = act(tx, services, {
+        ...context,
+        again: idsOf(Again),
+        onlyResumes,
+        unchecked,
+      });
       const rows = read(tx, new Set([...asked, ...actions.keys()])).map((service) => {
         const Stack = stackOf(service);
         const Action = actions.get(service.id) ?? "none";
@@ -97,15 +102,15 @@ function refuseRun(service: Service): void {
   );
 }
 
-export const stopServices: ClusterAction = action((tx, services, { now, unasked }) => {
+export const stopServices: ClusterAction = action((tx, services, { now, unchecked }) => {
   checkManagersKnow(tx, { name: "skep stop", level: STOP_LEVEL });
   const running = services.filter((service) => !isStopped(service));
-  for (const { isUnasked: was = false, ...service } of services) {
-    const isUnasked = unasked?.includes(service.id) ?? was;
-    if (isStopped(service) && isUnasked === was) continue;
+  for (const { hasUncheckedVolumes: was = false, ...service } of services) {
+    const hasUncheckedVolumes = unchecked?.includes(service.id) ?? was;
+    if (isStopped(service) && hasUncheckedVolumes === was) continue;
     const schedule = service.schedule && endedRun(service.schedule, "stopped", now);
     const stopped = { stoppedMs: now, ...service, ...(schedule && { schedule }) };
-    tx.update("service", { ...stopped, ...(isUnasked && { isUnasked }) });
+    tx.update("service", { ...stopped, ...(hasUncheckedVolumes && { hasUncheckedVolumes }) });
   }
   return new Map(running.map(({ id }) => [id, "stop"]));
 });

@@ -17,7 +17,7 @@ export const STOP: ManagerFeature = {
       handler: asking("stop-services"),
       plan: true,
       about:
-        "Stops the `Services` at once, and keeps their specs (`skep stop`). `Unasked` has the ids " +
+        "Stops the `Services` at once, and keeps their specs (`skep stop`). `Unchecked` has the ids " +
         "of those whose node has yet to name their anonymous volumes.",
     },
     {

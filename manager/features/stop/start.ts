@@ -51,7 +51,7 @@ function start(tx: WriteTx, service: Service, now: Instant, revives: boolean): b
   );
   for (const task of ended) tx.update("task", { ...task, runsAgain: true });
   if (!isStopped(service)) return ended.length > 0;
-  const { stoppedMs: _, isUnasked: __, ...running } = service;
+  const { stoppedMs: _, hasUncheckedVolumes: __, ...running } = service;
   // The runs that were due meanwhile do not take place.
   const schedule = service.schedule && scheduledFrom(service.schedule, service.spec, now);
   tx.update("service", { ...running, ...(schedule && { schedule }) });

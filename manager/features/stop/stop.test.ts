@@ -335,10 +335,10 @@ test("a stop without the task's node is recorded until the start, and only that 
   const shop = await shopForTest();
   await shop.deploy({ Services: [shopApp("web")] });
   const { id } = shop.service("shop_web");
-  const after = async (verb: string, Unasked?: string[]) => {
-    await shop.ok("POST", `/skep/v1/${verb}`, { Services: [id], Unasked });
-    const { SkepUnasked } = await shop.ok("GET", `/services/${id}`);
-    return [SkepUnasked, shop.store.view((tx) => tx.level)];
+  const after = async (verb: string, Unchecked?: string[]) => {
+    await shop.ok("POST", `/skep/v1/${verb}`, { Services: [id], Unchecked });
+    const { SkepUncheckedVolumes } = await shop.ok("GET", `/services/${id}`);
+    return [SkepUncheckedVolumes, shop.store.view((tx) => tx.level)];
   };
   expect(await after("stop", [])).toEqual([undefined, 4]);
   expect(await after("stop", [id])).toEqual([true, 5]);

@@ -6,6 +6,7 @@ import {
   type CopyAnswer,
   type CopyOrder,
   type CopyReportRow,
+  WHOLE_LIST,
 } from "../../../shared/features/volume-copies/copies-topic.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { type NodeId, newId } from "../../../shared/util/ids.ts";
@@ -26,9 +27,12 @@ import {
 } from "../../volumes/copies.ts";
 import { decideDeletion } from "../../volumes/deletion.ts";
 import { binds, forgotten, isAt } from "../../volumes/home.ts";
+import { VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
+import { endRecords } from "../../volumes/mounts/records.ts";
 import { holdsTasks } from "../../volumes/moving.ts";
 import { recordsOf } from "../../volumes/records.ts";
 import { AwaitedVolumes } from "./awaited.ts";
+import { NodeLists } from "./lists-driver.ts";
 import {
   Measurements,
   targetOfCopy,
@@ -97,6 +101,17 @@ export class CopiesLoop implements CopiesView {
   start(signal: AbortSignal): void {
     const { store, clock, views } = this.#ports;
     views.publish(COPIES_VIEW, this, signal);
+    const lists = new NodeLists({
+      clock,
+      holdings: this.holdings,
+      awaited: this.#awaited,
+      isWhole: (nodeId) => this.#topic.reportsOf(nodeId)?.has(WHOLE_LIST) === true,
+      ask: (nodeIds) => {
+        for (const nodeId of nodeIds) this.#awaited.add(nodeId);
+        this.#wake();
+      },
+    });
+    views.publish(VOLUME_LISTS, lists, signal);
     this.#wake = runDuty(this.#ports, signal, {
       load: (tx) => {
         this.#waiting.load(tx);
@@ -351,7 +366,9 @@ export class CopiesLoop implements CopiesView {
 function writeGone(tx: WriteTx, copy: VolumeCopy): void {
   tx.remove("volumeCopy", copy.id);
   const home = tx.get("volumeHome", copy.volume);
+  if (!binds(home) && copy.role === "other") endRecords(tx, copy.volume);
   if (home === undefined || !isHomesCopy(home, copy, recordsOf(tx).nodeOf)) return;
+  endRecords(tx, home.id);
   tx.update("volumeHome", forgotten(home));
   if (tx.get("volumeBackup", home.id) !== undefined) tx.remove("volumeBackup", home.id);
 }

@@ -3,6 +3,7 @@ import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
 import { asking, askLeader } from "../../api/ask-leader.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { type Handler, json, type Route } from "../../api/route.ts";
+import { VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { CopiesLoop } from "./copies-loop.ts";
 import { discardCopies, discardOldCopies, removeVolume } from "./delete.ts";
 import { showDeletion, surveyCopies } from "./report.ts";
@@ -66,6 +67,9 @@ export const VOLUME_COPIES: ManagerFeature = {
   routes: ROUTES,
   clusterActions: {
     "survey-copies": surveyCopies,
+    "copy-volume-lists":
+      () =>
+      (_tx, _now, { views }) => ({ answer: views.read(VOLUME_LISTS)?.copy() ?? {} }),
     "show-copy-deletion": showDeletion,
     "use-copies": useCopies,
     "discard-old-copies": discardOldCopies,

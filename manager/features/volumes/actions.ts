@@ -1,4 +1,4 @@
-/** The writes of `skep volume forget` and `policy`, and of `skep volume use` for folders. */
+/** The writes of `skep volume forget` and `policy`, of `accept-data`, and of `skep volume use` for folders. */
 
 import { plainPath } from "../../../shared/domain/api-access.ts";
 import { shownName, titleOf } from "../../../shared/domain/folders.ts";
@@ -17,7 +17,7 @@ import {
   show,
   string,
 } from "../../../shared/util/document.ts";
-import type { ClusterAction } from "../../api/action.ts";
+import { type ClusterAction, type ServiceAction, serviceAction } from "../../api/action.ts";
 import { checkManagersKnow } from "../../store/managers-level.ts";
 import { KINDS } from "../../store/schema.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
@@ -26,6 +26,9 @@ import { storesHomes } from "../../volumes/claim.ts";
 import { copiesOf, isDisputed, settleDisputes } from "../../volumes/copies.ts";
 import { currentHome, isLive } from "../../volumes/current-home.ts";
 import { binds, forgotten, homeAt, isAt, isReachable, writeHome } from "../../volumes/home.ts";
+import { endRecords, noteForgotten } from "../../volumes/mounts/records.ts";
+import { acceptData } from "../../volumes/mounts/separated.ts";
+import { whereText } from "../../volumes/mounts/words.ts";
 import { rejoinedAs } from "../../volumes/recovery.ts";
 import { foldersBeside } from "../../volumes/shared-folders.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
@@ -47,10 +50,26 @@ export const forgetVolumes: ClusterAction = (document) => {
       tx,
       ({ name }) => names.has(name) || names.has(shownName(name)),
     ).flatMap(({ name }) => [name, shownName(name)]);
-    const homed = [...names].filter((name) => !released.includes(name) || currentHome(view, name));
-    return [...new Set(homed.flatMap((name) => forget(tx, view, name, now)))];
+    const isRecorded = (name: string): boolean => tx.by("mountRecord", "storage", name).length > 0;
+    const homed = [...names].filter(
+      (name) => !(released.includes(name) || isRecorded(name)) || currentHome(view, name),
+    );
+    const warnings = homed.flatMap((name) => forget(tx, view, name, now));
+    for (const name of names) {
+      endRecords(tx, name);
+      if (shownName(name) === name && view.mountersOf(name).length === 0) noteForgotten(tx, name);
+    }
+    return [...new Set(warnings)];
   };
 };
+
+/** `skep service accept-data`. */
+export const acceptNewData: ServiceAction = serviceAction(object({}), (tx, service) => {
+  checkManagersKnow(tx, { name: "accept-data", level: KINDS.mountRecord.level });
+  const records = acceptData(tx, service);
+  if (records.length === 0) return [`${service.spec.Name} has no earlier data elsewhere`];
+  return records.map((one) => `nothing was deleted: ${whereText(tx, one)} stays`);
+});
 
 export const setVolumePolicy: ClusterAction = (document) => {
   const { Policy } = conform(document, POLICY, "");

@@ -17,7 +17,8 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Service.hasAuthExceptions","level":5,"path":["hasAuthExceptions"]},
     {"name":"the field Service.migration","level":3,"path":["migration"]},
     {"name":"the field Service.stoppedMs","level":4,"path":["stoppedMs"]},
-    {"name":"the field Service.isUnasked","level":5,"path":["isUnasked"]},
+    {"name":"the field Service.hasUncheckedVolumes","level":5,"path":["hasUncheckedVolumes"]},
+    {"name":"the field Service.files","level":5,"path":["files"]},
     {"name":"the field Service.owner","level":4,"path":["owner"]},
   ],
   task: [

@@ -6,7 +6,7 @@ import type { NodeSpec, ServiceSpec, TaskSpec, NetworkSpec, SwarmSpec, SecretSpe
 import type { DesiredState, TaskState } from "../task-state.ts";
 import type { Severity, ProblemKind } from "../../features/problems/problem.ts";
 import type { MessageFormat, News } from "../../features/notify/message.ts";
-import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, CopyRole, CopyFate, AccessRole, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, MigrationStage, Heading, MigrationWay, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
+import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, CopyRole, CopyFate, AccessRole, MountState, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, MigrationStage, Heading, MigrationWay, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
 import { type Draft, copyBytes, decodeList, intern, decodeDesiredState, encodeDesiredState, decodeTaskState, encodeTaskState } from "../codec.ts";
 import { jsonBytes, parseJsonBytes, utf8Bytes, utf8Text } from "../json-bytes.ts";
 
@@ -119,7 +119,9 @@ export interface Service {
   /** from `skep stop` until its start, it gets no tasks */
   readonly stoppedMs?: Instant;
   /** Its stop could not ask the task's node for anonymous volumes, so its start must. */
-  readonly isUnasked?: boolean;
+  readonly hasUncheckedVolumes?: boolean;
+  /** The Compose files that deployed it, if it writes data. */
+  readonly files?: readonly string[];
   /** OwnedStack.owner, if a team has its stack */
   readonly owner?: string;
 }
@@ -153,7 +155,8 @@ export function encodeService(value: Service): skep.v1.Service.$Properties {
   if (value.hasAuthExceptions !== undefined) wire.hasAuthExceptions = value.hasAuthExceptions;
   if (value.migration !== undefined) wire.migration = encodeMigration(value.migration);
   if (value.stoppedMs !== undefined) wire.stoppedMs = value.stoppedMs;
-  if (value.isUnasked !== undefined) wire.isUnasked = value.isUnasked;
+  if (value.hasUncheckedVolumes !== undefined) wire.hasUncheckedVolumes = value.hasUncheckedVolumes;
+  if (value.files !== undefined) wire.files = value.files.slice();
   if (value.owner !== undefined) wire.owner = value.owner;
   return wire;
 }
@@ -187,7 +190,8 @@ export function decodeService(wire: skep.v1.Service.$Properties): Service {
   if (wire.hasAuthExceptions) value.hasAuthExceptions = wire.hasAuthExceptions;
   if (wire.migration) value.migration = decodeMigration(wire.migration);
   if (wire.stoppedMs) value.stoppedMs = wire.stoppedMs;
-  if (wire.isUnasked) value.isUnasked = wire.isUnasked;
+  if (wire.hasUncheckedVolumes) value.hasUncheckedVolumes = wire.hasUncheckedVolumes;
+  if (wire.files?.length) value.files = decodeList(wire.files);
   if (wire.owner) value.owner = wire.owner;
   return value;
 }
@@ -1448,6 +1452,79 @@ export function decodeUploadedImage(wire: skep.v1.UploadedImage.$Properties): Up
     os: wire.os ?? "",
     architecture: wire.architecture ?? "",
   };
+  return value;
+}
+
+/** What a mount has written, where no stored service says so any more. See manager/volumes/mounts. */
+export interface MountRecord {
+  readonly id: string;
+  readonly meta: Meta;
+  readonly state: MountState;
+  /** empty for a service outside a stack */
+  readonly stack: string;
+  /** the name of the service that has the mount now, or had it last */
+  readonly service: string;
+  /** the name of the service that wrote the data */
+  readonly writer: string;
+  /** when the writer was created */
+  readonly sinceMs: Instant;
+  /** the writer's */
+  readonly image: string;
+  /** the path in the task */
+  readonly target: string;
+  /** the volume or the folder, as VolumeHome.id has it */
+  readonly name: string;
+  /** the folder or the share behind that name */
+  readonly device?: string;
+  /** the data's place inside the storage; empty, or with a leading slash */
+  readonly subpath: string;
+  /** the label skep.lasting of the mount */
+  readonly origin?: string;
+  /** the nodes with the data, if no home says so */
+  readonly nodeIds?: readonly NodeId[];
+  /** the service's present image has its VOLUME at another path */
+  readonly needsImage?: boolean;
+}
+
+export function encodeMountRecord(value: MountRecord): skep.v1.MountRecord.$Properties {
+  const wire: skep.v1.MountRecord.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    state: value.state,
+    stack: value.stack,
+    service: value.service,
+    writer: value.writer,
+    sinceMs: value.sinceMs,
+    image: value.image,
+    target: value.target,
+    name: value.name,
+    subpath: value.subpath,
+  };
+  if (value.device !== undefined) wire.device = value.device;
+  if (value.origin !== undefined) wire.origin = value.origin;
+  if (value.nodeIds !== undefined) wire.nodeIds = value.nodeIds.slice();
+  if (value.needsImage !== undefined) wire.needsImage = value.needsImage;
+  return wire;
+}
+
+export function decodeMountRecord(wire: skep.v1.MountRecord.$Properties): MountRecord {
+  const value: Draft<MountRecord> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    state: (wire.state || "kept") as MountState,
+    stack: wire.stack ?? "",
+    service: wire.service ?? "",
+    writer: wire.writer ?? "",
+    sinceMs: wire.sinceMs ?? 0,
+    image: wire.image ?? "",
+    target: wire.target ?? "",
+    name: wire.name ?? "",
+    subpath: wire.subpath ?? "",
+  };
+  if (wire.device) value.device = wire.device;
+  if (wire.origin) value.origin = wire.origin;
+  if (wire.nodeIds?.length) value.nodeIds = decodeList(wire.nodeIds);
+  if (wire.needsImage) value.needsImage = wire.needsImage;
   return value;
 }
 

@@ -22,6 +22,7 @@ export const PROBLEM_KINDS = [
   "certificate",
   "edge",
   "waiting-volume",
+  "left-data",
   "mixed-versions",
   "notifications",
   "access-port",

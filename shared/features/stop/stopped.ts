@@ -9,8 +9,8 @@ export interface StopRequest {
   readonly Again?: readonly string[];
   /** A start only undoes the stop: it starts no dependency, and nothing that had ended before. */
   readonly OnlyResume?: boolean;
-  /** A stop sets `Service.isUnasked` of the `Services` with these ids, and clears it of the others. */
-  readonly Unasked?: readonly string[];
+  /** A stop sets `Service.hasUncheckedVolumes` of the `Services` with these ids, and clears it of the others. */
+  readonly Unchecked?: readonly string[];
 }
 
 export interface ChangedService {

@@ -88,6 +88,8 @@ export interface CopyAnswer {
 export type CopyReportRow = Holding | CopyAnswer;
 
 export const HOLDING = "has/";
+/** A node has a row with this key while its rows `has/…` name all of its volumes. */
+export const WHOLE_LIST = "whole-list";
 export const MAX_HOLDINGS = 2_000;
 export const MAX_COPIES_PER_HOLDING = 50;
 const MAX_TEXT_LENGTH = 600;

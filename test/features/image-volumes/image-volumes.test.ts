@@ -328,9 +328,13 @@ describe("a service that runs with an anonymous volume", () => {
     expect([ids(), volumes()]).toEqual([before, []]);
   });
 
-  async function stoppedShop(isUnasked: boolean) {
+  async function stoppedShop(hasUncheckedVolumes: boolean) {
     const shop = await oldShop();
-    const stopped = { ...shop.service(), stoppedMs: 1, ...(isUnasked && { isUnasked }) };
+    const stopped = {
+      ...shop.service(),
+      stoppedMs: 1,
+      ...(hasUncheckedVolumes && { hasUncheckedVolumes }),
+    };
     await shop.cluster.store.update((tx) => tx.update("service", stopped));
     await shop.cluster.run();
     return shop;

@@ -1,7 +1,7 @@
 /** Finds the data on a node that no move takes along. */
 
 import { isSystemPath } from "../../../../shared/domain/folders.ts";
-import { IMAGE_VOLUMES_LABEL } from "../../../../shared/domain/image-volumes.ts";
+import { IMAGE_VOLUMES_LABEL, isSingleReplica } from "../../../../shared/domain/image-volumes.ts";
 import { boundFolderOf, isLocalDriver } from "../../../../shared/domain/local-volumes.ts";
 import type { Mount } from "../../../../shared/domain/spec.ts";
 import { CREATOR_LABEL } from "../../../../shared/domain/volume-identity.ts";
@@ -129,7 +129,7 @@ function anonymousVolumes(
   { ID, Spec }: ApiService,
 ): readonly LeftData[] {
   if (isJob(Spec) || Spec.Labels?.[IMAGE_VOLUMES_LABEL.name] === "discard") return [];
-  const isSingle = Spec.Mode?.Global === undefined && (Spec.Mode?.Replicated?.Replicas ?? 1) === 1;
+  const isSingle = isSingleReplica(Spec);
   return tasksOn(facts)
     .flatMap((task) => (task.ServiceID === ID && mounts.get(task.ID)) || [])
     .filter(({ Type, Name = "" }) => Type === "volume" && ANONYMOUS.test(Name))

@@ -9,8 +9,10 @@ import type {
   StackResult,
   StackSpec,
 } from "../../../../shared/domain/stack.ts";
+import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
 import { type CliContext, warn } from "../../../context.ts";
 import { CliError, EXIT } from "../../../exit.ts";
+import { type GuardOptions, requireGuards } from "../../../guard-driver.ts";
 import { withImagesOfOwners, withSteps } from "../../run/pre-start.ts";
 import { sendStack } from "../send-stack.ts";
 import { clusterFacts, externalNetworkRemarks, findVolumes } from "./cluster-driver.ts";
@@ -24,7 +26,7 @@ import {
   type ImageOptions,
   nameImages,
 } from "./images/images-driver.ts";
-import { type Pruning, planPruning } from "./orphans-driver.ts";
+import { filesIn, type Pruning, planPruning } from "./orphans-driver.ts";
 import { placePaths } from "./paths/place-paths-driver.ts";
 import { placesIn } from "./project/lines.ts";
 import type { Project } from "./project/model.ts";
@@ -34,7 +36,7 @@ import type { Remark } from "./remark.ts";
 import { fromManager, reportOn } from "./remarks-text.ts";
 import { toStackFile, unknownLabelWarnings } from "./stack-file/stack-file.ts";
 
-export interface DeployOptions extends ImageOptions {
+export interface DeployOptions extends ImageOptions, GuardOptions {
   readonly prune?: boolean;
   readonly rerunsJobs?: boolean;
   readonly renewAnonVolumes?: boolean;
@@ -60,6 +62,7 @@ export async function deployProject(
   const { project, folder, sources } = resolved;
   const { name: stack } = project;
   const { prune = false, strict = false, isPlan } = options;
+  await requireGuards(context, options);
   const { cluster, ...converted } = await convertForCluster(context, resolved, options);
   const { running, isLimited = false } = cluster;
   const AnonymousVolumes = anonymousVolumesOf(cluster, options);
@@ -72,17 +75,16 @@ export async function deployProject(
     isLimited,
   });
   const volumes = await findVolumes(context, project, paths.spec.Services, cluster);
-  // A part of a project lacks most services.
-  const others = options.send ? { ...cluster, running: [] } : cluster;
-  const {
-    pruning,
-    removals = [],
-    ...orphans
-  } = await planPruning(resolved, paths.spec, others, prune);
+  // A part of a project lacks most services. It asks for the orphans only if it could meet their data.
+  const isPart = options.send !== undefined;
+  const hasMounts = paths.spec.Services.some((one) => mountsOf(one).length > 0);
+  const others = isPart && !hasMounts ? { ...cluster, running: [] } : cluster;
+  const { removals = [], ...orphans } = await planPruning(resolved, paths.spec, others, prune);
+  const pruning = { ...orphans.pruning, ...filesIn(resolved, orphans.names) };
   const remarks = [
     ...[converted, paths, volumes].flatMap((step) => step.remarks),
     ...(await externalNetworkRemarks(context, project)),
-    ...orphans.remarks,
+    ...(isPart ? [] : orphans.remarks),
   ];
   // The manager would only repeat what is refused already, in the words of specs.
   const isRefused = remarks.some(({ verdict }) => verdict === "refused");
@@ -105,7 +107,8 @@ export async function deployProject(
   );
   const deploy = {
     Spec: { ...spec, Services: withImagesOfOwners(project, services) },
-    ...(removals.length > 0 ? { Prune: false } : pruning),
+    ...pruning,
+    ...(removals.length > 0 && { Prune: false, Keep: [] }),
     RegistryAuth: logins,
     RerunJobs: options.rerunsJobs === true,
     ...(AnonymousVolumes && { AnonymousVolumes }),
@@ -118,7 +121,8 @@ export async function deployProject(
     if (!isPlan) context.write(`Removing service ${name}\n`);
   }
   const resolves = options.resolveImage === "never" ? "never" : "always";
-  const result = await (options.send?.(deploy) ?? sendStack(context, stack, deploy, resolves));
+  const result = await (options.send?.(deploy) ??
+    sendStack(context, stack, deploy, resolves, options));
   const warnings = result.Warnings.map((warning) => fromManager(project, "notice", warning));
   report(context, resolved, warnings, false);
   return result;

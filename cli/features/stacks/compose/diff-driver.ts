@@ -113,7 +113,7 @@ async function planOfSkep(
 ): Promise<PlanReport> {
   return await planOf(context, ({ path }) => {
     const api = new ApiClient(targetFrom(`unix://${path}`));
-    return deployProject({ ...context, api: () => api }, resolved, {
+    return deployProject({ ...context, api: () => api, interactive: false }, resolved, {
       ...options,
       prune: true,
       isPlan: true,

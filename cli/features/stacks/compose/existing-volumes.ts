@@ -3,8 +3,8 @@
  * its own machine, so a new service goes there, and not to a node with an empty one.
  */
 import { type ConstrainedNode, nodeMeets } from "../../../../shared/domain/constraint.ts";
-import { hasOneTask } from "../../../../shared/domain/folder-volumes.ts";
 import { localVolumesOf } from "../../../../shared/domain/local-volumes.ts";
+import { hasOneTask } from "../../../../shared/domain/replica-range.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { fullName } from "./convert/scope.ts";
 import type { Project } from "./project/model.ts";

@@ -1,5 +1,6 @@
 /** Tells the services that a file lacks from those under a profile that is not active, as Compose does. */
 
+import { basename } from "node:path";
 import { parseAllDocuments } from "yaml";
 import type { StackDeploy, StackSpec } from "../../../../shared/domain/stack.ts";
 import { ownerOfStep } from "../../../../shared/features/run/step.ts";
@@ -8,13 +9,15 @@ import { type ClusterFacts, fullName } from "./convert/scope.ts";
 import type { ResolvedProject } from "./project/project-driver.ts";
 import type { Remark } from "./remark.ts";
 
-export type Pruning = Pick<StackDeploy, "Prune" | "Keep">;
+export type Pruning = Pick<StackDeploy, "Prune" | "Keep" | "Files" | "Orphans">;
 
 type Files = Pick<ResolvedProject, "project" | "compose" | "sources" | "hasAllSources">;
 
 interface Planned {
   readonly pruning: Pruning;
   readonly remarks: readonly Remark[];
+  /** The orphans. Absent if Compose can't tell which services those are. */
+  readonly names?: readonly string[];
   /** The orphans that the client removes in place of a leader that would ignore `Keep`. */
   readonly removals?: readonly string[];
 }
@@ -33,7 +36,7 @@ export async function planPruning(
 ): Promise<Planned> {
   const isListed = (name?: string): boolean => Services.some(({ Name }) => Name === name);
   const unlisted = running.filter(({ Name }) => !isListed(Name));
-  if (unlisted.length === 0) return { pruning: { Prune: prunes }, remarks: [] };
+  if (unlisted.length === 0) return { pruning: { Prune: prunes }, remarks: [], names: [] };
   const listed = await files.compose(LIST_ALL, { failure: UNREADABLE }).catch((error: unknown) => {
     if (!(error instanceof CliError) || error.message !== UNREADABLE) throw error;
   });
@@ -51,11 +54,21 @@ export async function planPruning(
     const { Name = "" } = spec;
     (inactive.includes(ownerOfStep(spec) ?? Name) ? Keep : orphans).push(Name);
   }
-  if (orphans.length === 0) return { pruning: { Prune: false }, remarks: [] };
+  if (orphans.length === 0) return { pruning: { Prune: false }, remarks: [], names: [] };
   const lacks = `the file lacks ${orphans.join(", ")}. Such services stay`;
-  if (!prunes) return unpruned(`${lacks}, unless you add --prune`);
+  if (!prunes) return { ...unpruned(`${lacks}, unless you add --prune`), names: orphans };
   const removals = Keep.length > 0 && level < KEEP_LEVEL ? orphans : [];
-  return { pruning: { Prune: true, Keep }, remarks: [], removals };
+  return { pruning: { Prune: true, Keep }, remarks: [], removals, names: orphans };
+}
+
+/** Lets the leader tell a renamed service from one that other files have deployed. */
+export function filesIn(
+  { folder, sources, hasAllSources }: Pick<ResolvedProject, "folder" | "sources" | "hasAllSources">,
+  Orphans: readonly string[] | undefined,
+): Pruning {
+  if (Orphans === undefined) return {};
+  const named = hasAllSources && sources.every(({ name }) => name !== "stdin") ? sources : [];
+  return { Files: named.map(({ name }) => `${basename(folder)}/${basename(name)}`), Orphans };
 }
 
 /** Returns the services that the files' text defines, or undefined if other files may define more. */

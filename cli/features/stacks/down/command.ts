@@ -6,6 +6,7 @@ import type { ApiService } from "../../../commands/api-types.ts";
 import { confirm } from "../../../confirm-driver.ts";
 import { type CliContext, parsed } from "../../../context.ts";
 import { CliError, EXIT } from "../../../exit.ts";
+import { carefulOption, type GuardOptions } from "../../../guard-driver.ts";
 import { usageError } from "../../../units.ts";
 import { runsOfStack } from "../../run/stack-runs.ts";
 import {
@@ -33,7 +34,7 @@ import { listMembers } from "../stack-api.ts";
 import { deleteVolumes, readStackVolumes } from "./volumes-driver.ts";
 import { keptText, questionText, volumeText } from "./words.ts";
 
-interface DownOptions extends ProjectChoice, DiscardOption {
+interface DownOptions extends ProjectChoice, DiscardOption, GuardOptions {
   readonly volumes?: boolean;
   readonly yes?: boolean;
   /** Nanoseconds. */
@@ -55,6 +56,7 @@ export function registerDown(program: Command, context: CliContext): void {
     .option("-y, --yes", "Do not ask; needed without a terminal")
     .option("--remove-orphans", "Also remove services that the file lacks, which it always does")
     .addOption(discardOption())
+    .addOption(carefulOption())
     .addOption(parsed("--timeout <duration>", "Wait at most this long for tasks. Default: 10m"))
     .action(async (name: string | undefined, options: DownOptions) => {
       await down(context, await chooseStack(context, name, options), options);
@@ -103,7 +105,13 @@ async function chooseStack(
 async function down(
   context: CliContext,
   { stack, project, isDoubtful }: Chosen,
-  { volumes: deletes = false, yes = false, timeout, discardAnonVolumes }: DownOptions,
+  {
+    volumes: deletes = false,
+    yes = false,
+    careful = false,
+    timeout,
+    discardAnonVolumes,
+  }: DownOptions,
 ): Promise<void> {
   const timeoutMs = timeout === undefined ? DEFAULT_TIMEOUT_MS : timeout / 1e6;
   // `skep plan` sets this variable.
@@ -119,8 +127,7 @@ async function down(
   const members = [...services, ...(await runsOfStack(context, stack))];
   const exists = members.length + others.flat().length > 0;
   const discards = deletes || discardAnonVolumes === true;
-  const asking = { ...context, interactive: context.interactive && !yes };
-  const { unkept } = await findUnkept(asking, discards ? [] : services, "down");
+  const { unkept } = await findUnkept(context, discards ? [] : services, "down", { yes, careful });
   const read = (): Promise<StackVolumes> =>
     readStackVolumes(context, stack, { project, services, deletes });
   let listed = await read();

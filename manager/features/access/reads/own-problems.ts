@@ -31,6 +31,7 @@ const TOLD: Readonly<Record<ProblemKind, "words" | "title" | "effect">> = {
   "failed-backup": "effect",
   certificate: "effect",
   "waiting-volume": "effect",
+  "left-data": "effect",
   "mixed-versions": "effect",
   notifications: "effect",
   "access-port": "title",

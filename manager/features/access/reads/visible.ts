@@ -47,6 +47,7 @@ const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
   stackVersion: when(({ stack }, { tx, rights }) =>
     sees(rights, tx.get("ownedStack", stack)?.owner),
   ),
+  mountRecord: never,
   hostCertificate: never,
   receiver: never,
   backupDrill: never,

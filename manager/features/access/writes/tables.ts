@@ -67,6 +67,8 @@ const MAY_WRITE: {
   volumeBackup: (record, guard) => hasVolume(guard, record.id) || byService(record, guard),
   // The removal of a service writes it, under that service's name.
   lastingVolume: () => true,
+  // It follows from a write of its service or its volume, which has passed this check.
+  mountRecord: () => true,
   node: never,
   cluster: never,
   volume: never,

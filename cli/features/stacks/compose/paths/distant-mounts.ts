@@ -2,8 +2,8 @@
 
 import { join, relative } from "node:path/posix";
 import { isInFolder } from "../../../../../shared/domain/api-access.ts";
-import { hasOneTask } from "../../../../../shared/domain/folder-volumes.ts";
 import { isAtOrIn, overlap } from "../../../../../shared/domain/folders.ts";
+import { hasOneTask } from "../../../../../shared/domain/replica-range.ts";
 import {
   type Bind,
   type BindPlacing,

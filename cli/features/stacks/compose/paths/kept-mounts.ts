@@ -2,9 +2,9 @@
 
 import { relative } from "node:path/posix";
 import { isBind, plainPath } from "../../../../../shared/domain/api-access.ts";
-import { hasOneTask } from "../../../../../shared/domain/folder-volumes.ts";
 import { isAtOrIn, PATHS_LABEL, type PathNote } from "../../../../../shared/domain/folders.ts";
 import { labelOf } from "../../../../../shared/domain/label-values.ts";
+import { hasOneTask } from "../../../../../shared/domain/replica-range.ts";
 import { isPerNode } from "../../../../../shared/domain/service-mode.ts";
 import type { Mount, ServiceSpec } from "../../../../../shared/domain/spec.ts";
 import {

@@ -2,10 +2,9 @@
 
 import { join, relative } from "node:path/posix";
 import { nodeMeets } from "../../../../../shared/domain/constraint.ts";
-import { hasOneTask } from "../../../../../shared/domain/folder-volumes.ts";
 import { type FolderName, overlap, parseFolderName } from "../../../../../shared/domain/folders.ts";
 import type { PathReport } from "../../../../../shared/domain/path-report.ts";
-import { mostReplicas } from "../../../../../shared/domain/replica-range.ts";
+import { hasOneTask, mostReplicas } from "../../../../../shared/domain/replica-range.ts";
 import { isPerNode } from "../../../../../shared/domain/service-mode.ts";
 import {
   type Bind,

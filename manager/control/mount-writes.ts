@@ -1,0 +1,100 @@
+/** Puts a client's change of services through the check of mounts (../volumes/mounts). */
+
+import { type Guard, guardRefusal } from "../../shared/domain/guard.ts";
+import type { Service } from "../../shared/domain/objects.ts";
+import { refuse } from "../../shared/util/document.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
+import type { ReadTx, WriteTx } from "../store/types.ts";
+import type { ViewReader } from "../topics/duty-views.ts";
+import {
+  checkMounts,
+  type MountCheck,
+  type MountRequest,
+  type MountVerdict,
+} from "../volumes/mounts/check.ts";
+import { NO_LISTS, VOLUME_LISTS, type VolumeLists } from "../volumes/mounts/lists.ts";
+import { storesMounts, writeRecords } from "../volumes/mounts/records.ts";
+import { acceptCommand } from "../volumes/mounts/words.ts";
+
+export interface Guarding {
+  readonly views: ViewReader;
+  readonly guard?: Guard | undefined;
+}
+
+export interface MountRemark {
+  readonly service: string;
+  readonly text: string;
+  /** `doubt` is a refusal that the client can overrule. */
+  readonly kind: "warning" | "doubt" | "refusal";
+}
+
+/** An error's text must fit into the headers of gRPC. */
+const MAX_DOUBTS = 5;
+
+export function judgeMounts(
+  tx: ReadTx,
+  request: Omit<MountRequest, "isAccepted">,
+  { views, guard }: Guarding,
+): MountCheck & { readonly remarks: readonly MountRemark[] } {
+  const lists = views.read(VOLUME_LISTS) ?? NO_LISTS;
+  const check = checkMounts(tx, lists, { ...request, isAccepted: guard === "accept" });
+  const remarkOf = ({ service, remark }: MountVerdict): MountRemark | never[] => {
+    if (remark === undefined) return [];
+    const { weight, text } = remark;
+    if (weight !== "guard") return { service, text, kind: weight };
+    if (guard === "refuse") return { service, text, kind: "doubt" };
+    const next = `. To go on as it is: \`${acceptCommand(service)}\``;
+    return { service, text: guard || !storesMounts(tx) ? text : text + next, kind: "warning" };
+  };
+  return { ...check, remarks: check.verdicts.flatMap(remarkOf) };
+}
+
+/**
+ * Call it after the write of one service, in the same transaction.
+ * @returns warnings for the client
+ */
+export function settleMounts(
+  tx: WriteTx,
+  id: ServiceId,
+  before: Service | undefined,
+  context: Guarding,
+): readonly string[] {
+  const after = tx.get("service", id);
+  if (after === undefined || after.spec === before?.spec) return [];
+  const { remarks, outdated, records } = judgeMounts(tx, { changes: [{ before, after }] }, context);
+  const texts = (kind: MountRemark["kind"]): readonly string[] =>
+    remarks.flatMap((one) => (one.kind === kind ? one.text : []));
+  const [[refusal], doubts] = [texts("refusal"), texts("doubt").slice(0, MAX_DOUBTS)];
+  if (refusal !== undefined) refuse("", refusal, "FAILED_PRECONDITION");
+  if (doubts.length > 0) refuse("", guardRefusal(doubts), "FAILED_PRECONDITION");
+  writeRecords(tx, outdated, records);
+  return texts("warning");
+}
+
+class ListsWanted extends Error {}
+
+/**
+ * A node lists its volumes once a minute, and few writes depend on that. Such a write stops at its
+ * first look at the lists, and runs again when the nodes have renewed them.
+ */
+export async function withFreshLists<R>(
+  views: ViewReader,
+  signal: AbortSignal,
+  write: (views: ViewReader) => Promise<R>,
+): Promise<R> {
+  const lists = views.read(VOLUME_LISTS);
+  if (lists?.renew === undefined) return write(views);
+  const want = (): never => {
+    throw new ListsWanted();
+  };
+  const stale: VolumeLists = { has: want, copy: want };
+  const read: ViewReader["read"] = (key) =>
+    (key as object) === VOLUME_LISTS ? (stale as never) : views.read(key);
+  try {
+    return await write({ read });
+  } catch (error) {
+    if (!(error instanceof ListsWanted)) throw error;
+  }
+  await lists.renew(signal);
+  return write(views);
+}

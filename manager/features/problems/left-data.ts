@@ -1,0 +1,67 @@
+/** Finds the services that run on new data, while their earlier data are elsewhere. */
+import type { Service } from "../../../shared/domain/objects.ts";
+import { slotName } from "../../../shared/domain/task-name.ts";
+import { NO_LISTS, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
+import { storesMounts } from "../../volumes/mounts/records.ts";
+import { leftDataOf, splitsOf } from "../../volumes/mounts/separated.ts";
+import {
+  acceptCommand,
+  splitCause,
+  splitRemedy,
+  useCommand,
+  wayBack,
+  whereText,
+} from "../../volumes/mounts/words.ts";
+import { type Finding, ownedBy, type Scene, serviceSubject } from "./finding.ts";
+import { namesOf, sentence } from "./wording.ts";
+
+const MAX_CAUSES = 3;
+
+export function leftDataFindings(scene: Scene): readonly Finding[] {
+  // Nobody could accept the problem before that.
+  if (!storesMounts(scene.tx)) return [];
+  const findings: Finding[] = [];
+  scene.tx.each("service", (service) => {
+    const finding = findingOf(scene, service);
+    if (finding !== undefined) findings.push(finding);
+  });
+  return findings;
+}
+
+function findingOf({ tx, views, now }: Scene, service: Service): Finding | undefined {
+  const left = leftDataOf(tx, views.read(VOLUME_LISTS) ?? NO_LISTS, service);
+  const splits = splitsOf(tx, service).filter(({ tasks }) => tasks.length > 0);
+  const [[record], [split]] = [left, splits];
+  if (record === undefined && split === undefined) return undefined;
+  const subject = serviceSubject(service);
+  const causes = [
+    ...left.map((one) => `the earlier data of ${one.target} are in ${whereText(tx, one)}`),
+    ...splits.map(({ storage, home }) => splitCause(storage, home)),
+  ];
+  const accept = acceptCommand(subject.name);
+  const use = record && useCommand(tx, record);
+  const back = record ? wayBack(tx, record) : split && splitRemedy(split.storage, split.home);
+  const who = record ? [subject.name] : [...new Set(split?.tasks.map(slotName))];
+  const [runs, its] = who.length > 1 ? ["run", "their"] : ["runs", "its"];
+  const key = `left-data ${subject.name}`;
+  return {
+    key,
+    aliases: [key],
+    kind: "left-data",
+    severity: record ? "critical" : "warning",
+    title: `${namesOf(who)} ${runs} on new data while ${its} earlier data are elsewhere`,
+    cause: causes.slice(0, MAX_CAUSES).map(sentence).join(" "),
+    startedMs: record?.meta.createdMs ?? now,
+    evidence: {},
+    consequences: [],
+    next: use
+      ? {
+          text: `Take it to the earlier data, or accept the new ones with \`${accept}\`.`,
+          command: use,
+        }
+      : { text: `${back}. Or accept the new data.`, command: accept },
+    services: [subject],
+    nodes: [],
+    ...ownedBy([service.owner]),
+  };
+}

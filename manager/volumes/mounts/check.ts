@@ -1,0 +1,205 @@
+/** The one check of which data each mount of a changed service gets, and who else writes them. */
+
+import { overlap } from "../../../shared/domain/folders.ts";
+import { discardsImageVolumes } from "../../../shared/domain/image-volumes.ts";
+import { labelOf } from "../../../shared/domain/label-values.ts";
+import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
+import { mostReplicas } from "../../../shared/domain/replica-range.ts";
+import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import type { MountOutcome } from "../../../shared/domain/stack.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { VOLUME_LABEL } from "../labels.ts";
+import { earlierRecords } from "./earlier.ts";
+import { isOnOtherNode, leftParts, type MountChange, strandedData } from "./leaving.ts";
+import type { VolumeLists } from "./lists.ts";
+import {
+  exists,
+  finds,
+  hasOwnData,
+  impliedRecords,
+  newRecord,
+  usedHomeOf,
+  withId,
+} from "./records.ts";
+import { folderRefusal, maySplit, splitHomeOf } from "./splits.ts";
+import { type Place, sharesData, storagesOf, writtenBy } from "./storage.ts";
+import { leftText, splitText, writerText } from "./words.ts";
+import { type Files, otherWriterOf } from "./writers.ts";
+
+export interface MountRequest {
+  readonly changes: readonly MountChange[];
+  /** The services that the request has removed. */
+  readonly removed?: readonly Service[];
+  readonly files?: Files | undefined;
+  /** The operator has said yes to what is guarded. */
+  readonly isAccepted: boolean;
+  /** `--renew-anon-volumes`. */
+  readonly renews?: boolean;
+}
+
+export interface MountVerdict {
+  readonly service: string;
+  readonly place: Place;
+  readonly outcome: MountOutcome;
+  /** Absent if there is nothing to say. */
+  readonly remark?: { readonly weight: "warning" | "guard" | "refusal"; readonly text: string };
+}
+
+export interface MountCheck {
+  readonly verdicts: readonly MountVerdict[];
+  /** If the change is stored, `records` take the place of `outdated`. */
+  readonly outdated: readonly MountRecord[];
+  readonly records: readonly MountRecord[];
+}
+
+interface Scene extends MountRequest {
+  readonly tx: ReadTx;
+  readonly lists: VolumeLists;
+}
+
+/** @param tx has the services' next specs already */
+export function checkMounts(tx: ReadTx, lists: VolumeLists, request: MountRequest): MountCheck {
+  const checks = request.changes
+    .filter(({ after }) => hasOwnData(after))
+    .map((change) => checkService({ ...request, tx, lists }, change));
+  return {
+    verdicts: checks.flatMap(({ verdicts }) => verdicts),
+    outdated: checks.flatMap(({ outdated }) => outdated),
+    records: checks.flatMap(({ records }) => records),
+  };
+}
+
+/** True if the service's labels say that it can do without these data. */
+export function givesUp({ spec }: Service, { origin }: Place): boolean {
+  const isCache = origin === "image" && discardsImageVolumes(spec);
+  return isCache || labelOf(spec, VOLUME_LABEL) === "anywhere";
+}
+
+function checkService(scene: Scene, change: MountChange): MountCheck {
+  const { tx, removed = [], files } = scene;
+  const { before, after } = change;
+  const earlier = earlierRecords(tx, before, after, [...removed, ...(files?.orphans ?? [])]);
+  const storages = storagesOf(after).filter(({ isData }) => isData);
+  const left = checkEarlier(scene, change, earlier);
+  const split = checkSplits(scene, change, earlier);
+  const remarked = [...addedWriters(scene, change), ...left.verdicts, ...split.verdicts];
+  const { Name: service = "", Labels } = after.spec;
+  const others = storages
+    .filter(({ target }) => !remarked.some(({ place }) => place.target === target))
+    .map((place): MountVerdict => {
+      const goesOn = earlier.some((one) => sharesData(one, place)) || usedHomeOf(tx, place);
+      return { service, place, outcome: goesOn ? "goes-on" : "new" };
+    });
+  const forgotten = storages
+    .flatMap(({ name }) => tx.by("mountRecord", "storage", name))
+    .filter(({ state }) => state === "forgotten");
+  const stack = Labels?.[STACK_LABEL] ?? "";
+  const records = [...left.records, ...split.records].map((one) =>
+    one.service === service && one.stack === stack && withId(one).id === one.id
+      ? one
+      : withId({ ...one, service, stack }),
+  );
+  return { verdicts: [...remarked, ...others], outdated: [...earlier, ...forgotten], records };
+}
+
+type Part = Omit<MountCheck, "outdated">;
+
+function checkEarlier(scene: Scene, change: MountChange, earlier: readonly MountRecord[]): Part {
+  const { tx, lists, isAccepted, renews, changes } = scene;
+  const { before, after } = change;
+  const service = after.spec.Name ?? "";
+  const isBackAt = (record: MountRecord): boolean =>
+    record.nodeIds === undefined && finds(after, record) && !isOnOtherNode(tx, after, record);
+  const open = earlier.filter(({ state }) => state === "left");
+  const back = open.filter(isBackAt);
+  // Going back gives up what was written since.
+  const isSince = (record: MountRecord): boolean =>
+    back.some(
+      (one) =>
+        (overlap(one.target, record.target) || one.needsImage) &&
+        (record.state === "kept" || record.meta.createdMs > one.meta.createdMs),
+    );
+  const kept = [...new Map(earlier.map((one) => [one.id, one])).values()].filter(
+    ({ state }) => state === "kept",
+  );
+  const isMountedElsewhere = (name: string): boolean =>
+    [...tx.all("service")].some(
+      (other) =>
+        !changes.some((one) => one.after.id === other.id && one.before === undefined) &&
+        other.id !== after.id &&
+        hasOwnData(other) &&
+        storagesOf(other).some((one) => one.name === name),
+    );
+  const isSplit = ({ name }: Place): boolean =>
+    earlier.some((one) => one.state === "split" && one.name === name);
+  const leaving = [
+    ...kept.flatMap((record) => leftParts(tx, change, record, earlier)),
+    ...storagesOf(after)
+      .filter((storage) => !isSplit(storage) && !givesUp(after, storage))
+      .flatMap((storage) => strandedData(tx, lists, change, storage, isMountedElsewhere) ?? []),
+  ].filter((record) => exists(tx, lists, record));
+  const isAsked = (record: MountRecord): boolean =>
+    givesUp(after, record) ||
+    (renews === true && record.origin !== undefined) ||
+    (record.nodeIds === undefined && isSince(record));
+  const verdicts = leaving.map((place): MountVerdict => {
+    const weight = isAsked(place) ? "warning" : "guard";
+    const text = leftText(tx, service, place, weight === "guard");
+    return { service, place, outcome: "leaves", remark: { weight, text } };
+  });
+  const implied = before || kept.length > 0 ? impliedRecords(tx, after) : [];
+  const isImplied = ({ target }: MountRecord): boolean =>
+    implied.some((one) => one.target === target);
+  const records = [
+    ...open.filter((one) => !back.includes(one) && !isSince(one) && !givesUp(after, one)),
+    // A mount that is read-only, or that no task has had yet, says nothing of its data.
+    ...[...kept, ...back.map(({ needsImage: _, ...one }) => ({ ...one, state: "kept" as const }))]
+      .filter((one) => isBackAt(one) && !isImplied(one))
+      .filter(({ target }) => storagesOf(after).some((one) => one.target === target)),
+    ...leaving
+      .filter((record) => !isAccepted && !isAsked(record))
+      .map((record) => ({ ...record, state: "left" as const })),
+  ];
+  return { verdicts, records };
+}
+
+function checkSplits(
+  { tx, isAccepted }: Scene,
+  { before, after }: MountChange,
+  earlier: readonly MountRecord[],
+): Part {
+  const service = after.spec.Name ?? "";
+  const refusal = folderRefusal(tx, after.spec, before?.spec);
+  const [first] = storagesOf(after);
+  if (refusal !== undefined && first !== undefined) {
+    const remark = { weight: "refusal", text: `${service}: ${refusal}` } as const;
+    return { verdicts: [{ service, place: first, outcome: "splits", remark }], records: [] };
+  }
+  const [verdicts, records]: [MountVerdict[], MountRecord[]] = [[], []];
+  for (const place of storagesOf(after)) {
+    const accepted = earlier.find(({ state, name }) => state === "split" && name === place.name);
+    if (accepted !== undefined && splitHomeOf(tx, after, place)) records.push(accepted);
+    const home = accepted ? undefined : maySplit(tx, after, place);
+    const old = before && storagesOf(before).find(({ name }) => name === place.name);
+    if (home === undefined || (before && old && maySplit(tx, before, old))) continue;
+    const remark = { weight: "guard", text: splitText(service, place, home) } as const;
+    verdicts.push({ service, place, outcome: "splits", remark });
+    if (isAccepted) records.push(newRecord(after, place, { state: "split" }));
+  }
+  return { verdicts, records };
+}
+
+function addedWriters({ tx, files }: Scene, { before, after }: MountChange): MountVerdict[] {
+  if (mostReplicas(after.spec) === 0) return [];
+  const had = before && mostReplicas(before.spec) > 0 ? writtenBy(before) : [];
+  const service = after.spec.Name ?? "";
+  return writtenBy(after)
+    .filter((place) => !had.some((one) => sharesData(one, place)))
+    .flatMap((place): MountVerdict | never[] => {
+      const writer = otherWriterOf(tx, { service: after, isNew: !before }, place, files);
+      if (writer === undefined) return [];
+      const weight = writer.isRenamed ? "refusal" : "warning";
+      const remark = { weight, text: writerText(service, place, writer) } as const;
+      return { service, place, outcome: "adds-writer", remark };
+    });
+}

@@ -1,0 +1,66 @@
+/** Finds the records that a service's mounts must go on with, also across a rename or a removal. */
+
+import { overlap } from "../../../shared/domain/folders.ts";
+import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
+import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { finds, impliedRecords } from "./records.ts";
+import { sharesData, writtenBy } from "./storage.ts";
+
+/**
+ * @param before undefined for a new service
+ * @param replaced the services that the same request removes, or that its files no longer define
+ */
+export function earlierRecords(
+  tx: ReadTx,
+  before: Service | undefined,
+  after: Service,
+  replaced: readonly Service[],
+): readonly MountRecord[] {
+  const { Name = "", Labels } = after.spec;
+  const own = tx.by("mountRecord", "service", Name);
+  if (before !== undefined) return [...own, ...impliedRecords(tx, before)];
+  const stack = Labels?.[STACK_LABEL];
+  if (!stack) return own;
+  const stored = tx.by("mountRecord", "stack", stack);
+  const all = [...stored, ...replaced.flatMap((service) => impliedRecords(tx, service))];
+  // Another service has taken this one's place, and has left its data.
+  const written = all.filter(
+    (one) => one.service !== Name && one.writer === Name && finds(after, one),
+  );
+  const known = [...all.filter(({ service }) => service === Name), ...written];
+  return [...new Set([...own, ...known, ...inherited(tx, after, known, all, replaced)])];
+}
+
+/** A new service takes the place of the last one that wrote the same path, if that one is gone. */
+function inherited(
+  tx: ReadTx,
+  service: Service,
+  own: readonly MountRecord[],
+  all: readonly MountRecord[],
+  replaced: readonly Service[],
+): readonly MountRecord[] {
+  const isReplaced = ({ id }: Service): boolean => replaced.some((one) => one.id === id);
+  const gone = all.filter(
+    (one) => !own.includes(one) && tx.by("service", "name", one.service).every(isReplaced),
+  );
+  if (gone.length === 0) return [];
+  const others = [...tx.all("service")].filter((one) => one.id !== service.id && !isReplaced(one));
+  const isTaken = (record: MountRecord): boolean =>
+    !finds(service, record) &&
+    others.some((other) =>
+      writtenBy(other).some((one) => one.target === record.target && sharesData(record, one)),
+    );
+  return writtenBy(service).flatMap((storage) => {
+    const isHere = (record: MountRecord): boolean =>
+      record.target === storage.target ||
+      (overlap(record.target, storage.target) && sharesData(record, storage));
+    const ownSinceMs = Math.max(-1, ...own.filter(isHere).map(({ sinceMs }) => sinceMs));
+    const rank = (record: MountRecord): number => Number(finds(service, record));
+    const [last] = gone
+      .filter((one) => isHere(one) && one.state !== "split" && one.sinceMs > ownSinceMs)
+      .filter((one) => !isTaken(one))
+      .sort((a, b) => b.sinceMs - a.sinceMs || rank(b) - rank(a));
+    return gone.filter((one) => one.service === last?.service && isHere(one));
+  });
+}

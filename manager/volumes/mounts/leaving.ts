@@ -1,0 +1,99 @@
+/** Finds the data that a service's next spec leaves behind. */
+
+import { overlap } from "../../../shared/domain/folders.ts";
+import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
+import { hasOneTask } from "../../../shared/domain/replica-range.ts";
+import { imageOf } from "../../../shared/domain/spec-parts.ts";
+import { isWanted } from "../../../shared/domain/task-state.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { isAt, isOnEveryNode } from "../home.ts";
+import { needsHome } from "../policy.ts";
+import type { VolumeLists } from "./lists.ts";
+import { finds, newRecord, usedHomeOf } from "./records.ts";
+import { nodesFor, splitHomeOf } from "./splits.ts";
+import { isSamePlace, partAt, type Storage, storageAt, storagesOf, writtenBy } from "./storage.ts";
+
+export interface MountChange {
+  /** Undefined for a new service. */
+  readonly before: Service | undefined;
+  readonly after: Service;
+  /** The paths of the image's `VOLUME`, if the request knows them. */
+  readonly imagePaths?: readonly string[] | undefined;
+}
+
+/**
+ * Returns the record, or those parts of it, that the next task won't find.
+ * @param earlier all records of the service
+ */
+export function leftParts(
+  tx: ReadTx,
+  { before, after, imagePaths }: MountChange,
+  record: MountRecord,
+  earlier: readonly MountRecord[],
+): readonly MountRecord[] {
+  if (!finds(after, record) || isOnOtherNode(tx, after, record)) return [record];
+  const had = [...earlier, ...(before ? storagesOf(before) : [])];
+  const isNewImage = imageOf(after.spec) !== record.image;
+  // The same image had an anonymous volume at that path before it got a name.
+  const added = writtenBy(after)
+    .filter(({ target }) => !had.some((one) => one.target === target))
+    .filter(({ origin }) => origin !== "image" || isNewImage);
+  const hidden = added
+    .filter(({ target }) => target.startsWith(`${record.target}/`))
+    .filter(({ target }) => !had.some((one) => isBetween(one.target, record.target, target)))
+    .map((one) => ({ one, part: partAt(record, one.target) }))
+    .flatMap(({ one, part }) => (isSamePlace(part, one) ? [] : [part]));
+  const hasMoved =
+    imagePaths?.includes(record.target) === false &&
+    added.some(
+      ({ origin, target }) =>
+        origin === "image" && (record.origin === "image" || overlap(target, record.target)),
+    );
+  return hasMoved && hidden.length === 0 ? [{ ...record, needsImage: true }] : hidden;
+}
+
+function isBetween(path: string, outer: string, inner: string): boolean {
+  return path.startsWith(`${outer}/`) && inner.startsWith(`${path}/`);
+}
+
+/** Each service has a home of its own for a folder, so one path may mean two folders. */
+export function isOnOtherNode(tx: ReadTx, service: Service, record: MountRecord): boolean {
+  const there = storageAt(storagesOf(service), record.target);
+  const home = usedHomeOf(tx, record);
+  if (!there?.local?.folder || there.name === record.name || !home || isOnEveryNode(home))
+    return false;
+  const first = tx.get("volumeHome", there.name)?.nodeId || there.local.folder.Node;
+  const nodeIds = first ? [first as NodeId] : nodesFor(tx, service.spec).map(({ id }) => id);
+  return !nodeIds.some((id) => isAt(home, id, (one) => tx.get("node", one)));
+}
+
+/** Returns a record of the nodes that have a volume's data, if its one task may run on another. */
+export function strandedData(
+  tx: ReadTx,
+  lists: VolumeLists,
+  { before, after }: MountChange,
+  storage: Storage,
+  isMountedElsewhere: (name: string) => boolean,
+): MountRecord | undefined {
+  const { local, name } = storage;
+  if (!local || local.folder || !needsHome(after.spec, local)) return undefined;
+  const old = before && storagesOf(before).find((one) => one.name === name);
+  if (before !== undefined && old !== undefined) {
+    // The last of several replicas stays where it runs.
+    const home = hasOneTask(after.spec) ? splitHomeOf(tx, before, old) : undefined;
+    if (home === undefined) return undefined;
+    const tasks = tx.by("task", "service", after.id).filter(isWanted);
+    const isAway = ({ nodeId }: { readonly nodeId: NodeId }): boolean =>
+      nodeId !== "" && !isAt(home, nodeId, (id) => tx.get("node", id));
+    const isLeft = tasks.length > 0 && tasks.every(isAway);
+    return isLeft ? newRecord(after, storage, { nodeIds: [home.nodeId] }) : undefined;
+  }
+  if (tx.get("volumeHome", name) !== undefined) return undefined;
+  if (tx.by("mountRecord", "storage", name).some(({ state }) => state === "forgotten"))
+    return undefined;
+  const nodeIds = [...tx.all("node")].flatMap(({ id }) => (lists.has(id, name) ? id : []));
+  if (nodeIds.length === 0 || isMountedElsewhere(name)) return undefined;
+  const isSafe = nodesFor(tx, after.spec).every(({ id }) => nodeIds.includes(id));
+  return isSafe ? undefined : newRecord(after, storage, { nodeIds });
+}

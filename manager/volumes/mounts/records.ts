@@ -1,0 +1,159 @@
+/**
+ * Says which storage each mount last wrote. A stored service is its own record, so the store has a
+ * `MountRecord` only for data that a service has left, or whose service is gone.
+ */
+
+import { parseFolderName } from "../../../shared/domain/folders.ts";
+import { covers } from "../../../shared/domain/image-volumes.ts";
+import type { MountRecord, Service, VolumeHome } from "../../../shared/domain/objects.ts";
+import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import { imageOf } from "../../../shared/domain/spec-parts.ts";
+import { isHeldForMigration } from "../../../shared/features/migration/stage.ts";
+import { runOf } from "../../../shared/features/run/label.ts";
+import { ownerOfStep } from "../../../shared/features/run/step.ts";
+import { specRevisionId } from "../../../shared/util/ids.ts";
+import { managersLevel } from "../../store/managers-level.ts";
+import { newMeta } from "../../store/new-meta.ts";
+import { KINDS } from "../../store/schema.ts";
+import type { ReadTx, WriteTx } from "../../store/types.ts";
+import { binds, hasRun } from "../home.ts";
+import type { VolumeLists } from "./lists.ts";
+import {
+  isSamePlace,
+  type Place,
+  partAt,
+  type Storage,
+  sharesData,
+  storageAt,
+  storagesOf,
+  writtenBy,
+} from "./storage.ts";
+
+export function storesMounts(tx: ReadTx): boolean {
+  return managersLevel(tx) >= KINDS.mountRecord.level;
+}
+
+/** Runs and steps use the data of another service. A Swarm answers for a service that it still runs. */
+export function hasOwnData(service: Service): boolean {
+  const { spec } = service;
+  return !runOf(spec) && ownerOfStep(spec) === undefined && !isHeldForMigration(service);
+}
+
+export function newRecord(
+  { spec, meta }: Service,
+  { target, name, device, subpath, origin }: Place,
+  fields: Partial<MountRecord> = {},
+): MountRecord {
+  const { Name = "", Labels } = spec;
+  return withId({
+    id: "",
+    meta: newMeta(),
+    state: "kept",
+    stack: Labels?.[STACK_LABEL] ?? "",
+    service: Name,
+    writer: Name,
+    sinceMs: meta.createdMs,
+    image: imageOf(spec),
+    target,
+    name,
+    ...(device !== undefined && { device }),
+    subpath,
+    ...(origin !== undefined && { origin }),
+    ...fields,
+  });
+}
+
+export function withId(record: MountRecord): MountRecord {
+  const { state, service, target, name, device = "", subpath } = record;
+  return { ...record, id: JSON.stringify([state, service, target, name, device, subpath]) };
+}
+
+/** Returns the home at which a task has last run with the storage. */
+export function usedHomeOf(tx: ReadTx, { name }: Pick<Place, "name">): VolumeHome | undefined {
+  const home = tx.get("volumeHome", name);
+  if (!binds(home)) return undefined;
+  if (home.used) return home;
+  return home.former?.nodeId ? { ...home, ...home.former, used: true } : undefined;
+}
+
+function hasWritten(tx: ReadTx, service: Service, storage: Storage): boolean {
+  if (usedHomeOf(tx, storage) !== undefined) return true;
+  if (tx.get("volumeHome", storage.name)?.nodeId === "") return false;
+  const ran = tx.by("task", "service", service.id).filter(hasRun);
+  return [...new Set(ran.map(({ specVersion }) => specVersion))].some((version) => {
+    const spec = tx.get("specRevision", specRevisionId(service.id, version))?.spec ?? {};
+    return writtenBy({ id: service.id, spec }).some((one) => isSamePlace(one, storage));
+  });
+}
+
+/** The records that follow from the service's spec. */
+export function impliedRecords(tx: ReadTx, service: Service): readonly MountRecord[] {
+  if (!hasOwnData(service)) return [];
+  return writtenBy(service)
+    .filter((storage) => hasWritten(tx, service, storage))
+    .map((storage) => newRecord(service, storage));
+}
+
+/** True if the service's tasks find the recorded data, as far as their mounts decide that. */
+export function finds(service: Service, record: MountRecord): boolean {
+  if (record.needsImage && imageOf(service.spec) !== record.image) return false;
+  const storages = storagesOf(service);
+  const there = storageAt(storages, record.target);
+  if (there !== undefined && isSamePlace(record, there)) return true;
+  // A config or a secret takes the place of a file.
+  if (there?.target !== record.target && covers(service.spec, record.target)) return true;
+  if (there !== undefined) return false;
+  // The mount has another path. One inside the old path must not shift the files.
+  return storages.some((one) =>
+    one.target.startsWith(`${record.target}/`)
+      ? isSamePlace(partAt(record, one.target), one)
+      : sharesData(record, one),
+  );
+}
+
+/** False once the data are deleted, also by the engine's own commands. */
+export function exists(tx: ReadTx, lists: VolumeLists, record: MountRecord): boolean {
+  const { name, nodeIds } = record;
+  if (nodeIds !== undefined)
+    return nodeIds.some((id) => tx.get("node", id) && lists.has(id, name) !== false);
+  const home = usedHomeOf(tx, record);
+  if (home === undefined || parseFolderName(name) !== undefined) return true;
+  const hasOther = tx.by("volumeCopy", "volume", name).length > 0 || tx.get("volumeBackup", name);
+  return !!hasOther || lists.has(home.nodeId, name) !== false;
+}
+
+/** Replaces these stored records. Does nothing while a manager would not understand them. */
+export function writeRecords(
+  tx: WriteTx,
+  before: readonly MountRecord[],
+  after: readonly MountRecord[],
+): void {
+  if (before.length + after.length === 0 || !storesMounts(tx)) return;
+  for (const { id } of before.filter((one) => !after.includes(one))) {
+    if (tx.get("mountRecord", id) !== undefined) tx.remove("mountRecord", id);
+  }
+  for (const record of after) {
+    const stored = tx.get("mountRecord", record.id);
+    if (stored === undefined) tx.create("mountRecord", record);
+    else if (stored !== record) tx.update("mountRecord", { ...record, meta: stored.meta });
+  }
+}
+
+/** A stack's records outlive their services. */
+export function noteRemoval(tx: WriteTx, service: Service): void {
+  const { Name = "", Labels } = service.spec;
+  if (Labels?.[STACK_LABEL]) writeRecords(tx, [], impliedRecords(tx, service));
+  else writeRecords(tx, tx.by("mountRecord", "service", Name), []);
+}
+
+/** For a volume or a folder that is deleted or forgotten. */
+export function endRecords(tx: WriteTx, name: string): void {
+  writeRecords(tx, tx.by("mountRecord", "storage", name), []);
+}
+
+/** Keeps the next service with this name from being told of the volume that a node still has. */
+export function noteForgotten(tx: WriteTx, name: string): void {
+  const empty = { stack: "", service: "", writer: "", image: "", target: "", subpath: "" };
+  const record = { ...empty, id: "", meta: newMeta(), sinceMs: 0, name };
+  writeRecords(tx, [], [withId({ ...record, state: "forgotten" })]);
+}

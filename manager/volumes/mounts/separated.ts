@@ -1,0 +1,72 @@
+/** Finds the data that a service runs without, although nobody has accepted that. */
+
+import type { MountRecord, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
+import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
+import { isOnNode } from "../../../shared/domain/task-state.ts";
+import { isStopped } from "../../../shared/features/stop/stopped.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import type { ReadTx, WriteTx } from "../../store/types.ts";
+import { hasRun, isAt } from "../home.ts";
+import { givesUp } from "./check.ts";
+import { isOnOtherNode } from "./leaving.ts";
+import type { VolumeLists } from "./lists.ts";
+import { exists, finds, hasOwnData, newRecord, usedHomeOf, writeRecords } from "./records.ts";
+import { splitHomeOf } from "./splits.ts";
+import { type Storage, storagesOf } from "./storage.ts";
+
+export interface Split {
+  readonly storage: Storage;
+  readonly home: VolumeHome;
+  /** The running tasks that lack the data. */
+  readonly tasks: readonly Task[];
+}
+
+function recordsIn(tx: ReadTx, { spec }: Service, state: MountRecord["state"]): MountRecord[] {
+  return tx.by("mountRecord", "service", spec.Name ?? "").filter((one) => one.state === state);
+}
+
+function runningTasks(tx: ReadTx, { id }: Service): readonly Task[] {
+  return tx.by("task", "service", id).filter((task) => isOnNode(task) && hasRun(task));
+}
+
+export function leftDataOf(
+  tx: ReadTx,
+  lists: VolumeLists,
+  service: Service,
+): readonly MountRecord[] {
+  const records = recordsIn(tx, service, "left");
+  if (records.length === 0) return [];
+  const tasks = runningTasks(tx, service);
+  if (tasks.length === 0 && (isStopped(service) || wantedReplicas(service) === 0)) return [];
+  const isMissed = (record: MountRecord): boolean => {
+    const { nodeIds } = record;
+    if (nodeIds === undefined) return !finds(service, record) || isOnOtherNode(tx, service, record);
+    const places = [...tasks, usedHomeOf(tx, record) ?? []].flat();
+    return !finds(service, record) || places.some(({ nodeId }) => !nodeIds.includes(nodeId));
+  };
+  return records.filter((one) => !givesUp(service, one) && isMissed(one) && exists(tx, lists, one));
+}
+
+export function splitsOf(tx: ReadTx, service: Service): readonly Split[] {
+  if (!hasOwnData(service)) return [];
+  const nodeOf = (id: NodeId) => tx.get("node", id);
+  return storagesOf(service).flatMap((storage) => {
+    const home = splitHomeOf(tx, service, storage);
+    if (home === undefined) return [];
+    if (recordsIn(tx, service, "split").some(({ name }) => name === storage.name)) return [];
+    const tasks = runningTasks(tx, service).filter(({ slot, nodeId }) =>
+      storage.origin === undefined ? !isAt(home, nodeId, nodeOf) : slot !== 1,
+    );
+    return [{ storage, home, tasks }];
+  });
+}
+
+/** Returns the records of the data that the service may go on without. */
+export function acceptData(tx: WriteTx, service: Service): readonly MountRecord[] {
+  const left = recordsIn(tx, service, "left");
+  const split = splitsOf(tx, service).map(({ storage }) =>
+    newRecord(service, storage, { state: "split" }),
+  );
+  writeRecords(tx, left, split);
+  return [...left, ...split];
+}

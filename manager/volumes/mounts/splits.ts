@@ -1,0 +1,92 @@
+/** Decides whether several tasks of a service would each have data of their own. */
+
+import { nodeMeets } from "../../../shared/domain/constraint.ts";
+import { FOLDER_LABEL, whySplit } from "../../../shared/domain/folder-volumes.ts";
+import type { Node, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
+import { hasOneTask } from "../../../shared/domain/replica-range.ts";
+import { isPerNode } from "../../../shared/domain/service-mode.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { mountsOf } from "../../../shared/features/migration/kept-mounts.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { binds, isAt, isOnEveryNode, type NodeOf } from "../home.ts";
+import { clusterWaits, homedVolumesOf, needsHome, waitsFor } from "../policy.ts";
+import { usedHomeOf } from "./records.ts";
+import type { Storage } from "./storage.ts";
+
+/** Returns the home of data that not all of the service's tasks are bound to. */
+export function splitHomeOf(
+  tx: ReadTx,
+  service: Service,
+  storage: Storage,
+): VolumeHome | undefined {
+  const { spec } = service;
+  const { local, origin, name } = storage;
+  if (local === undefined || hasOneTask(spec)) return undefined;
+  const home = usedHomeOf(tx, storage);
+  if (home === undefined || isOnEveryNode(home) || !waitsFor(spec, local, clusterWaits(tx)))
+    return undefined;
+  // Only the first replica has the volume at an image's `VOLUME`.
+  if (origin !== undefined) return home;
+  if (needsHome(spec, local) || local.perSlot) return undefined;
+  // A global service looks at each node's own volume, whichever service keeps one at a home.
+  const isKept = (other: Service): boolean =>
+    homedVolumesOf(other).some((one) => one.name === name);
+  return isPerNode(spec) && [...tx.all("service")].some(isKept) ? undefined : home;
+}
+
+/** Returns the nodes that may get a task of the service, at present or after a drain. */
+export function nodesFor(tx: ReadTx, spec: ServiceSpec): readonly Node[] {
+  const constraints = spec.TaskTemplate?.Placement?.Constraints;
+  return [...tx.all("node")].filter((node) => nodeMeets(constraints, node));
+}
+
+/** Like `splitHomeOf`, if the scheduler may really give a task other data. */
+export function maySplit(tx: ReadTx, service: Service, storage: Storage): VolumeHome | undefined {
+  const home = splitHomeOf(tx, service, storage);
+  if (home === undefined || storage.origin !== undefined) return home;
+  const { spec } = service;
+  const nodes = nodesFor(tx, spec);
+  const away = nodes.filter(({ id }) => !isAt(home, id, (one) => tx.get("node", one)));
+  // Replicas follow their folder, unless they must spread.
+  const mustSpread = isPerNode(spec) || !!spec.TaskTemplate?.Placement?.MaxReplicas;
+  const follows = storage.local?.folder && !mustSpread && away.length < nodes.length;
+  return away.length > 0 && !follows ? home : undefined;
+}
+
+/**
+ * Returns the slot of the replica that answers for the data at a home: the lowest one whose last task
+ * is there, or else the first while it has had no node.
+ */
+export function keeperSlotOf(
+  home: VolumeHome,
+  tasks: Iterable<Task>,
+  nodeOf: NodeOf,
+): number | undefined {
+  if (!home.used || !binds(home) || nodeOf(home.nodeId) === undefined) return undefined;
+  const last = new Map<number, Task>();
+  for (const task of tasks) {
+    if (task.nodeId === "" || task.desiredState === "remove") continue;
+    const newestMs = last.get(task.slot)?.meta.createdMs ?? 0;
+    if (task.meta.createdMs >= newestMs) last.set(task.slot, task);
+  }
+  const slots = [...last].filter(([, { nodeId }]) => isAt(home, nodeId, nodeOf));
+  if (slots.length === 0) return last.has(1) ? undefined : 1;
+  return slots.reduce((lowest, [slot]) => Math.min(lowest, slot), Number.POSITIVE_INFINITY);
+}
+
+/** A data folder's volume is never split. A service that is split already stays changeable. */
+export function folderRefusal(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  before: ServiceSpec | undefined,
+): string | undefined {
+  for (const mount of mountsOf(spec)) {
+    if (mount.VolumeOptions?.Labels?.[FOLDER_LABEL] === undefined) continue;
+    const home = tx.get("volumeHome", mount.Source ?? "");
+    const [nodes, nodeId] = [[...tx.all("node")], binds(home) ? home.nodeId : undefined];
+    const why = whySplit(spec, mount, nodes, nodeId);
+    const old = mountsOf(before ?? {}).find(({ Source }) => Source === mount.Source);
+    if (why !== undefined && !(before && old && whySplit(before, old, nodes, nodeId))) return why;
+  }
+  return undefined;
+}

@@ -1,0 +1,105 @@
+/** Says what the check of mounts has found, to a client and in the list of problems. */
+
+import { titleOf } from "../../../shared/domain/folders.ts";
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import type { MountRecord, VolumeHome } from "../../../shared/domain/objects.ts";
+import { shellWord } from "../../../shared/util/plain-text.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { VOLUME_LABEL } from "../labels.ts";
+import { recordsOf } from "../records.ts";
+import { nodeWord } from "../recovery.ts";
+import { usedHomeOf } from "./records.ts";
+import type { Place } from "./storage.ts";
+import type { OtherWriter } from "./writers.ts";
+
+const MAX_HOSTS = 3;
+
+export function acceptCommand(service: string): string {
+  return `skep service accept-data ${shellWord(service)}`;
+}
+
+/** Like "the volume shop_data on node-2". */
+export function whereText(tx: ReadTx, record: MountRecord): string {
+  const hosts = hostsOf(tx, record);
+  return `the ${titleOf(record.name)}${hosts === "" ? "" : ` on ${hosts}`}`;
+}
+
+function hostsOf(tx: ReadTx, record: MountRecord): string {
+  const nodes = record.nodeIds?.flatMap((id) => tx.get("node", id) ?? []);
+  const names = nodes?.map(hostnameOf).sort() ?? [usedHomeOf(tx, record)?.hostname ?? ""];
+  return names.slice(0, MAX_HOSTS).join(", ");
+}
+
+/** The command that takes the tasks to data on another node. */
+export function useCommand(tx: ReadTx, { name, nodeIds = [] }: MountRecord): string | undefined {
+  const [node] = nodeIds.flatMap((id) => tx.get("node", id) ?? []);
+  return node && `skep volume use ${shellWord(name)} ${nodeWord(recordsOf(tx), node)}`;
+}
+
+/** A whole sentence, without its full stop. */
+export function wayBack(tx: ReadTx, record: MountRecord): string {
+  const use = useCommand(tx, record);
+  if (use !== undefined) return `To use them: \`${use}\``;
+  const part = record.subpath === "" ? "it" : `its folder ${record.subpath.slice(1)}`;
+  if (record.needsImage)
+    return `To use them, go back to the earlier image, or mount ${part} where this one reads its data`;
+  const exact = record.origin === undefined ? "" : " as an external volume";
+  return `To use them, mount ${part} at ${record.target}${exact}`;
+}
+
+export function leftText(
+  tx: ReadTx,
+  service: string,
+  record: MountRecord,
+  isGuarded: boolean,
+): string {
+  const { target, name, writer, nodeIds, needsImage } = record;
+  const back = wayBack(tx, record);
+  if (nodeIds !== undefined) {
+    const what = `${hostsOf(tx, record)} has a ${titleOf(name)}`;
+    return `${service}: ${what}, but the task may run on another node, without those data. ${back}`;
+  }
+  const whose = writer === service ? "its earlier data" : `the earlier data of ${writer}`;
+  const what = needsImage
+    ? `the image has its VOLUME at another path, so it may not read ${whose} at ${target}`
+    : `${target} no longer has ${whose}`;
+  const stays = `${service}: ${what}. They stay in the ${titleOf(name)} until you remove that`;
+  if (!isGuarded) return stays;
+  const hosts = hostsOf(tx, record);
+  return [stays, ...(hosts === "" ? [] : [`It is on ${hosts}`]), back].join(". ");
+}
+
+/** Says which tasks lack the data. */
+export function splitCause({ target, name, origin }: Place, { hostname }: VolumeHome): string {
+  return origin === undefined
+    ? `the ${titleOf(name)} is on ${hostname}, and tasks on other nodes have one of their own at ${target}`
+    : `only the first replica has the data at ${target}, and each other one has its own`;
+}
+
+export function splitRemedy({ origin }: Place, { hostname }: VolumeHome): string {
+  return origin === undefined
+    ? `Run one replica, or add the constraint node.hostname==${hostname}`
+    : "Run one replica, or mount shared storage there";
+}
+
+export function splitText(service: string, place: Place, home: VolumeHome): string {
+  return `${service}: several tasks split the data: ${splitCause(place, home)}. ${splitRemedy(place, home)}`;
+}
+
+export function writerText(
+  service: string,
+  { name }: Place,
+  { other, isRenamed }: OtherWriter,
+): string {
+  const { Name } = other.spec;
+  const what = isRenamed
+    ? `${Name}, which the file no longer has, still writes the ${titleOf(name)}`
+    : `the service ${Name} writes the ${titleOf(name)} too, with the same image and command`;
+  const rename = isRenamed
+    ? `To rename it, deploy with --prune: ${service} then starts when ${Name} has ended`
+    : `If ${service} replaces it, remove it now`;
+  return (
+    `${service}: ${what}. Two writers destroy the data of most databases. ${rename}. ` +
+    `If both may write, add the label ${VOLUME_LABEL.name}=shared`
+  );
+}
