@@ -11,6 +11,7 @@ import { FEATURES } from "../../manager/process/features.ts";
 import type { RaftStore } from "../../manager/store/store.ts";
 import { storeForTest } from "../../manager/store/testing.ts";
 import { NO_USAGE } from "../../manager/telemetry/recent-usage.ts";
+import { NO_VIEWS } from "../../manager/topics/duty-views.ts";
 import type { Cluster, Node, Task } from "../../shared/domain/objects.ts";
 import { type NodeId, newId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
@@ -62,7 +63,8 @@ export class VirtualCluster {
 
   /** What a write needs beside its transaction. */
   get context() {
-    return { now: this.clock.now(), features: FEATURES, newId: () => newId<string>(this.rng) };
+    const now = this.clock.now();
+    return { now, features: FEATURES, views: NO_VIEWS, newId: () => newId<string>(this.rng) };
   }
 
   async changeNode(id: string, change: NodeChange): Promise<void> {

@@ -2,6 +2,7 @@
 
 import { TaskWorker } from "../../agent/task/worker-loop.ts";
 import { parseAction } from "../../manager/api/action.ts";
+import { settleMounts } from "../../manager/control/mount-writes.ts";
 import { removeNode } from "../../manager/control/node-writes.ts";
 import { checkService } from "../../manager/control/service-checks.ts";
 import { applyStatuses, type ReportedStatus } from "../../manager/dispatcher/statuses.ts";
@@ -11,6 +12,7 @@ import { changedService, newService } from "../../manager/orchestrator/next-spec
 import { FEATURES } from "../../manager/process/features.ts";
 import type { WriteTx } from "../../manager/store/types.ts";
 import { eventsOf } from "../../manager/telemetry/swarm-event.ts";
+import { NO_VIEWS } from "../../manager/topics/duty-views.ts";
 import { VolumeView } from "../../manager/volumes/volume-view.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
@@ -115,7 +117,7 @@ export class VolumeCluster extends VirtualCluster {
       const warnings = checkService(tx, spec, undefined, FEATURES, this.clock.now());
       tx.create("service", write.service);
       tx.create("specRevision", write.revision);
-      return warnings;
+      return [...warnings, ...settleMounts(tx, write.service.id, undefined, { views: NO_VIEWS })];
     });
   }
 
@@ -129,7 +131,8 @@ export class VolumeCluster extends VirtualCluster {
       const write = changedService(service, spec, undefined, this.clock.now());
       tx.update("service", write.service);
       tx.create("specRevision", write.revision);
-      return checkService(tx, spec, service, FEATURES, this.clock.now());
+      const warnings = checkService(tx, spec, service, FEATURES, this.clock.now());
+      return [...warnings, ...settleMounts(tx, service.id, service, { views: NO_VIEWS })];
     });
   }
 

@@ -77,8 +77,9 @@ describe("a task returns to its volume", () => {
     expect(cluster.events).toEqual([]);
   });
 
-  test("the last of several replicas takes the home along, with a warning", async () => {
+  test("with anywhere, the last of several replicas takes the home along, with a warning", async () => {
     const { cluster, home } = await withDb();
+    await cluster.update("db", labelled("anywhere"));
     await cluster.scale("db", 2);
     await cluster.setAvailability(home, "drain");
     await cluster.run();

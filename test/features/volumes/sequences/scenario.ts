@@ -5,6 +5,7 @@ import { BACKUPS } from "./backups.ts";
 import { COPIES } from "./copies.ts";
 import { COPY_COMMANDS } from "./copy-commands.ts";
 import { DEPLOYS } from "./deploys.ts";
+import { EDITS } from "./edits.ts";
 import { IMAGE_VOLUMES } from "./image-volumes.ts";
 import { MIGRATION } from "./migration.ts";
 import { type Sequence, Stage } from "./stage.ts";
@@ -17,6 +18,7 @@ const SECTIONS = {
   updates: UPDATES,
   backups: BACKUPS,
   migration: MIGRATION,
+  edits: EDITS,
   deploys: DEPLOYS,
 };
 
