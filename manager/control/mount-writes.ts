@@ -38,13 +38,14 @@ export function judgeMounts(
 ): MountCheck & { readonly remarks: readonly MountRemark[] } {
   const lists = views.read(VOLUME_LISTS) ?? NO_LISTS;
   const check = checkMounts(tx, lists, { ...request, isAccepted: guard === "accept" });
-  const remarkOf = ({ service, remark }: MountVerdict): MountRemark | never[] => {
+  const remarkOf = ({ service, remark, outcome }: MountVerdict): MountRemark | never[] => {
     if (remark === undefined) return [];
     const { weight, text } = remark;
     if (weight !== "guard") return { service, text, kind: weight };
     if (guard === "refuse") return { service, text, kind: "doubt" };
     const next = `. To go on as it is: \`${acceptCommand(service)}\``;
-    return { service, text: guard || !storesMounts(tx) ? text : text + next, kind: "warning" };
+    const isProblem = guard === undefined && outcome !== "adds-writer" && storesMounts(tx);
+    return { service, text: isProblem ? text + next : text, kind: "warning" };
   };
   return { ...check, remarks: check.verdicts.flatMap(remarkOf) };
 }

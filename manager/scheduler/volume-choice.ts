@@ -10,7 +10,7 @@ import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { runOf } from "../../shared/features/run/label.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { recoveryAdvice } from "../volumes/advice.ts";
-import { earlierWriter, isKeeper, isSameSlot, type Need } from "../volumes/claim.ts";
+import { earlierWriter, isKeeper, isSameSlot, type Need, renamedWriter } from "../volumes/claim.ts";
 import { hasNamesake } from "../volumes/copies.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
 import { binds, engineOf, hasRun, isAt } from "../volumes/home.ts";
@@ -266,8 +266,8 @@ export function refusalOf(
 }
 
 export function writerReason({ view, task, needs }: VolumeTask): string | undefined {
-  for (const need of needs) {
-    const writer = earlierWriter(view.volumes, task, need);
+  const own = needs.map((need) => ({ ...need, writer: earlierWriter(view.volumes, task, need) }));
+  for (const { writer, name } of [...own, renamedWriter(view.volumes, task) ?? []].flat()) {
     if (writer === undefined) continue;
     const node = view.volumes.nodeOf(writer.nodeId);
     const hostname = node === undefined ? writer.nodeId : hostnameOf(node);
@@ -276,7 +276,7 @@ export function writerReason({ view, task, needs }: VolumeTask): string | undefi
       ? `the one-off run ${writer.serviceName}`
       : `task ${writer.id.slice(0, 12)}`;
     const earlier = `${title} on ${hostname}`;
-    const reason = `waits for the end of ${earlier}, which may still write ${titleOf(need.name)}`;
+    const reason = `waits for the end of ${earlier}, which may still write ${titleOf(name)}`;
     if (node?.status.state !== "down") return reason;
     return `${reason}. Two writers damage data, so only if that machine is off: ${removalOf(node)}`;
   }

@@ -1,6 +1,7 @@
 /** What a placement does to the homes of the task's volumes. Both are written in one entry. */
 
 import { levelOf } from "../../shared/domain/feature-level.ts";
+import { labelOf } from "../../shared/domain/label-values.ts";
 import { absenceOf } from "../../shared/domain/node-absence.ts";
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { succeeds } from "../../shared/domain/successor.ts";
@@ -14,8 +15,9 @@ import type { ReadTx, WriteTx } from "../store/types.ts";
 import { canAnswer } from "./copies.ts";
 import { currentHome, isLive } from "./current-home.ts";
 import { binds, checkOf, homeAt, isAt, isReachable, type Rules, writeHome } from "./home.ts";
+import { VOLUME_LABEL } from "./labels.ts";
+import { type Storage, sharesData, writtenBy } from "./mounts/storage.ts";
 import { keeperOf } from "./records.ts";
-import { overlapping } from "./shared-folders.ts";
 import type { Use, VolumeView } from "./volume-view.ts";
 
 export function storesHomes(tx: ReadTx): boolean {
@@ -69,12 +71,10 @@ export function isSameSlot(a: Task, b: Task): boolean {
  */
 export function earlierWriter(view: VolumeView, task: Task, need: Need): Task | undefined {
   if (!need.oneWriter) return undefined;
-  const uses = [need.name, ...formerNames(view, need)].flatMap((name) => view.usesOf(name));
-  return uses.find(({ task: other, volume }) => {
+  const { home } = need;
+  return view.usesOf(need.name).find(({ task: other, volume }) => {
     if (other.id === task.id || !volume.writes || !isOnNode(other)) return false;
-    const home = volume.name === need.name ? need.home : currentHome(view, volume.name);
     const isRemoved = view.service(other.serviceId) === undefined;
-    if (volume.name !== need.name && !isRemoved) return false;
     if (!isRemoved && writerNameOf(view, other) !== writerNameOf(view, task)) return false;
     // A service that allows several writers does not stop for its step.
     const isStepOf = ownerOfStep(view.service(task.serviceId)?.spec ?? {}) === other.serviceName;
@@ -90,15 +90,25 @@ export function earlierWriter(view: VolumeView, task: Task, need: Need): Task | 
   })?.task;
 }
 
-/** A folder's home has its service's name, so a renamed service knows the folder by another one. */
-function formerNames(view: VolumeView, { name, home }: Need): readonly string[] {
-  return overlapping(view, name).filter((other) => {
-    const theirs = other === name ? undefined : currentHome(view, other);
-    if (!binds(theirs)) return false;
-    return binds(home)
-      ? isAt(home, theirs.nodeId, view.nodeOf)
-      : other.split("_", 1)[0] === name.split("_", 1)[0];
-  });
+/**
+ * A task of a removed service that still writes the same storage under another service's name, as
+ * after a rename. That holds for every kind of storage and every policy.
+ */
+export function renamedWriter(
+  view: VolumeView,
+  task: Task,
+): { readonly writer: Task; readonly name: string } | undefined {
+  const writes = ({ serviceId: id, specVersion }: Task): readonly Storage[] => {
+    const spec = view.specOf(id, specVersion) ?? {};
+    return labelOf(spec, VOLUME_LABEL) === "shared" ? [] : writtenBy({ id, spec });
+  };
+  for (const writer of view.tasksOfRemoved()) {
+    if (writer.serviceName === task.serviceName || !isOnNode(writer)) continue;
+    if (!isReachable(view.nodeOf(writer.nodeId))) continue;
+    const shared = writes(task).find((own) => writes(writer).some((one) => sharesData(one, own)));
+    if (shared !== undefined) return { writer, name: shared.name };
+  }
+  return undefined;
 }
 
 /** True if the task may run on until its service's step is prepared beside it. */

@@ -91,6 +91,10 @@ function followed(view: VolumeView, home: VolumeHome, uses: readonly Use[]): Vol
   if (task === undefined || others.length > 0 || task.status.state !== "running") return home;
   if (isAt(home, task.nodeId, nodeOf) || !isReachable(nodeOf(task.nodeId))) return home;
   if (view.usersOf(home.id).some(({ service }) => service.id !== task.serviceId)) return home;
+  // The replica that waits for the data is the one that a scaling down leaves.
+  const isWaiting = ({ task: other }: Use): boolean =>
+    other.nodeId === "" && other.slot !== task.slot && isWanted(other);
+  if (view.usesOf(home.id).some(isWaiting)) return home;
   const isBack = home.former !== undefined && isAt(home.former, task.nodeId, nodeOf);
   if (isBack) return formerHome(home) ?? home;
   // An older task ran beside the home's when that was adopted; `stack rm` may just end it last.

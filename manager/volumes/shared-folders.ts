@@ -11,7 +11,7 @@ import { waitsForHome } from "./policy.ts";
 import type { VolumeView } from "./volume-view.ts";
 
 /** Returns the names of all folders that overlap this one, and none for a volume. */
-export function overlapping(view: VolumeView, name: string): readonly string[] {
+function overlapping(view: VolumeView, name: string): readonly string[] {
   const own = parseFolderName(name);
   if (own === undefined) return [];
   return [...view.names()].sort().filter((one) => {

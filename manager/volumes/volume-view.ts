@@ -35,6 +35,7 @@ import type { Change, ReadTx } from "../store/types.ts";
 import { Followers } from "./followers.ts";
 import { isOnEveryNode, type Rules } from "./home.ts";
 import { keeperSlotOf } from "./mounts/splits.ts";
+import { writtenBy } from "./mounts/storage.ts";
 import {
   clusterWaits,
   forbidsSecondWriter,
@@ -72,11 +73,12 @@ export class VolumeView implements VolumeRecords {
   awaited: ReadonlyMap<string, AwaitedVolume> = new Map();
   #clusterWaits = false;
   readonly #nodes = new Map<NodeId, Node>();
-  /** Only specs with local volumes, by version. */
+  /** Only specs with local volumes or other data, by version. */
   readonly #specs = new Map<ServiceId, Map<number, ServiceSpec>>();
   /** Only services that are in `#specs`. */
   readonly #services = new Map<ServiceId, Service>();
   readonly #taskVolumes = new Map<ServiceId, Map<TaskId, readonly LocalVolume[]>>();
+  readonly #tasks = new Map<ServiceId, Map<TaskId, Task>>();
   readonly #uses = new Map<string, Map<TaskId, Use>>();
   /** By the names of their first slot, for services that have no task now. */
   readonly #declared = new Map<string, Set<ServiceId>>();
@@ -163,20 +165,37 @@ export class VolumeView implements VolumeRecords {
     if (spec === undefined) return;
     const volumes = localVolumesOf(spec, task.serviceId, task.slot);
     cached(this.#taskVolumes, task.serviceId, () => new Map()).set(task.id, volumes);
+    cached(this.#tasks, task.serviceId, () => new Map()).set(task.id, task);
     for (const volume of volumes) {
       cached(this.#uses, volume.name, () => new Map()).set(task.id, { task, volume });
       this.touched.add(volume.name);
-      this.#keepers.delete(volume.name);
+      this.#forgetKeeper(volume.name, task);
     }
   }
 
-  removeTask({ id, serviceId }: Task): void {
+  removeTask(task: Task): void {
+    const { id, serviceId } = task;
     for (const { name } of this.#taskVolumes.get(serviceId)?.get(id) ?? NONE) {
       deleteFrom(this.#uses, name, id);
-      this.#keepers.delete(name);
+      this.#forgetKeeper(name, task);
       this.touched.add(name);
     }
     deleteFrom(this.#taskVolumes, serviceId, id);
+    deleteFrom(this.#tasks, serviceId, id);
+  }
+
+  /** A higher slot than the keeper's changes nothing. */
+  #forgetKeeper(name: string, { serviceId, slot }: Task): void {
+    const keepers = this.#keepers.get(name);
+    if (slot <= (keepers?.get(serviceId) || slot)) keepers?.delete(serviceId);
+  }
+
+  /** The tasks of the services that are removed. */
+  tasksOfRemoved(): readonly Task[] {
+    if (this.#specs.size === this.#services.size) return NONE;
+    return [...this.#tasks].flatMap(([id, all]) =>
+      this.#services.has(id) ? [] : [...all.values()],
+    );
   }
 
   readonly nodeOf = (id: NodeId): Node | undefined => this.#nodes.get(id);
@@ -229,15 +248,9 @@ export class VolumeView implements VolumeRecords {
     if (!home || !spec || isPerNode(spec) || spec.Mode?.ReplicatedJob || volume.folder)
       return false;
     if (needsHome(spec, volume) || !waitsFor(spec, volume, this.#clusterWaits)) return false;
-    const keeper = cached(
-      cached(this.#keepers, volume.name, () => new Map()),
-      serviceId,
-      () => {
-        const all = [...(this.#uses.get(volume.name)?.values() ?? NONE)].map((use) => use.task);
-        const own = all.filter((one) => one.serviceId === serviceId);
-        return keeperSlotOf(home, own, this.nodeOf) ?? 0;
-      },
-    );
+    const keepers = cached(this.#keepers, volume.name, () => new Map<ServiceId, number>());
+    const tasks = this.#tasks.get(serviceId)?.values() ?? NONE;
+    const keeper = cached(keepers, serviceId, () => keeperSlotOf(home, tasks, this.nodeOf) ?? 0);
     return keeper === task.slot;
   }
 
@@ -398,7 +411,7 @@ export class VolumeView implements VolumeRecords {
   }
 
   #putSpec(id: ServiceId, version: number, spec: ServiceSpec): void {
-    if (mountsLocalVolume(withPlainVolumes(spec)))
+    if (mountsLocalVolume(withPlainVolumes(spec)) || writtenBy({ id, spec }).length > 0)
       cached(this.#specs, id, () => new Map()).set(version, spec);
   }
 

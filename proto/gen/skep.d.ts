@@ -2596,6 +2596,8 @@ export namespace skep {
 
             needsImage: boolean;
 
+            innerTargets: string[];
+
             static encode(message: skep.v1.MountRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MountRecord & skep.v1.MountRecord.$Shape;
@@ -2634,6 +2636,8 @@ export namespace skep {
                 nodeIds?: (string[]|null);
 
                 needsImage?: (boolean|null);
+
+                innerTargets?: (string[]|null);
 
                 $unknowns?: Uint8Array[];
             }

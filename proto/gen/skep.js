@@ -7827,6 +7827,7 @@ export const skep = $root.skep = (() => {
 
             const MountRecord = function (properties) {
                 this.nodeIds = [];
+                this.innerTargets = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -7862,6 +7863,8 @@ export const skep = $root.skep = (() => {
             MountRecord.prototype.nodeIds = $util.emptyArray;
 
             MountRecord.prototype.needsImage = false;
+
+            MountRecord.prototype.innerTargets = $util.emptyArray;
 
             MountRecord.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7901,6 +7904,9 @@ export const skep = $root.skep = (() => {
                         writer.uint32(/* id 14, wireType 2 =*/114).string(message.nodeIds[i]);
                 if (message.needsImage != null && $Object.hasOwnProperty.call(message, "needsImage") && message.needsImage !== false)
                     writer.uint32(/* id 15, wireType 0 =*/120).bool(message.needsImage);
+                if (message.innerTargets != null && message.innerTargets.length)
+                    for (let i = 0; i < message.innerTargets.length; ++i)
+                        writer.uint32(/* id 16, wireType 2 =*/130).string(message.innerTargets[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8063,6 +8069,14 @@ export const skep = $root.skep = (() => {
                                 message.needsImage = value;
                             else
                                 delete message.needsImage;
+                            continue;
+                        }
+                    case 16: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.innerTargets && message.innerTargets.length))
+                                message.innerTargets = [];
+                            message.innerTargets.push(reader.stringVerify());
                             continue;
                         }
                     }

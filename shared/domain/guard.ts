@@ -1,6 +1,6 @@
 /**
- * A change that works but is probably a mistake is *guarded*. The client says in the query parameter
- * `guard` what the leader does with it. Without that, the leader goes on and warns.
+ * A change that works but is probably a mistake is *guarded*. The query parameter `guard` says
+ * what the leader does with it. Without that, the leader goes on and warns.
  */
 
 export const GUARD_PARAMETER = "guard";

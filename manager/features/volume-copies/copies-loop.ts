@@ -27,8 +27,9 @@ import {
 } from "../../volumes/copies.ts";
 import { decideDeletion } from "../../volumes/deletion.ts";
 import { binds, forgotten, isAt } from "../../volumes/home.ts";
-import { VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
-import { endRecords } from "../../volumes/mounts/records.ts";
+import { NO_LISTS, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
+import { endRecords, writeRecords } from "../../volumes/mounts/records.ts";
+import { settledRecords } from "../../volumes/mounts/separated.ts";
 import { holdsTasks } from "../../volumes/moving.ts";
 import { recordsOf } from "../../volumes/records.ts";
 import { AwaitedVolumes } from "./awaited.ts";
@@ -206,7 +207,10 @@ export class CopiesLoop implements CopiesView {
     for (const nodeId of this.#waiting.look(tx, this.#questions, now)) this.#awaited.add(nodeId);
     const nodes = new Set([...this.#dirtyNodes, ...this.#awaited]);
     for (const nodeId of this.#withUnknownTasks) this.#release(tx, nodeId, now);
+    const lists = this.#ports.views.read(VOLUME_LISTS) ?? NO_LISTS;
+    const settle: Write = (next) => writeRecords(next, settledRecords(next, lists), []);
     return [
+      ...(settledRecords(tx, lists).length > 0 ? [settle] : []),
       ...(stores ? this.#waiting.check(tx, this.#questions, now) : []),
       ...[...nodes].flatMap((nodeId) => this.#planNode(tx, nodeId, now) ?? []),
       ...copies.flatMap((copy) => {

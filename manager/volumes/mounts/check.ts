@@ -9,6 +9,7 @@ import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type { MountOutcome } from "../../../shared/domain/stack.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../labels.ts";
+import { needsHome } from "../policy.ts";
 import { earlierRecords } from "./earlier.ts";
 import { isOnOtherNode, leftParts, type MountChange, strandedData } from "./leaving.ts";
 import type { VolumeLists } from "./lists.ts";
@@ -22,7 +23,7 @@ import {
   withId,
 } from "./records.ts";
 import { folderRefusal, maySplit, splitHomeOf } from "./splits.ts";
-import { type Place, sharesData, storagesOf, writtenBy } from "./storage.ts";
+import { isSamePlace, type Place, sharesData, storagesOf, writtenBy } from "./storage.ts";
 import { leftText, splitText, writerText } from "./words.ts";
 import { type Files, otherWriterOf } from "./writers.ts";
 
@@ -147,20 +148,30 @@ function checkEarlier(scene: Scene, change: MountChange, earlier: readonly Mount
     const text = leftText(tx, service, place, weight === "guard");
     return { service, place, outcome: "leaves", remark: { weight, text } };
   });
-  const implied = before || kept.length > 0 ? impliedRecords(tx, after) : [];
-  const isImplied = ({ target }: MountRecord): boolean =>
-    implied.some((one) => one.target === target);
+  // A mount that is read-only, or has neither a home nor a task, says nothing of its data.
+  const implied = (kept.length > 0 || back.length > 0 ? impliedRecords(tx, after) : []).filter(
+    (one) => mostReplicas(after.spec) > 0 || usedHomeOf(tx, one),
+  );
+  const unsaid = [...kept, ...back.map(({ needsImage: _, ...one }) => one)]
+    .filter((one) => isBackAt(one) && !implied.some(({ target }) => target === one.target))
+    .filter(({ target }) => storagesOf(after).some((one) => one.target === target));
+  const staysOpen = (record: MountRecord): boolean => {
+    if (givesUp(after, record) || leaving.some((one) => isSameData(one, record))) return false;
+    // The way back may fail, and the service then returns to its present spec without a check.
+    return back.includes(record) ? !!before && !finds(before, record) : !isSince(record);
+  };
   const records = [
-    ...open.filter((one) => !back.includes(one) && !isSince(one) && !givesUp(after, one)),
-    // A mount that is read-only, or that no task has had yet, says nothing of its data.
-    ...[...kept, ...back.map(({ needsImage: _, ...one }) => ({ ...one, state: "kept" as const }))]
-      .filter((one) => isBackAt(one) && !isImplied(one))
-      .filter(({ target }) => storagesOf(after).some((one) => one.target === target)),
+    ...open.filter(staysOpen),
+    ...unsaid.map((one) => (one.state === "kept" ? one : { ...one, state: "kept" as const })),
     ...leaving
       .filter((record) => !isAccepted && !isAsked(record))
       .map((record) => ({ ...record, state: "left" as const })),
   ];
   return { verdicts, records };
+}
+
+function isSameData(a: MountRecord, b: MountRecord): boolean {
+  return a.target === b.target && isSamePlace(a, b) && !a.nodeIds === !b.nodeIds;
 }
 
 function checkSplits(
@@ -178,9 +189,16 @@ function checkSplits(
   const [verdicts, records]: [MountVerdict[], MountRecord[]] = [[], []];
   for (const place of storagesOf(after)) {
     const accepted = earlier.find(({ state, name }) => state === "split" && name === place.name);
-    if (accepted !== undefined && splitHomeOf(tx, after, place)) records.push(accepted);
-    const home = accepted ? undefined : maySplit(tx, after, place);
     const old = before && storagesOf(before).find(({ name }) => name === place.name);
+    const isAtZero = mostReplicas(after.spec) === 0;
+    if (accepted !== undefined && (isAtZero || splitHomeOf(tx, after, place)))
+      records.push(accepted);
+    // The volume gets a home at 0 replicas, although each node has always had its own.
+    const wasSpread =
+      before && old?.local && !old.local.folder && !needsHome(before.spec, old.local);
+    if (isAtZero && wasSpread && !usedHomeOf(tx, place))
+      records.push(newRecord(after, place, { state: "split" }));
+    const home = accepted ? undefined : maySplit(tx, after, place);
     if (home === undefined || (before && old && maySplit(tx, before, old))) continue;
     const remark = { weight: "guard", text: splitText(service, place, home) } as const;
     verdicts.push({ service, place, outcome: "splits", remark });
@@ -198,7 +216,7 @@ function addedWriters({ tx, files }: Scene, { before, after }: MountChange): Mou
     .flatMap((place): MountVerdict | never[] => {
       const writer = otherWriterOf(tx, { service: after, isNew: !before }, place, files);
       if (writer === undefined) return [];
-      const weight = writer.isRenamed ? "refusal" : "warning";
+      const weight = writer.sign === "renamed" ? "refusal" : "guard";
       const remark = { weight, text: writerText(service, place, writer) } as const;
       return { service, place, outcome: "adds-writer", remark };
     });

@@ -3,9 +3,11 @@
 import { overlap } from "../../../shared/domain/folders.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import { imageOf } from "../../../shared/domain/spec-parts.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { finds, impliedRecords } from "./records.ts";
 import { sharesData, writtenBy } from "./storage.ts";
+import { programOf } from "./writers.ts";
 
 /**
  * @param before undefined for a new service
@@ -51,6 +53,11 @@ function inherited(
     others.some((other) =>
       writtenBy(other).some((one) => one.target === record.target && sharesData(record, one)),
     );
+  const program = programOf(imageOf(service.spec), service.spec.Name);
+  // Many programs have their data at /data.
+  const isAlike = (record: MountRecord): boolean =>
+    programOf(record.image, record.writer) === program ||
+    replaced.some(({ spec }) => spec.Name === record.service);
   return writtenBy(service).flatMap((storage) => {
     const isHere = (record: MountRecord): boolean =>
       record.target === storage.target ||
@@ -59,7 +66,7 @@ function inherited(
     const rank = (record: MountRecord): number => Number(finds(service, record));
     const [last] = gone
       .filter((one) => isHere(one) && one.state !== "split" && one.sinceMs > ownSinceMs)
-      .filter((one) => !isTaken(one))
+      .filter((one) => !isTaken(one) && (sharesData(one, storage) || isAlike(one)))
       .sort((a, b) => b.sinceMs - a.sinceMs || rank(b) - rank(a));
     return gone.filter((one) => one.service === last?.service && isHere(one));
   });

@@ -22,10 +22,7 @@ export interface MountChange {
   readonly imagePaths?: readonly string[] | undefined;
 }
 
-/**
- * Returns the record, or those parts of it, that the next task won't find.
- * @param earlier all records of the service
- */
+/** Returns the record, or those parts of it, that the next task won't find. */
 export function leftParts(
   tx: ReadTx,
   { before, after, imagePaths }: MountChange,
@@ -33,15 +30,16 @@ export function leftParts(
   earlier: readonly MountRecord[],
 ): readonly MountRecord[] {
   if (!finds(after, record) || isOnOtherNode(tx, after, record)) return [record];
-  const had = [...earlier, ...(before ? storagesOf(before) : [])];
+  const had = [...earlier, ...(before ? storagesOf(before) : [])].map(({ target }) => target);
+  had.push(...(record.innerTargets ?? []));
   const isNewImage = imageOf(after.spec) !== record.image;
   // The same image had an anonymous volume at that path before it got a name.
   const added = writtenBy(after)
-    .filter(({ target }) => !had.some((one) => one.target === target))
+    .filter(({ target }) => !had.includes(target))
     .filter(({ origin }) => origin !== "image" || isNewImage);
   const hidden = added
     .filter(({ target }) => target.startsWith(`${record.target}/`))
-    .filter(({ target }) => !had.some((one) => isBetween(one.target, record.target, target)))
+    .filter(({ target }) => !had.some((one) => isBetween(one, record.target, target)))
     .map((one) => ({ one, part: partAt(record, one.target) }))
     .flatMap(({ one, part }) => (isSamePlace(part, one) ? [] : [part]));
   const hasMoved =

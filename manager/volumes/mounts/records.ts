@@ -40,11 +40,14 @@ export function hasOwnData(service: Service): boolean {
 }
 
 export function newRecord(
-  { spec, meta }: Service,
+  { id, spec, meta }: Service,
   { target, name, device, subpath, origin }: Place,
   fields: Partial<MountRecord> = {},
 ): MountRecord {
   const { Name = "", Labels } = spec;
+  const innerTargets = storagesOf({ id, spec }).flatMap((one) =>
+    one.target.startsWith(`${target}/`) ? one.target : [],
+  );
   return withId({
     id: "",
     meta: newMeta(),
@@ -59,6 +62,7 @@ export function newRecord(
     ...(device !== undefined && { device }),
     subpath,
     ...(origin !== undefined && { origin }),
+    ...(innerTargets.length > 0 && { innerTargets }),
     ...fields,
   });
 }

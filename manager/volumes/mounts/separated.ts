@@ -47,6 +47,18 @@ export function leftDataOf(
   return records.filter((one) => !givesUp(service, one) && isMissed(one) && exists(tx, lists, one));
 }
 
+/** The records of left data that are deleted, or that the service has got back on their node. */
+export function settledRecords(tx: ReadTx, lists: VolumeLists): readonly MountRecord[] {
+  return [...tx.all("mountRecord")].filter((record) => {
+    const { state, nodeIds } = record;
+    if (state !== "left") return false;
+    if (!exists(tx, lists, record)) return true;
+    const home = nodeIds && usedHomeOf(tx, record);
+    const tasks = tx.by("service", "name", record.service).flatMap((one) => runningTasks(tx, one));
+    return !!home && [home, ...tasks].every(({ nodeId }) => nodeIds.includes(nodeId));
+  });
+}
+
 export function splitsOf(tx: ReadTx, service: Service): readonly Split[] {
   if (!hasOwnData(service)) return [];
   const nodeOf = (id: NodeId) => tx.get("node", id);

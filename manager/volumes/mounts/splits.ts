@@ -54,8 +54,8 @@ export function maySplit(tx: ReadTx, service: Service, storage: Storage): Volume
 }
 
 /**
- * Returns the slot of the replica that answers for the data at a home: the lowest one whose last task
- * is there, or else the first while it has had no node.
+ * Returns the slot of the replica that stays with the data at a home: the lowest one whose last
+ * task is there, or else the first while it has had no node.
  */
 export function keeperSlotOf(
   home: VolumeHome,

@@ -86,18 +86,16 @@ export function splitText(service: string, place: Place, home: VolumeHome): stri
   return `${service}: several tasks split the data: ${splitCause(place, home)}. ${splitRemedy(place, home)}`;
 }
 
-export function writerText(
-  service: string,
-  { name }: Place,
-  { other, isRenamed }: OtherWriter,
-): string {
+export function writerText(service: string, { name }: Place, { other, sign }: OtherWriter): string {
   const { Name } = other.spec;
-  const what = isRenamed
-    ? `${Name}, which the file no longer has, still writes the ${titleOf(name)}`
-    : `the service ${Name} writes the ${titleOf(name)} too, with the same image and command`;
-  const rename = isRenamed
-    ? `To rename it, deploy with --prune: ${service} then starts when ${Name} has ended`
-    : `If ${service} replaces it, remove it now`;
+  const what =
+    sign !== "twin"
+      ? `${Name}, which the file no longer has, still writes the ${titleOf(name)}`
+      : `the service ${Name} writes the ${titleOf(name)} too, with the same image and command`;
+  const rename =
+    sign !== "twin"
+      ? `To rename it, deploy with --prune: ${service} then starts when ${Name} has ended`
+      : `If ${service} replaces it, remove it now`;
   return (
     `${service}: ${what}. Two writers destroy the data of most databases. ${rename}. ` +
     `If both may write, add the label ${VOLUME_LABEL.name}=shared`

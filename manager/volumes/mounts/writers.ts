@@ -3,6 +3,7 @@
 import { labelOf } from "../../../shared/domain/label-values.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import { mostReplicas } from "../../../shared/domain/replica-range.ts";
+import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { imageOf } from "../../../shared/domain/spec-parts.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
@@ -24,8 +25,8 @@ export interface Files {
 
 export interface OtherWriter {
   readonly other: Service;
-  /** False if the leader can't tell. */
-  readonly isRenamed: boolean;
+  /** Why the two may be one service under two names. Only `renamed` is sure. */
+  readonly sign: "renamed" | "orphan" | "twin";
 }
 
 /** @param files undefined for a client that does not say, such as the docker CLI */
@@ -36,20 +37,29 @@ export function otherWriterOf(
   files: Files | undefined,
 ): OtherWriter | undefined {
   const { spec } = service;
-  if (!writesAlone(spec, storage) && storage.local?.folder === undefined && files === undefined)
-    return undefined;
-  const others = [...(files?.orphans ?? tx.all("service"))].filter(
-    (other) =>
-      other.id !== service.id &&
-      writtenBy(other).some((one) => sharesData(one, storage) && writesAlone(other.spec, one)) &&
-      hasOwnData(other) &&
-      mayWrite(tx, other) &&
-      (storage.local === undefined || haveCommonNode(tx, spec, other.spec)),
-  );
   if (labelOf(spec, VOLUME_LABEL) === "shared") return undefined;
-  const renamed = files && others.find((other) => replaces(service, isNew, other, files.names));
-  const other = renamed ?? others.find((one) => isTwin(spec, one.spec, repositoryOf));
-  return other && { other, isRenamed: renamed !== undefined };
+  const stackOf = ({ Labels }: ServiceSpec): string | undefined => Labels?.[STACK_LABEL];
+  const found = [...tx.all("service")].flatMap((other): OtherWriter | never[] => {
+    const theirs = writtenBy(other).find((one) => sharesData(one, storage));
+    if (!theirs || other.id === service.id || !writesAlone(other.spec, theirs)) return [];
+    if (!hasOwnData(other) || !mayWrite(tx, other)) return [];
+    if (storage.local !== undefined && !haveCommonNode(tx, spec, other.spec)) return [];
+    const isOrphan = files?.orphans.some(({ id }) => id === other.id) === true;
+    // The files define both.
+    if (files !== undefined && !isOrphan && stackOf(other.spec) === stackOf(spec)) return [];
+    const origin = isOrphan ? originOf(other, files?.names ?? []) : "other";
+    const isAlike =
+      programOf(imageOf(spec), spec.Name) === programOf(imageOf(other.spec), other.spec.Name);
+    const isSameCommand = isSame(commandOf(spec), commandOf(other.spec));
+    if ((origin === "same" && isNew) || (origin !== "other" && isAlike && isSameCommand))
+      return { other, sign: "renamed" };
+    if (origin !== "other" && isNew && (isAlike || theirs.target === storage.target))
+      return { other, sign: "orphan" };
+    const isTwin =
+      isSameCommand && repositoryOf(imageOf(spec)) === repositoryOf(imageOf(other.spec));
+    return isTwin ? { other, sign: "twin" } : [];
+  });
+  return found.find(({ sign }) => sign === "renamed") ?? found[0];
 }
 
 /** Tasks that share their storage with each other can take one more writer. */
@@ -72,39 +82,30 @@ function haveCommonNode(tx: ReadTx, a: ServiceSpec, b: ServiceSpec): boolean {
   return nodesFor(tx, b).some((node) => own.has(node));
 }
 
-/** Where the files' names leave a doubt, as after an upgrade, the image and the command decide. */
-function replaces(
-  { spec }: Service,
-  isNew: boolean,
-  orphan: Service,
-  names: readonly string[],
-): boolean {
-  const { files = [] } = orphan;
-  if (isNew && files.length > 0 && files.every((file) => names.includes(file))) return true;
-  const [then, now] = [files.map(baseName), names.map(baseName)];
-  const areOthers = then.length > 0 && now.length > 0 && !then.some((one) => now.includes(one));
-  return !areOthers && isTwin(spec, orphan.spec, programOf);
+/** Says whether these files have deployed the service. Another checkout or 0.4.0 leaves a doubt. */
+function originOf({ files = [] }: Service, names: readonly string[]): "same" | "other" | "unknown" {
+  if (files.length === 0 || names.length === 0) return "unknown";
+  if (files.every((file) => names.includes(file))) return "same";
+  const given = names.map(baseName);
+  return files.some((file) => given.includes(baseName(file))) ? "unknown" : "other";
 }
 
 export function baseName(file: string): string {
   return file.slice(file.lastIndexOf("/") + 1);
 }
 
-function isTwin(a: ServiceSpec, b: ServiceSpec, image: (spec: ServiceSpec) => string): boolean {
-  const [one, other] = [a, b].map((spec) => {
-    const { Command = [], Args = [] } = spec.TaskTemplate?.ContainerSpec ?? {};
-    return [image(spec), ...Command, ...Args];
-  });
-  return isSame(one, other);
+function commandOf({ TaskTemplate }: ServiceSpec): readonly string[] {
+  const { Command = [], Args = [] } = TaskTemplate?.ContainerSpec ?? {};
+  return [...Command, ...Args];
 }
 
-function repositoryOf(spec: ServiceSpec): string {
-  return imageOf(spec).replace(/(:[^/@]*)?(@.*)?$/, "");
+function repositoryOf(image: string): string {
+  return image.replace(/(:[^/@]*)?(@.*)?$/, "");
 }
 
 /** Compose names a built image after its service, so a rename changes that too. */
-function programOf(spec: ServiceSpec): string {
-  const plain = (text = ""): string => text.toLowerCase().replaceAll("_", "-");
-  const repository = repositoryOf(spec);
-  return plain(baseName(repository)) === plain(spec.Name) ? "" : repository;
+export function programOf(image: string, service = ""): string {
+  const plain = (text: string): string => text.toLowerCase().replaceAll("_", "-");
+  const repository = repositoryOf(image);
+  return plain(baseName(repository)) === plain(service) ? "" : repository;
 }

@@ -1484,6 +1484,8 @@ export interface MountRecord {
   readonly nodeIds?: readonly NodeId[];
   /** the service's present image has its VOLUME at another path */
   readonly needsImage?: boolean;
+  /** the writer had other mounts at these paths inside */
+  readonly innerTargets?: readonly string[];
 }
 
 export function encodeMountRecord(value: MountRecord): skep.v1.MountRecord.$Properties {
@@ -1504,6 +1506,7 @@ export function encodeMountRecord(value: MountRecord): skep.v1.MountRecord.$Prop
   if (value.origin !== undefined) wire.origin = value.origin;
   if (value.nodeIds !== undefined) wire.nodeIds = value.nodeIds.slice();
   if (value.needsImage !== undefined) wire.needsImage = value.needsImage;
+  if (value.innerTargets !== undefined) wire.innerTargets = value.innerTargets.slice();
   return wire;
 }
 
@@ -1525,6 +1528,7 @@ export function decodeMountRecord(wire: skep.v1.MountRecord.$Properties): MountR
   if (wire.origin) value.origin = wire.origin;
   if (wire.nodeIds?.length) value.nodeIds = decodeList(wire.nodeIds);
   if (wire.needsImage) value.needsImage = wire.needsImage;
+  if (wire.innerTargets?.length) value.innerTargets = decodeList(wire.innerTargets);
   return value;
 }
 

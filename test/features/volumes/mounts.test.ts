@@ -1,14 +1,16 @@
 /** The check of mounts, with the managers' own duties and the agents' task loops. */
 import { describe, expect, test } from "vitest";
 import { parseAction } from "../../../manager/api/action.ts";
-import { removeService } from "../../../manager/control/service-writes.ts";
+import { removeService, writeSpec } from "../../../manager/control/service-writes.ts";
 import { leftDataFindings } from "../../../manager/features/problems/left-data.ts";
 import { deployStack } from "../../../manager/features/stacks/deploy.ts";
 import { rollBackStack } from "../../../manager/features/stacks/rollback.ts";
 import { VOLUMES } from "../../../manager/features/volumes/feature.ts";
+import { rolledBackService } from "../../../manager/orchestrator/next-spec.ts";
 import { FEATURES } from "../../../manager/process/features.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
 import { listsFrom, VOLUME_LISTS } from "../../../manager/volumes/mounts/lists.ts";
+import { settledRecords } from "../../../manager/volumes/mounts/separated.ts";
 import { newId } from "../../../shared/util/ids.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
 import { VolumeCluster } from "../../lib/volume-cluster.ts";
@@ -35,8 +37,8 @@ function app(name, mounts, { Replicas = 1, Image = "pg:1", Labels = {}, on, Args
   return { Name: `shop_${name}`, Labels, Mode: { Replicated: { Replicas } }, TaskTemplate };
 }
 
-async function openShop() {
-  const cluster = await VolumeCluster.start();
+async function openShop(policy?) {
+  const cluster = await VolumeCluster.start(policy);
   const rng = seededRng(3);
   const views = new DutyViews();
   const listOf = (id) => [id, { names: [...cluster.machine(id).volumes.keys()], isWhole: true }];
@@ -89,6 +91,12 @@ async function openShop() {
       return cluster.store.update((tx) => accept(tx, tx.by("service", "name", name)[0], {}));
     },
     problems: () => cluster.store.view((tx) => leftDataFindings({ tx, views, now: 0 })),
+    /** As the orchestrator does after a failed update. */
+    failUpdate: () =>
+      cluster.store.update((tx) => {
+        writeSpec(tx, rolledBackService(services()[0], undefined, cluster.clock.now()), "");
+      }),
+    settled: () => cluster.store.view((tx) => settledRecords(tx, live).length),
     records: () => cluster.store.view((tx) => tx.count("mountRecord")),
     index: () => services().map(({ meta }) => meta.versionIndex),
   };
@@ -198,6 +206,42 @@ describe("the problem", () => {
     expect(shop.problems()).toHaveLength(1);
   });
 
+  test("returns if the way back fails, and then ends with a yes", async () => {
+    const { shop } = await leftShop();
+    await shop.up([app("db", ["data:/db"])]);
+    await shop.failUpdate();
+    expect(shop.problems()).toHaveLength(1);
+    await shop.up([app("db", ["data:/db"])]);
+    await shop.up([app("db", ["other:/db"])], { guard: "accept" });
+    expect([shop.problems(), shop.records()]).toEqual([[], 0]);
+  });
+
+  test("leaves no record once the node has said that the data are gone", async () => {
+    const { shop, home } = await leftShop();
+    expect(shop.settled()).toBe(0);
+    shop.cluster.machine(home).volumes.delete("data");
+    expect(shop.settled()).toBe(1);
+  });
+
+  test("follows a share whose service has no replica", async () => {
+    const shop = await openShop();
+    const up = (device, Replicas) =>
+      shop.up([app("db", [mount("d:/db", nfs(device))], { Replicas })]);
+    await up(":/a", 1);
+    await up(":/a", 0);
+    expect((await up(":/b", 1)).outcomes).toEqual(["leaves"]);
+  });
+
+  test("does not begin for another program at the same path, or an inner mount that starts again", async () => {
+    const shop = await openShop();
+    const nested = app("web", ["/srv/app:/app", "modules:/app/modules"], { Image: "web" });
+    await shop.up([app("redis", ["r:/data"], { Image: "redis" }), nested]);
+    await shop.down();
+    await shop.cluster.forget("modules");
+    const next = [app("minio", ["m:/data"], { Image: "minio" }), nested];
+    expect([(await shop.up(next, { guard: "refuse" })).refused, shop.problems()]).toEqual(["", []]);
+  });
+
   test("follows a mount that was read-only meanwhile", async () => {
     const shop = await openShop();
     for (const one of ["data:/db", "data:/db:ro", "other:/db"]) await shop.up([app("db", [one])]);
@@ -252,19 +296,31 @@ describe("an image's VOLUME", () => {
 });
 
 describe("a rename", () => {
-  test.each(["data:/db", "/srv/pg:/db"])("with %s needs --prune, and then waits", async (one) => {
-    const shop = await openShop();
+  test.each([
+    ["a volume", "data:/db", "home"],
+    ["a volume that may fail over", "data:/db", "anywhere"],
+    ["a folder", "/srv/pg:/db", "home"],
+    ["a share", mount("data:/db", nfs(":/a")), "home"],
+  ])("with %s needs --prune, and then waits", async (_name, one, policy) => {
+    const shop = await openShop(policy);
     await shop.up([app("db", [one])]);
     const home = shop.cluster.nodeOf("shop_db");
     const renamed = [app("pg", [one], { Image: "other:2" })];
     expect((await shop.up(renamed, { guard: "accept" })).refused).toMatch(/shop_db.*--prune/);
     shop.cluster.machine(home).stopMs = 20_000;
-    expect((await shop.up(renamed, { Prune: true, guard: "refuse" })).outcomes).toEqual([
-      "goes-on",
-    ]);
+    const { outcomes } = await shop.up(renamed, { Prune: true, guard: "refuse" });
+    expect(outcomes).toEqual(["goes-on"]);
     expect(shop.cluster.reasonOf("shop_pg")).toContain("waits for the end of task");
     await shop.cluster.run(25);
-    expect([shop.cluster.nodeOf("shop_pg"), shop.problems()]).toEqual([home, []]);
+    const where = typeof one === "string" ? home : expect.any(String);
+    expect([shop.cluster.nodeOf("shop_pg"), shop.problems()]).toEqual([where, []]);
+  });
+
+  test("of the stack is guarded if both write one volume", async () => {
+    const shop = await openShop();
+    await shop.cluster.create("old_db", app("db", ["data:/db"]));
+    const { refused } = await shop.up([app("db", ["data:/db"])], { guard: "refuse", Orphans: [] });
+    expect(refused).toContain("old_db writes the volume data too");
   });
 
   const TWIN = /writes the volume data too, with the same image and command/;
@@ -272,7 +328,7 @@ describe("a rename", () => {
   test.each([
     ["the label shared", { Labels: { "skep.volume": "shared" } }, {}, /^$/],
     ["another file", other, { Files: ["shop/backup.yaml"] }, /^$/],
-    ["another project's file", other, { Files: ["tools/compose.yaml"] }, /^$/],
+    ["another project's file", other, { Files: ["tools/compose.yaml"] }, /--prune/],
     ["a service under a profile", {}, { Orphans: [] }, /^$/],
     ["another file with the same program", {}, { Files: ["shop/pg.yaml"] }, TWIN],
     ["a client that names no files", {}, { Files: undefined }, TWIN],
@@ -358,6 +414,16 @@ describe("a second replica", () => {
       "",
       [],
     ]);
+  });
+
+  test("is not guarded if the service never had one, also after a time without any", async () => {
+    const shop = await openShop();
+    for (const Replicas of [2, 0, 2]) {
+      const { refused } = await shop.up([app("web", ["up:/up"], { Replicas })], {
+        guard: "refuse",
+      });
+      expect([refused, shop.problems()]).toEqual(["", []]);
+    }
   });
 
   test("that is the only one left, away from the data, is guarded", async () => {
