@@ -9,7 +9,8 @@ import type { TaskId } from "../../shared/util/ids.ts";
 
 interface Container {
   readonly service: string;
-  readonly mounts: readonly Mount[];
+  readonly image: string;
+  mounts: readonly Mount[];
   state: Observed["state"];
   exitCode: number;
 }
@@ -46,11 +47,14 @@ export class VolumeMachine implements Runtime {
 
   /** Ends every container, as a crash or a power cut does. */
   endAll(exitCode: number): void {
-    for (const [taskId, container] of this.containers) {
-      if (container.state !== "running") continue;
-      Object.assign(container, { state: "exited", exitCode });
-      this.#onEvent({ kind: "changed", taskId });
-    }
+    for (const taskId of this.containers.keys()) this.end(taskId, exitCode);
+  }
+
+  end(taskId: TaskId, exitCode: number): void {
+    const container = this.containers.get(taskId);
+    if (container?.state !== "running") return;
+    Object.assign(container, { state: "exited", exitCode });
+    this.#onEvent({ kind: "changed", taskId });
   }
 
   async volumeIdentity(name: string): Promise<string> {
@@ -79,6 +83,7 @@ export class VolumeMachine implements Runtime {
     }
     this.containers.set(task.id, {
       service: task.serviceName,
+      image: spec.TaskTemplate?.ContainerSpec?.Image ?? "",
       mounts,
       state: "created",
       exitCode: 0,

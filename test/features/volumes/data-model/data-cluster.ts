@@ -1,11 +1,15 @@
 /** A VolumeCluster with the real dispatcher, acting duties and API, whose nodes are Hosts. */
 import type { ManagerConnection } from "../../../../agent/session/manager-connection.ts";
 import { type DutyPorts, startActing } from "../../../../manager/api/feature.ts";
+import { PROBLEM_SOURCE } from "../../../../manager/api/problem-source.ts";
 import { newNode } from "../../../../manager/ca/issuance.ts";
 import { Control } from "../../../../manager/control/control-server.ts";
 import { leaveNode } from "../../../../manager/control/node-writes.ts";
 import { Dispatcher } from "../../../../manager/dispatcher/dispatcher-server.ts";
 import { adoptState } from "../../../../manager/features/cluster-backups/restored-state.ts";
+import { PlanThreads } from "../../../../manager/features/plan/plans-driver.ts";
+import { ProblemsLoop } from "../../../../manager/features/problems/problems-loop.ts";
+import { PROBLEMS_VIEW } from "../../../../manager/features/problems/source.ts";
 import { createRouter } from "../../../../manager/gateway/router.ts";
 import { CLUSTER_ID } from "../../../../manager/gateway/testing/gateway.ts";
 import { FEATURES } from "../../../../manager/process/features.ts";
@@ -45,6 +49,12 @@ export class DataCluster extends VolumeCluster {
   /** Runs before each step of the clock. */
   readonly watchers: (() => void)[] = [];
   route!: ReturnType<typeof createRouter>;
+  /** Undefined until `judgeProblems`. */
+  problems: ProblemsLoop | undefined;
+  /** Lets each running container write once. */
+  writeOnce = (): void => this.#writeVolumes();
+  #judgesProblems = false;
+  #holds = 0;
   #consensus!: Consensus;
   #dispatcher!: Dispatcher;
 
@@ -55,6 +65,18 @@ export class DataCluster extends VolumeCluster {
     const ports = { clock, ledger, programs, rng: seededRng(5), connect: this.#connect.bind(this) };
     this.hosts = ["a", "b", "c"].map((letter) => new Host(letter, ports));
     this.#newStore(this.manager.newNodeId(), 0);
+  }
+
+  /** From now on, each leader keeps the list of problems that `skep status` shows. */
+  judgeProblems(): void {
+    this.#judgesProblems = true;
+    this.failOver();
+  }
+
+  /** True if `skep status` exits with 0. */
+  get isGreen(): boolean {
+    const list = this.problems?.list();
+    return list?.problems.length === 0 && list.settling !== true;
   }
 
   get manager(): Host {
@@ -95,11 +117,28 @@ export class DataCluster extends VolumeCluster {
     const now = (): number => this.clock.now();
     const more = { consensus: this.#consensus, features: FEATURES, views: new DutyViews(), now };
     const common = { ...ports, ...more };
+    if (this.#judgesProblems) this.#startProblems(common, signal);
     const telemetry = { recordUsage: () => {}, recordHealth: () => {} };
     this.#dispatcher = new Dispatcher({ ...common, telemetry });
     startActing(common, this.#dispatcher.start(signal), signal);
     const control = new Control({ ...common, hostNetworks: () => [] });
-    this.route = createRouter({ ...common, control });
+    const image = () => this.store.image();
+    const plans = new PlanThreads({ ...common, image, nodeId: this.manager.nodeId });
+    this.route = createRouter({ ...common, control, plans });
+  }
+
+  /** A new leader has its predecessor's ledger, as a follower does. */
+  #startProblems(ports: DutyPorts & { readonly views: DutyViews }, signal: AbortSignal): void {
+    const kept = this.problems && { list: this.problems.list(), ...this.problems.copy("") };
+    const outputs = { logs: { async *read() {} }, telemetry: { health: async () => [] } };
+    // The loop survives an error, and the status would then never be green.
+    const error = (fields: object): void =>
+      this.ledger.violate("status", "the problems cannot be listed", JSON.stringify(fields));
+    const logger = { ...ports.logger, error };
+    this.problems = new ProblemsLoop({ ...ports, ...outputs, logger }, signal);
+    this.problems.restore(kept);
+    ports.views.publish(PROBLEMS_VIEW, this.problems, signal);
+    ports.views.publish(PROBLEM_SOURCE, this.problems, signal);
   }
 
   #connect(nodeId: NodeId, life: AbortSignal): ManagerConnection {
@@ -137,9 +176,12 @@ export class DataCluster extends VolumeCluster {
     };
   }
 
-  /** Each running container writes once. */
   protected override onStep(): void {
     for (const watch of this.watchers) watch();
+    this.writeOnce();
+  }
+
+  #writeVolumes(): void {
     const writers = new Map<string, string>();
     for (const { machine, name } of this.hosts) {
       for (const volume of machine.written) {
@@ -162,11 +204,25 @@ export class DataCluster extends VolumeCluster {
     };
     work.then(end, end);
     await settle();
+    await this.#awaitRealWork();
     for (let seconds = 0; !isOver; seconds += 0.5) {
       if (seconds > MAX_COMMAND_SECONDS) throw new Error("a command does not end");
       await this.run(0.5);
+      await this.#awaitRealWork();
     }
     return work;
+  }
+
+  /** For work that takes real time, and none of the cluster's. */
+  holdClock<Result>(work: Promise<Result>): Promise<Result> {
+    this.#holds++;
+    return work.finally(() => this.#holds--);
+  }
+
+  /** The clock also stands while a command reads real files, so that a seed always plays the same. */
+  async #awaitRealWork(): Promise<void> {
+    const isFileRequest = (name: string): boolean => /^(FSReq|CloseReq)/.test(name);
+    while (this.#holds > 0 || process.getActiveResourcesInfo().some(isFileRequest)) await settle();
   }
 
   async leave(host: Host): Promise<void> {

@@ -1,4 +1,5 @@
 /** A VolumeMachine whose volumes are folders on a disk in memory. A folder is a set of writes. */
+import { createHash } from "node:crypto";
 import { dirname } from "node:path";
 import type { Observed, RunnableTask, Runtime } from "../../../../agent/runtime/runtime.ts";
 import type { NewVolume, RuntimeVolumes } from "../../../../agent/runtime/runtime-volumes.ts";
@@ -6,6 +7,7 @@ import type { Disk } from "../../../../agent/volumes/disk.ts";
 import {
   CREATOR_LABEL,
   createdIdentity,
+  folderIdentity,
   MISSING,
   markedIdentity,
 } from "../../../../shared/domain/volume-identity.ts";
@@ -29,6 +31,7 @@ export interface OtherContainer {
 }
 
 export const BYTES_PER_WRITE = 1_000;
+const ANONYMOUS = { labels: { "com.docker.volume.anonymous": "" }, options: {} };
 const BASE = "/var/lib/docker/volumes";
 const pathOf = (name: string): string => `${BASE}/${name}/_data`;
 
@@ -39,6 +42,10 @@ export class DiskMachine extends VolumeMachine {
   readonly others = new Map<string, OtherContainer>();
   /** The labels of the tasks' containers. */
   readonly labels = new Map<TaskId, Readonly<Record<string, string>>>();
+  /** Returns the paths of an image's `VOLUME`. */
+  volumesOfImage: (image: string) => readonly string[] = () => [];
+  /** The names of the volumes that the engine has made for each container. */
+  readonly #anonymous = new Map<TaskId, readonly string[]>();
   readonly #folders = new Map<string, Folder>();
   readonly #files = new Map<string, string>();
   readonly #clock: Clock;
@@ -86,12 +93,39 @@ export class DiskMachine extends VolumeMachine {
     return creator ? markedIdentity(creator) : createdIdentity(this.folderOf(name)?.changedMs ?? 0);
   }
 
+  override readonly folderIdentity = async (path: string): Promise<string> => {
+    const folder = this.#folders.get(path);
+    if (folder === undefined) return MISSING;
+    return folderIdentity(
+      { Kind: "folder", HasContent: folder.writes.size > 0 },
+      `${this.hostname}-${folder.id}`,
+    );
+  };
+
   override async prepare(runnable: RunnableTask): Promise<Observed> {
     const observed = await super.prepare(runnable);
-    const { task, spec } = runnable;
-    for (const { Source = "", VolumeOptions } of spec.TaskTemplate?.ContainerSpec?.Mounts ?? []) {
-      this.#create(Source, { labels: VolumeOptions?.Labels ?? {}, options: {} });
+    const { task } = runnable;
+    const container = this.containers.get(task.id);
+    const named = container.mounts.filter(({ Source }) => Source);
+    for (const { Type, Source, VolumeOptions } of named) {
+      if (Type === "bind") this.#makeFolder(Source);
+      else this.#create(Source, { labels: VolumeOptions?.Labels ?? {}, options: {} });
     }
+    const targets = container.mounts.map(({ Target }) => Target);
+    const anonymous = [...new Set([...targets, ...this.volumesOfImage(container.image)])]
+      .filter((path) => !named.some(({ Target }) => Target === path))
+      .map((Target) => {
+        const Source = createHash("sha256")
+          .update(task.id + Target)
+          .digest("hex");
+        this.#create(Source, ANONYMOUS);
+        return { Type: "volume", Source, Target };
+      });
+    container.mounts = [...named, ...anonymous];
+    this.#anonymous.set(
+      task.id,
+      anonymous.map(({ Source }) => Source),
+    );
     this.labels.set(task.id, { "com.docker.swarm.service.id": task.serviceId });
     return observed;
   }
@@ -99,9 +133,24 @@ export class DiskMachine extends VolumeMachine {
   override async start(taskId: TaskId): Promise<Observed> {
     const container = this.containers.get(taskId);
     if (container === undefined) throw new Error("No such container");
-    const volumes = container.mounts.map(({ Source = "" }) => Source);
+    const volumes = container.mounts.flatMap(({ Type, Source }) => (Type === "bind" ? [] : Source));
     this.#begin(volumes, `${container.service} on ${this.hostname}`);
     return super.start(taskId);
+  }
+
+  /** The data in an anonymous volume end with their task, as in Swarm. */
+  override async remove(
+    taskId: TaskId,
+    _signal?: AbortSignal,
+    keepsVolumes = false,
+  ): Promise<void> {
+    await super.remove(taskId);
+    for (const name of keepsVolumes ? [] : (this.#anonymous.get(taskId) ?? [])) {
+      const folder = this.folderOf(name);
+      if (folder === undefined || this.#mounters(name).length > 0) continue;
+      folder.doomed = folder.writes;
+      this.#remove(name);
+    }
   }
 
   /** As `docker run`, or as the Swarm. */

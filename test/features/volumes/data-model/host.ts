@@ -149,7 +149,8 @@ export class Host {
     const { clock, ledger } = this.#ports;
     await this.powerOff();
     for (const copy of this.machine.copies) ledger.lose(copy);
-    this.machine = new DiskMachine(this.name, clock, ledger);
+    const { volumesOfImage } = this.machine;
+    this.machine = Object.assign(new DiskMachine(this.name, clock, ledger), { volumesOfImage });
     this.hasCertificate = false;
     this.#disks++;
   }

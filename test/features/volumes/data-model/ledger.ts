@@ -4,7 +4,7 @@
  */
 import type { Clock } from "../../../../shared/util/clock.ts";
 
-export const INVARIANTS = ["writes", "starts", "advice"] as const;
+export const INVARIANTS = ["writes", "starts", "advice", "status"] as const;
 export type Invariant = (typeof INVARIANTS)[number];
 
 export interface Violation {
@@ -80,8 +80,10 @@ export class Ledger {
     return !copy.isTorn && includes(copy.writes, this.headOf(volume));
   }
 
-  write(volume: string, copy: Copy): void {
-    copy.writes.add({ number: ++this.#count, volume, atMs: this.#clock.now() });
+  write(volume: string, copy: Copy): Write {
+    const write = { number: ++this.#count, volume, atMs: this.#clock.now() };
+    copy.writes.add(write);
+    return write;
   }
 
   /** Returns a function that takes the permission back. */

@@ -47,14 +47,31 @@ export class Operator {
   readonly cluster: DataCluster;
   readonly terminal: Terminal;
   readonly setup: Setup;
-  readonly volumes: readonly string[];
 
   constructor(cluster: DataCluster, setup: Setup) {
     this.cluster = cluster;
     this.terminal = new Terminal(cluster);
     this.setup = setup;
-    this.volumes = SETUPS[setup].volumes;
   }
+
+  get volumes(): readonly string[] {
+    return SETUPS[this.setup].volumes;
+  }
+
+  /** Returns the host that has the volume's newest data. */
+  homeOf(volume: string): Host | undefined {
+    const { hosts, ledger } = this.cluster;
+    return hosts.find(({ machine }) => {
+      const folder = machine.folderOf(volume);
+      return folder !== undefined && ledger.isUpToDate(folder, volume);
+    });
+  }
+
+  /** Runs after the pause of each step that took effect. */
+  async afterStep(_isCalm: boolean): Promise<void> {}
+
+  /** Removes the real files of the sequence. */
+  close(): void {}
 
   static async start(setup: Setup): Promise<Operator> {
     const cluster = await DataCluster.start();
@@ -101,7 +118,7 @@ export class Operator {
     return this.cluster.run(seconds);
   }
 
-  #record(line: string, { exitCode, text }: Outcome): void {
+  protected record(line: string, { exitCode, text }: Outcome): void {
     const last = text.split("\n").findLast((one) => /^[^(]/.test(one));
     this.transcript.push(exitCode === 0 ? line : `${line}   # exit ${exitCode}: ${last}`);
   }
@@ -109,7 +126,7 @@ export class Operator {
   async deploy(version: number): Promise<void> {
     const Spec = { Networks: [], Secrets: [], Configs: [], Services: [this.#spec(version)] };
     const outcome = await this.terminal.run((context) => sendStack(context, STACK, { Spec }));
-    this.#record(`VERSION=${version} skep stack deploy ${STACK}`, outcome);
+    this.record(`VERSION=${version} skep stack deploy ${STACK}`, outcome);
   }
 
   /** The host's name, or its node's id if an earlier node has the same name. */
@@ -148,7 +165,7 @@ export class Operator {
     // A command that waits for its outcome has its effect before it returns.
     const takeBack = asks.map((ask) => ask());
     const outcome = await this.terminal.skep(words, (note) => this.#allowSnapshots(note));
-    this.#record(line, outcome);
+    this.record(line, outcome);
     if (outcome.exitCode !== 0) for (const undo of takeBack) undo();
     return outcome;
   }

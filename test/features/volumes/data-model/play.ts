@@ -1,15 +1,11 @@
-/** Draws a sequence from a seed, plays it, and shrinks it if it breaks an invariant. */
-import fc from "fast-check";
-import { seededRng } from "../../../../shared/util/rng.ts";
-import { followAdvice, reasonToWait } from "./advice.ts";
-import { INVARIANTS, type Invariant, type Violation } from "./ledger.ts";
-import { Operator, SETUPS, type Setup } from "./operator.ts";
-import { ACTIONS, PLACES, type Step, take } from "./steps.ts";
+/** Plays a sequence, and shrinks it if it breaks an invariant. */
 
-export interface Sequence {
-  readonly setup: Setup;
-  readonly steps: readonly Step[];
-}
+import { followAdvice, reasonToWait } from "./advice.ts";
+import { drawProjectSequence, drawVolumeSequence, type Sequence } from "./draw.ts";
+import { INVARIANTS, type Invariant, type Violation } from "./ledger.ts";
+import { Operator, SETUPS } from "./operator.ts";
+import { Developer, PROJECTS } from "./project/developer.ts";
+import { actionsOf, CALM_SECONDS, PLACES, type Step, take } from "./steps.ts";
 
 export interface Failure {
   readonly violation: Violation;
@@ -25,51 +21,10 @@ export interface PlayOptions {
   readonly onActed?: (step: Step) => void;
 }
 
-/** A move is over within this time, so shorter pauses put the next step into its middle. */
-const CALM_SECONDS = 8;
-const MAX_STEPS = 50;
-
-/** Actions that make sense together. A seed takes a few of these, so that they meet often. */
-const THEMES: readonly (readonly Step["action"][])[] = [
-  ["deploy", "update", "rollback", "scale", "stack-rm"],
-  ["move", "cancel", "drain"],
-  ["backup", "backup", "restore", "restore"],
-  ["forget", "discard", "discard-copy"],
-  ["use", "use-copy", "rm", "scale"],
-  ["prune", "docker-run", "docker-run", "docker-rm"],
-  ["backup-cluster", "restore-cluster"],
-  ["off", "off", "destroy", "on", "on"],
-  ["rejoin", "node-rm"],
-  ["crash", "kill-skepd", "election", "clients"],
-  ["jump", "jump"],
-  ["cut-off", "cut-off", "reconnect"],
-];
-const THEME_SHARE = 0.45;
-const MIGRATION = ["migrate-move", "migrate-move", "migrate-back", "migrate-back"] as const;
-
-function sequencesOf(seed: number): fc.Arbitrary<Sequence> {
-  const rng = seededRng(seed);
-  const setups = ["plain", ...Object.keys(SETUPS)] as Setup[];
-  const setup = setups[rng.below(setups.length)] as Setup;
-  const themes = THEMES.filter(() => rng.fraction() < THEME_SHARE);
-  const actions = [
-    "move",
-    "move",
-    "advice",
-    ...themes.flat(),
-    ...(setup === "swarm" ? MIGRATION : []),
-  ];
-  const step = fc.record({
-    action: fc.constantFrom(...actions),
-    place: fc.constantFrom("home", "away", ...PLACES),
-    variant: fc.nat(11),
-    seconds: fc.oneof(
-      { arbitrary: fc.constant(CALM_SECONDS), weight: 3 },
-      { arbitrary: fc.nat(10).map((halves) => halves / 2), weight: 2 },
-    ),
-  });
-  const steps = fc.array(step, { maxLength: MAX_STEPS, size: "max" });
-  return steps.map((all) => ({ setup, steps: all }));
+/** `starts` and `advice` go by a volume's name, which a project's edits change. */
+function invariantsOf({ setup }: Sequence, wanted: readonly Invariant[]): readonly Invariant[] {
+  const checked = setup in PROJECTS ? ["writes", "status"] : ["writes", "starts", "advice"];
+  return wanted.filter((invariant) => checked.includes(invariant));
 }
 
 /**
@@ -78,8 +33,10 @@ function sequencesOf(seed: number): fc.Arbitrary<Sequence> {
  */
 export async function play(
   sequence: Sequence,
-  { invariants = INVARIANTS, onActed }: PlayOptions = {},
+  { invariants: wanted = INVARIANTS, onActed }: PlayOptions = {},
 ): Promise<Failure | undefined> {
+  const invariants = invariantsOf(sequence, wanted);
+  if (invariants.length === 0) return undefined;
   const waits: (readonly Step[])[] = [];
   let failure = await playOnce(sequence, invariants, (acted, isWaiting) => {
     onActed?.(acted.at(-1) as Step);
@@ -96,7 +53,8 @@ async function playOnce(
   invariants: readonly Invariant[],
   onActed: (acted: readonly Step[], isWaiting: boolean) => void = () => {},
 ): Promise<Failure | undefined> {
-  const operator = await Operator.start(sequence.setup);
+  const isProject = sequence.setup in PROJECTS;
+  const operator = await (isProject ? Developer : Operator).start(sequence.setup);
   const { cluster, transcript } = operator;
   const acted: Step[] = [];
   const failureAfter = (count: number): Failure | undefined => {
@@ -105,25 +63,32 @@ async function playOnce(
     return violation && { violation, sequence: { ...sequence, steps }, acted, transcript };
   };
   const scene = { operator };
-  for (const [at, step] of sequence.steps.entries()) {
-    const hasActed = await take(scene, step);
-    if (hasActed) acted.push(step);
-    const failure = failureAfter(at + 1);
-    if (failure !== undefined) return failure;
-    if (hasActed) onActed(acted, Boolean(await reasonToWait(operator)));
+  try {
+    for (const [at, step] of sequence.steps.entries()) {
+      const hasActed = await take(scene, step);
+      if (hasActed) acted.push(step);
+      const failure = failureAfter(at + 1);
+      if (failure !== undefined) return failure;
+      if (hasActed) onActed(acted, Boolean(await reasonToWait(operator)));
+    }
+    await (isProject ? operator.finish() : followAdvice(operator));
+    return failureAfter(sequence.steps.length);
+  } finally {
+    operator.close();
   }
-  await followAdvice(operator);
-  return failureAfter(sequence.steps.length);
 }
 
 export async function playSeed(
   seed: number,
   options: PlayOptions = {},
 ): Promise<Failure | undefined> {
-  const [sequence] = fc.sample(sequencesOf(seed), { seed, numRuns: 1, unbiased: true });
-  return await play(sequence, options).catch((cause) => {
-    throw new Error(`seed ${seed}: ${formatSequence(sequence)}`, { cause });
-  });
+  let failure: Failure | undefined;
+  for (const sequence of [drawVolumeSequence(seed), drawProjectSequence(seed)]) {
+    failure ??= await play(sequence, options).catch((cause) => {
+      throw new Error(`seed ${seed}: ${formatSequence(sequence)}`, { cause });
+    });
+  }
+  return failure;
 }
 
 /**
@@ -171,13 +136,13 @@ export function parseSequence(text: string): Sequence {
       .trim()
       .split(" ");
     return {
-      action: expect(action, Object.keys(ACTIONS)),
+      action: expect(action, Object.keys(actionsOf(setup))),
       place: expect(place, PLACES),
       variant: Number(variant),
       seconds: Number(seconds),
     };
   });
-  return { setup: expect(setup, Object.keys(SETUPS)), steps } as Sequence;
+  return { setup: expect(setup, Object.keys({ ...SETUPS, ...PROJECTS })), steps } as Sequence;
 }
 
 export function formatFailure({ violation, sequence, transcript }: Failure): string {

@@ -3,6 +3,7 @@ import { flag, refuse, repeated, some, value } from "../../../lib/options.ts";
 import { declare } from "../../../programs/program.ts";
 import { INVARIANTS } from "./ledger.ts";
 import { formatFailure, parseSequence, play, playSeed, shrink } from "./play.ts";
+import { PROJECT_ACTIONS } from "./project/steps.ts";
 import { ACTIONS, type Step } from "./steps.ts";
 
 function range(text: string, name: string): readonly [first: number, last: number] {
@@ -27,7 +28,9 @@ export const program = declare({
     if (texts.length > 0) return;
 
     // An action that is always refused tests nothing.
-    const counts = new Map(Object.keys(ACTIONS).map((action) => [action, 0]));
+    const counts = new Map(
+      Object.keys({ ...ACTIONS, ...PROJECT_ACTIONS }).map((action) => [action, 0]),
+    );
     const onActed = ({ action }: Step): void =>
       void counts.set(action, (counts.get(action) ?? 0) + 1);
     let failed = 0;

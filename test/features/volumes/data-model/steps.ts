@@ -3,13 +3,17 @@ import { followAdvice } from "./advice.ts";
 import type { ClusterBackup } from "./data-cluster.ts";
 import type { Host } from "./host.ts";
 import { NOTICE_MS } from "./ledger.ts";
-import { type Operator, SERVICE, STACK } from "./operator.ts";
+import { type Operator, SERVICE, SETUPS, STACK } from "./operator.ts";
+import { PROJECT_ACTIONS } from "./project/steps.ts";
+
+/** A move is over within this time, so shorter pauses put the next step into its middle. */
+export const CALM_SECONDS = 8;
 
 /** `home` is the host with the newest data, and `away` is another one. */
 export const PLACES = ["home", "away", "a", "b", "c"] as const;
 
 export interface Step {
-  readonly action: keyof typeof ACTIONS;
+  readonly action: keyof typeof ACTIONS | keyof typeof PROJECT_ACTIONS;
   readonly place: (typeof PLACES)[number];
   /** Chooses among the action's variants. */
   readonly variant: number;
@@ -23,7 +27,7 @@ export interface Scene {
   restoredMs?: number;
 }
 
-interface Turn extends Scene {
+export interface Turn extends Scene {
   readonly scene: Scene;
   readonly host: Host;
   readonly volume: string;
@@ -202,6 +206,11 @@ export const ACTIONS = {
   },
 } satisfies Record<string, (turn: Turn) => unknown>;
 
+/** A project has its own way to scale, update and roll back. */
+export function actionsOf(setup: string): Readonly<Record<string, (turn: Turn) => unknown>> {
+  return setup in SETUPS ? ACTIONS : { ...ACTIONS, ...PROJECT_ACTIONS };
+}
+
 async function switchOff(scene: Scene, host: Host): Promise<void> {
   scene.operator.note(`${host.name} goes off`);
   await host.powerOff();
@@ -222,12 +231,10 @@ function excuseUnseenData({ cluster: { hosts, ledger }, volumes }: Operator): vo
   }
 }
 
-function hostAt({ cluster }: Operator, place: Step["place"], volume: string): Host {
-  const { hosts, ledger, manager } = cluster;
-  const home = hosts.find(({ machine }) => {
-    const folder = machine.folderOf(volume);
-    return folder !== undefined && ledger.isUpToDate(folder, volume);
-  });
+function hostAt(operator: Operator, place: Step["place"], volume: string): Host {
+  const { cluster } = operator;
+  const { hosts, manager } = cluster;
+  const home = operator.homeOf(volume);
   if (place === "home") return home ?? manager;
   if (place === "away") return hosts.findLast((one) => one !== home && one.isOn) ?? manager;
   return cluster.host(place) as Host;
@@ -242,8 +249,11 @@ export async function take(
   const lines = operator.transcript.length;
   const pick = (choices) => choices[variant % choices.length];
   const volume = operator.volumes[(variant >> 2) % operator.volumes.length] as string;
-  await ACTIONS[action]({ ...scene, scene, host: hostAt(operator, place, volume), volume, pick });
+  const host = hostAt(operator, place, volume);
+  await actionsOf(operator.setup)[action]({ ...scene, scene, host, volume, pick });
   const hasActed = operator.transcript.slice(lines).some((line) => !/# exit [1-3]:/.test(line));
-  if (hasActed) await operator.sleep(seconds);
-  return hasActed;
+  if (!hasActed) return false;
+  await operator.sleep(seconds);
+  await operator.afterStep(seconds >= CALM_SECONDS);
+  return true;
 }

@@ -21,6 +21,8 @@ export interface Outcome {
   readonly text: string;
 }
 
+export type Call = (path: string, options: CallOptions) => Promise<unknown>;
+
 const MIGRATE_TIMEOUT_MS = 30_000;
 /** The operator interrupts a command that takes longer. */
 const CTRL_C_MS = 120_000;
@@ -28,6 +30,8 @@ const NODE_CALL = new RegExp(`^${NODES_PATH}/(\\w+)(/\\w+)(.*)$`);
 
 export class Terminal {
   swarm: Swarm | undefined;
+  /** Gets each request in place of the manager. */
+  skepd: { readonly call: Call } | undefined;
   readonly #cluster: DataCluster;
   readonly #context: CliContext;
   #program: Command | undefined;
@@ -63,13 +67,16 @@ export class Terminal {
     };
   }
 
-  readonly api: Pick<ApiClient, "call" | "find"> = {
-    call: (path, options) => this.#call(path, options ?? {}),
+  readonly api: Pick<ApiClient, "call" | "find" | "logInEarly"> = {
+    logInEarly: () => {},
+    call: (path, options = {}) => this.skepd?.call(path, options) ?? this.#call(path, options),
     find: (path) =>
-      this.#call(path, {}).catch((error) => {
+      this.api.call(path).catch((error) => {
         if (error.exitCode !== EXIT.notFound) throw error;
       }),
   };
+
+  readonly callManager: Call = (path, options) => this.#call(path, options);
 
   async #call(path: string, options: CallOptions) {
     const [, nodeId, call, rest = ""] = NODE_CALL.exec(path) ?? [];

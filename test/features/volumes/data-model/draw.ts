@@ -1,0 +1,89 @@
+/** Draws two sequences from a seed: one for a volume's commands, and one for a project's edits. */
+import fc from "fast-check";
+import { seededRng } from "../../../../shared/util/rng.ts";
+import { SETUPS, type Setup } from "./operator.ts";
+import { PROJECTS, type ProjectSetup } from "./project/developer.ts";
+import { CALM_SECONDS, PLACES, type Step } from "./steps.ts";
+
+export interface Sequence {
+  readonly setup: Setup | ProjectSetup;
+  readonly steps: readonly Step[];
+}
+
+type Themes = readonly (readonly Step["action"][])[];
+
+const MAX_STEPS = 50;
+const MAX_PROJECT_STEPS = 30;
+
+/** Actions that make sense together. A seed takes a few of these, so that they meet often. */
+const THEMES: Themes = [
+  ["deploy", "update", "rollback", "scale", "stack-rm"],
+  ["move", "cancel", "drain"],
+  ["backup", "backup", "restore", "restore"],
+  ["forget", "discard", "discard-copy"],
+  ["use", "use-copy", "rm", "scale"],
+  ["prune", "docker-run", "docker-run", "docker-rm"],
+  ["backup-cluster", "restore-cluster"],
+  ["off", "off", "destroy", "on", "on"],
+  ["rejoin", "node-rm"],
+  ["crash", "kill-skepd", "election", "clients"],
+  ["jump", "jump"],
+  ["cut-off", "cut-off", "reconnect"],
+];
+const THEME_SHARE = 0.45;
+const MIGRATION = ["migrate-move", "migrate-move", "migrate-back", "migrate-back"] as const;
+
+const PROJECT_THEMES: Themes = [
+  ["rename-service", "rename-service"],
+  ["rename-source", "source"],
+  ["target", "image"],
+  ["replicas", "scale", "scale"],
+  ["checkout", "checkout", "down", "up"],
+  ["down", "stop", "start", "run"],
+  ["rollback", "rollback", "update"],
+  ["yes", "careful", "renew", "label"],
+  ["move", "drain", "retire", "on"],
+  ["off", "on", "on", "cut-off", "reconnect", "reconnect"],
+  ["destroy", "node-rm", "rejoin", "on", "forget", "use"],
+  ["crash", "kill-skepd", "election", "jump"],
+];
+const PROJECT_THEME_SHARE = 0.35;
+
+export function drawVolumeSequence(seed: number): Sequence {
+  const rng = seededRng(seed);
+  const setups = ["plain", ...Object.keys(SETUPS)] as Setup[];
+  const setup = setups[rng.below(setups.length)] as Setup;
+  const themes = THEMES.filter(() => rng.fraction() < THEME_SHARE);
+  const actions = [
+    "move",
+    "move",
+    "advice",
+    ...themes.flat(),
+    ...(setup === "swarm" ? MIGRATION : []),
+  ];
+  return { setup, steps: drawSteps(seed, actions, MAX_STEPS) };
+}
+
+export function drawProjectSequence(seed: number): Sequence {
+  const rng = seededRng(seed);
+  const setups = Object.keys(PROJECTS) as ProjectSetup[];
+  const setup = setups[rng.below(setups.length)] as ProjectSetup;
+  const themes = PROJECT_THEMES.filter(() => rng.fraction() < PROJECT_THEME_SHARE);
+  // Without `accept-data` the status would stay red, and nothing more could be judged.
+  const actions = ["up", "accept-data", ...themes.flat()];
+  return { setup, steps: drawSteps(seed, actions, MAX_PROJECT_STEPS) };
+}
+
+function drawSteps(seed: number, actions: readonly string[], maxLength: number): readonly Step[] {
+  const step = fc.record({
+    action: fc.constantFrom(...actions),
+    place: fc.constantFrom("home", "away", ...PLACES),
+    variant: fc.nat(11),
+    seconds: fc.oneof(
+      { arbitrary: fc.constant(CALM_SECONDS), weight: 3 },
+      { arbitrary: fc.nat(10).map((halves) => halves / 2), weight: 2 },
+    ),
+  });
+  const steps = fc.array(step, { maxLength, size: "max" });
+  return fc.sample(steps, { seed, numRuns: 1, unbiased: true })[0];
+}

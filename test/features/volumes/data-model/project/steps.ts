@@ -1,0 +1,100 @@
+/** What a developer does with a project. Each edit of the file is deployed at once. */
+import { STACK } from "../operator.ts";
+import type { Turn } from "../steps.ts";
+import { CHECKOUTS } from "./checkouts.ts";
+import { SERVICE_KEYS } from "./compose-file.ts";
+import { ACCEPTING_LABELS, type Developer } from "./developer.ts";
+
+type ProjectTurn = Turn & { readonly operator: Developer };
+
+const SOURCES = ["data", "./data", "/srv/data", ""];
+const TARGETS = ["/var/lib/db", "/var/lib/db/data", "/data"];
+const DATABASES = ["db:2", "db:1", "fork:1"] as const;
+
+const without = <One>(all: readonly One[], one: One): One[] => all.filter((other) => other !== one);
+
+export const PROJECT_ACTIONS = {
+  up: ({ operator }) => operator.up(),
+  checkout: ({ operator, pick }) => {
+    operator.checkout = pick(without(CHECKOUTS, operator.checkout));
+    operator.note(`the next deploys come from ${operator.checkout}`);
+  },
+  "rename-service": ({ operator, pick }) => {
+    const service = pick(without(SERVICE_KEYS, operator.file.service));
+    return operator.up({ service }, pick([{}, { prune: true }]));
+  },
+  "rename-source": ({ operator }) => {
+    const { source } = operator.file;
+    const renamed = source.replace(/data|store/, (name) => (name === "data" ? "store" : "data"));
+    return source && operator.up({ source: renamed });
+  },
+  source: ({ operator, pick }) => {
+    const { source, image } = operator.file;
+    const sources = image === "app:1" ? without(SOURCES, "") : SOURCES;
+    return operator.up({ source: pick(without(sources, source)) });
+  },
+  target: ({ operator, pick }) => {
+    const { source, target } = operator.file;
+    return source && operator.up({ target: pick(without(TARGETS, target)) });
+  },
+  image: ({ operator, pick }) => {
+    const { image } = operator.file;
+    return image !== "app:1" && operator.up({ image: pick(without(DATABASES, image)) });
+  },
+  replicas: ({ operator }) => operator.up({ replicas: 3 - operator.file.replicas }),
+  label: ({ operator, pick }) => {
+    const hasOne = Object.keys(operator.file.labels).length > 0;
+    return operator.up({ labels: Object.fromEntries(hasOne ? [] : [pick(ACCEPTING_LABELS)]) });
+  },
+  renew: ({ operator }) => operator.up({}, { renewAnonVolumes: true }),
+
+  yes: ({ operator }) => setFlag(operator, "yes"),
+  careful: ({ operator }) => setFlag(operator, "careful"),
+  "accept-data": async ({ operator }) => {
+    for (const { Spec } of await operator.services()) {
+      await operator.type(`skep service accept-data ${Spec.Name}`);
+    }
+  },
+
+  scale: async ({ operator, pick }) => {
+    const replicas = pick([2, 1, 1, 2, 0]);
+    return operator.typeGuarded(`skep service scale -d ${await serviceOf(operator)}=${replicas}`);
+  },
+  update: async ({ operator }) =>
+    operator.typeGuarded(`skep service update -d --force ${await serviceOf(operator)}`),
+  rollback: async ({ operator, pick }) => {
+    const what = pick([`stack rollback ${STACK}`, `service rollback ${await serviceOf(operator)}`]);
+    return operator.typeGuarded(`skep ${what} -d`);
+  },
+  down: ({ operator }) => operator.type(`skep down --yes --timeout 20s -p ${STACK}`),
+  stop: ({ operator }) => operator.type(`skep stop -d ${STACK}`),
+  start: ({ operator }) => operator.type(`skep start -d ${STACK}`),
+  run: async ({ operator }) => {
+    const { exitCode } = await operator.type(`skep run -d --rm ${await serviceOf(operator)} job`);
+    if (exitCode !== 0) return;
+    await operator.sleep(2);
+    await operator.afterStep(true);
+    for (const { isRun, host, taskId } of operator.application.instances) {
+      if (isRun) host.machine.end(taskId, 0);
+    }
+  },
+  retire: async ({ operator, host }) => {
+    if (host === operator.cluster.manager) return;
+    const line = `skep node retire --yes --timeout 30s ${operator.nameOf(host)}`;
+    if ((await operator.type(line)).exitCode !== 0) return;
+    operator.note(`${host.name} goes off`);
+    await host.powerOff();
+  },
+} satisfies Record<string, (turn: ProjectTurn) => unknown>;
+
+function setFlag(developer: Developer, flag: Developer["flag"]): void {
+  developer.flag = flag;
+  developer.note(`the developer adds --${flag} from now until a command succeeds`);
+}
+
+/** After a rollback, the deployed service may have another name than the file's. */
+async function serviceOf(developer: Developer): Promise<string> {
+  const names = (await developer.services()).map(({ Spec }) => Spec.Name);
+  const own = `${STACK}_${developer.file.service}`;
+  return names.includes(own) ? own : (names[0] ?? own);
+}
