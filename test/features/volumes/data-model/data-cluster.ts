@@ -123,7 +123,13 @@ export class DataCluster extends VolumeCluster {
     startActing(common, this.#dispatcher.start(signal), signal);
     const control = new Control({ ...common, hostNetworks: () => [] });
     const image = () => this.store.image();
-    const plans = new PlanThreads({ ...common, image, nodeId: this.manager.nodeId });
+    // A plan holds the clock, but the leader needs time to ask the nodes for it.
+    const actOnCluster = (...request): Promise<unknown> => {
+      this.#holds--;
+      return control.actOnCluster(...request).finally(() => this.#holds++);
+    };
+    const { nodeId } = this.manager;
+    const plans = new PlanThreads({ ...common, image, nodeId, control: { actOnCluster } });
     this.route = createRouter({ ...common, control, plans });
   }
 

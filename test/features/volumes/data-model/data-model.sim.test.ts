@@ -1,5 +1,6 @@
 /** Plays a few seeds of the model, and the sequences that once broke an invariant. */
 import { expect, test } from "vitest";
+import type { Operator } from "./operator.ts";
 import { formatFailure, parseSequence, play, playSeed, shrink } from "./play.ts";
 
 test.each([
@@ -37,6 +38,35 @@ test.each([
   const failure = await play(sequence, { onActed: (step) => acted.push(step) });
   expect(failure && formatFailure(failure)).toBeUndefined();
   expect(acted).toEqual(sequence.steps);
+});
+
+test.each([
+  // A renamed service and its old self.
+  ["up-volume: rename-service", []],
+  ["up-volume: rename-service home 1", []],
+  // A second replica.
+  ["up-plain: replicas", ["left-data"]],
+  ["up-plain: replicas, off b, jump, replicas, on", []],
+  // Another checkout.
+  ["up-folder: down, checkout, up", ["left-data"]],
+  ["up-folder: down, checkout, up, accept-data", []],
+  // A volume that Compose has left on a worker.
+  ["up-after-compose: up", ["left-data"]],
+  ["up-after-compose: up, use b", []],
+  // Another target, or another source.
+  ["up-volume: target", ["left-data"]],
+  ["up-volume: target, rollback", []],
+  ["up-volume: careful, target", []],
+  ["up-volume: yes, target", []],
+  ["up-volume: source home 1", ["left-data"]],
+])("after %s, the status lists %j", async (text, expected) => {
+  let kinds: readonly string[] | undefined;
+  const onEnd = ({ cluster }: Operator): void => {
+    kinds = cluster.problems.list().problems.map(({ kind }) => kind);
+  };
+  const failure = await play(parseSequence(text), { onEnd });
+  expect(failure && formatFailure(failure)).toBeUndefined();
+  expect(kinds).toEqual(expected);
 });
 
 test.each(Array.from({ length: 16 }, (_, at) => at + 1))(

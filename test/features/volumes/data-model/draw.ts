@@ -12,8 +12,8 @@ export interface Sequence {
 
 type Themes = readonly (readonly Step["action"][])[];
 
-const MAX_STEPS = 50;
-const MAX_PROJECT_STEPS = 30;
+const LENGTH = { maxLength: 50 };
+const PROJECT_LENGTH = { minLength: 15, maxLength: 30 };
 
 /** Actions that make sense together. A seed takes a few of these, so that they meet often. */
 const THEMES: Themes = [
@@ -47,7 +47,6 @@ const PROJECT_THEMES: Themes = [
   ["destroy", "node-rm", "rejoin", "on", "forget", "use"],
   ["crash", "kill-skepd", "election", "jump"],
 ];
-const PROJECT_THEME_SHARE = 0.35;
 
 export function drawVolumeSequence(seed: number): Sequence {
   const rng = seededRng(seed);
@@ -61,20 +60,24 @@ export function drawVolumeSequence(seed: number): Sequence {
     ...themes.flat(),
     ...(setup === "swarm" ? MIGRATION : []),
   ];
-  return { setup, steps: drawSteps(seed, actions, MAX_STEPS) };
+  return { setup, steps: drawSteps(seed, actions, LENGTH) };
 }
 
 export function drawProjectSequence(seed: number): Sequence {
   const rng = seededRng(seed);
   const setups = Object.keys(PROJECTS) as ProjectSetup[];
   const setup = setups[rng.below(setups.length)] as ProjectSetup;
-  const themes = PROJECT_THEMES.filter(() => rng.fraction() < PROJECT_THEME_SHARE);
+  const themes = PROJECT_THEMES.filter(() => rng.fraction() < THEME_SHARE);
   // Without `accept-data` the status would stay red, and nothing more could be judged.
-  const actions = ["up", "accept-data", ...themes.flat()];
-  return { setup, steps: drawSteps(seed, actions, MAX_PROJECT_STEPS) };
+  const actions = ["up", "accept-data", "accept-data", ...themes.flat()];
+  return { setup, steps: drawSteps(seed, actions, PROJECT_LENGTH) };
 }
 
-function drawSteps(seed: number, actions: readonly string[], maxLength: number): readonly Step[] {
+function drawSteps(
+  seed: number,
+  actions: readonly string[],
+  length: fc.ArrayConstraints,
+): readonly Step[] {
   const step = fc.record({
     action: fc.constantFrom(...actions),
     place: fc.constantFrom("home", "away", ...PLACES),
@@ -84,6 +87,6 @@ function drawSteps(seed: number, actions: readonly string[], maxLength: number):
       { arbitrary: fc.nat(10).map((halves) => halves / 2), weight: 2 },
     ),
   });
-  const steps = fc.array(step, { maxLength, size: "max" });
+  const steps = fc.array(step, { ...length, size: "max" });
   return fc.sample(steps, { seed, numRuns: 1, unbiased: true })[0];
 }

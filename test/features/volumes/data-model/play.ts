@@ -19,6 +19,8 @@ export interface PlayOptions {
   readonly invariants?: readonly Invariant[];
   /** Hears each step that was not refused. */
   readonly onActed?: (step: Step) => void;
+  /** Gets the cluster after the last step, if no invariant is broken before. */
+  readonly onEnd?: (operator: Operator) => void;
 }
 
 /** `starts` and `advice` go by a volume's name, which a project's edits change. */
@@ -33,15 +35,16 @@ function invariantsOf({ setup }: Sequence, wanted: readonly Invariant[]): readon
  */
 export async function play(
   sequence: Sequence,
-  { invariants: wanted = INVARIANTS, onActed }: PlayOptions = {},
+  { invariants: wanted = INVARIANTS, onActed, onEnd }: PlayOptions = {},
 ): Promise<Failure | undefined> {
   const invariants = invariantsOf(sequence, wanted);
   if (invariants.length === 0) return undefined;
   const waits: (readonly Step[])[] = [];
-  let failure = await playOnce(sequence, invariants, (acted, isWaiting) => {
+  const noteStep = (acted: readonly Step[], isWaiting: boolean): void => {
     onActed?.(acted.at(-1) as Step);
     if (isWaiting) waits.push([...acted]);
-  });
+  };
+  let failure = await playOnce(sequence, invariants, noteStep, onEnd);
   for (const steps of invariants.includes("advice") ? waits : []) {
     failure ??= await playOnce({ ...sequence, steps }, invariants);
   }
@@ -52,6 +55,7 @@ async function playOnce(
   sequence: Sequence,
   invariants: readonly Invariant[],
   onActed: (acted: readonly Step[], isWaiting: boolean) => void = () => {},
+  onEnd?: PlayOptions["onEnd"],
 ): Promise<Failure | undefined> {
   const isProject = sequence.setup in PROJECTS;
   const operator = await (isProject ? Developer : Operator).start(sequence.setup);
@@ -72,6 +76,7 @@ async function playOnce(
       if (hasActed) onActed(acted, Boolean(await reasonToWait(operator)));
     }
     await (isProject ? operator.finish() : followAdvice(operator));
+    onEnd?.(operator);
     return failureAfter(sequence.steps.length);
   } finally {
     operator.close();

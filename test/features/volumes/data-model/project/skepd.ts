@@ -56,7 +56,8 @@ export class Skepd {
     if (path === "/info") return { Swarm: { NodeID: manager.nodeId } };
     if (path === "/volumes") return engineAnswer(manager, path);
     if (path === "/skep/v1/path") return this.#look(new URLSearchParams(query).get("path") ?? "");
-    if (path.startsWith("/skep/v1/plans")) return this.#cluster.holdClock(this.#manager(url, options));
+    if (path.startsWith("/skep/v1/plans"))
+      return this.#cluster.holdClock(this.#manager(url, options));
     if (!/^\/skep\/v1\/stacks\/\w+\/deploy$/.test(path)) return this.#manager(url, options);
     return this.#manager(url, { ...options, body: await this.#withSeen(options.body) });
   }
