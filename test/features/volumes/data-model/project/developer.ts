@@ -5,6 +5,7 @@ import {
   type DeployOptions,
   deployProject,
 } from "../../../../../cli/features/stacks/compose/deploy-driver.ts";
+import { mountsOf } from "../../../../../shared/features/migration/kept-mounts.ts";
 import { DataCluster } from "../data-cluster.ts";
 import type { Host } from "../host.ts";
 import { Operator, STACK } from "../operator.ts";
@@ -192,6 +193,9 @@ export class Developer extends Operator {
     const [instance, ...others] = this.application.instances;
     if (!service || !instance || orphans.length + others.length > 0) return false;
     if (service.Spec.Mode?.Replicated?.Replicas !== 1 || hasAcceptingLabel(service)) return false;
+    // An anonymous volume that the spec does not name ends with its task, which was accepted too.
+    if (!mountsOf(service.Spec).some(({ Source }) => Source?.includes(instance.source)))
+      return false;
     const task = await this.terminal.api.find<ApiTask>(`/tasks/${instance.taskId}`);
     const isCurrent = isDeepStrictEqual(
       task?.Spec.ContainerSpec,
