@@ -954,6 +954,8 @@ export namespace skep {
 
             files: string[];
 
+            imageVolumes: skep.v1.ImageVolumes.$Properties[];
+
             owner: string;
 
             static encode(message: skep.v1.Service.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
@@ -1020,6 +1022,8 @@ export namespace skep {
                 hasUncheckedVolumes?: (boolean|null);
 
                 files?: (string[]|null);
+
+                imageVolumes?: (skep.v1.ImageVolumes.$Properties[]|null);
 
                 owner?: (string|null);
 
@@ -2598,6 +2602,8 @@ export namespace skep {
 
             innerTargets: string[];
 
+            imageVolumes?: (skep.v1.ImageVolumes.$Properties|null);
+
             static encode(message: skep.v1.MountRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MountRecord & skep.v1.MountRecord.$Shape;
@@ -2639,10 +2645,44 @@ export namespace skep {
 
                 innerTargets?: (string[]|null);
 
+                imageVolumes?: (skep.v1.ImageVolumes.$Properties|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.MountRecord.$Properties;
+        }
+
+        interface IImageVolumes extends skep.v1.ImageVolumes.$Properties {
+        }
+
+        class ImageVolumes {
+
+            constructor(properties?: skep.v1.ImageVolumes.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            image: string;
+
+            paths: string[];
+
+            static encode(message: skep.v1.ImageVolumes.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ImageVolumes & skep.v1.ImageVolumes.$Shape;
+        }
+
+        namespace ImageVolumes {
+
+            interface $Properties {
+
+                image?: (string|null);
+
+                paths?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.ImageVolumes.$Properties;
         }
 
         interface IVolumeBackup extends skep.v1.VolumeBackup.$Properties {

@@ -2731,6 +2731,7 @@ export const skep = $root.skep = (() => {
                 this.completed = [];
                 this.httpPlaces = [];
                 this.files = [];
+                this.imageVolumes = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -2792,6 +2793,8 @@ export const skep = $root.skep = (() => {
             Service.prototype.hasUncheckedVolumes = false;
 
             Service.prototype.files = $util.emptyArray;
+
+            Service.prototype.imageVolumes = $util.emptyArray;
 
             Service.prototype.owner = "";
 
@@ -2875,6 +2878,9 @@ export const skep = $root.skep = (() => {
                 if (message.files != null && message.files.length)
                     for (let i = 0; i < message.files.length; ++i)
                         writer.uint32(/* id 77, wireType 2 =*/618).string(message.files[i]);
+                if (message.imageVolumes != null && message.imageVolumes.length)
+                    for (let i = 0; i < message.imageVolumes.length; ++i)
+                        $root.skep.v1.ImageVolumes.encode(message.imageVolumes[i], writer.uint32(/* id 78, wireType 2 =*/626).fork(), _depth + 1).ldelim();
                 if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
                     writer.uint32(/* id 90, wireType 2 =*/722).string(message.owner);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -3137,6 +3143,14 @@ export const skep = $root.skep = (() => {
                             if (!(message.files && message.files.length))
                                 message.files = [];
                             message.files.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 78: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.imageVolumes && message.imageVolumes.length))
+                                message.imageVolumes = [];
+                            message.imageVolumes.push($root.skep.v1.ImageVolumes.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     case 90: {
@@ -7866,6 +7880,8 @@ export const skep = $root.skep = (() => {
 
             MountRecord.prototype.innerTargets = $util.emptyArray;
 
+            MountRecord.prototype.imageVolumes = null;
+
             MountRecord.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -7907,6 +7923,8 @@ export const skep = $root.skep = (() => {
                 if (message.innerTargets != null && message.innerTargets.length)
                     for (let i = 0; i < message.innerTargets.length; ++i)
                         writer.uint32(/* id 16, wireType 2 =*/130).string(message.innerTargets[i]);
+                if (message.imageVolumes != null && $Object.hasOwnProperty.call(message, "imageVolumes"))
+                    $root.skep.v1.ImageVolumes.encode(message.imageVolumes, writer.uint32(/* id 17, wireType 2 =*/138).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8079,6 +8097,12 @@ export const skep = $root.skep = (() => {
                             message.innerTargets.push(reader.stringVerify());
                             continue;
                         }
+                    case 17: {
+                            if (wireType !== 2)
+                                break;
+                            message.imageVolumes = $root.skep.v1.ImageVolumes.decode(reader, reader.size(), $undefined, _depth + 1, message.imageVolumes);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -8097,6 +8121,102 @@ export const skep = $root.skep = (() => {
             };
 
             return MountRecord;
+        })();
+
+        v1.ImageVolumes = (function() {
+
+            const ImageVolumes = function (properties) {
+                this.paths = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ImageVolumes.prototype.image = "";
+
+            ImageVolumes.prototype.paths = $util.emptyArray;
+
+            ImageVolumes.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.image != null && $Object.hasOwnProperty.call(message, "image") && message.image !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.image);
+                if (message.paths != null && message.paths.length)
+                    for (let i = 0; i < message.paths.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.paths[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ImageVolumes.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ImageVolumes();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.image = value;
+                            else
+                                delete message.image;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.paths && message.paths.length))
+                                message.paths = [];
+                            message.paths.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ImageVolumes;
         })();
 
         v1.VolumeBackup = (function() {

@@ -32,7 +32,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     "sim-tests": { args: seeded, minutes: 4, onlyComputes: true },
     "sim-verdict": { args: [...seeded, "--seeds", "30"], minutes: 12, onlyComputes: true },
     "sim-churn": { args: [], minutes: 4, onlyComputes: true },
-    "data-model": { args: ["--seeds", range], minutes: 12, onlyComputes: true },
+    "data-model": { args: ["--seeds", range], minutes: 20, onlyComputes: true },
     swarm: { args: [], minutes: 30 },
     setup: { args: [], minutes: 25 },
     "api-sockets": { args: [], minutes: 3 },

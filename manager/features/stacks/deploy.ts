@@ -25,7 +25,7 @@ import { failingIn } from "./failing.ts";
 import { ensureFile } from "./file-writes.ts";
 import { adoptVolumes } from "./found-volumes.ts";
 import { membersOf, nameOf, ownObject } from "./members.ts";
-import { changesOf, composeFilesOf, noteFiles, settleStackMounts } from "./mount-writes.ts";
+import { changesOf, composeFilesOf, noteDeploy, settleStackMounts } from "./mount-writes.ts";
 import { ensureNetwork } from "./network-writes.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
@@ -91,7 +91,7 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   } of wanted) {
     if (!leaving.includes(Name)) outcome.warn("service", Name, notices);
   }
-  noteFiles(write, wanted, deploy.files);
+  noteDeploy(write, wanted, deploy);
   const renewed = afterDeploy(write, (service) => !deploy.isPart || !isUnlisted(service));
   const retries = wanted
     .filter(isUnchanged)

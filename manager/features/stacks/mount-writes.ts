@@ -2,6 +2,7 @@
 
 import { shownName } from "../../../shared/domain/folders.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
+import { imageOf } from "../../../shared/domain/spec-parts.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import { judgeMounts } from "../../control/mount-writes.ts";
 import { KINDS, nameKey } from "../../store/schema.ts";
@@ -15,6 +16,9 @@ import type { StackWrite } from "./outcome.ts";
 import type { Deploy } from "./parse-deploy.ts";
 import { put, type WantedService } from "./service-writes.ts";
 
+/** A rollback reads no image, so the service remembers those of its versions. */
+const MAX_IMAGES = 10;
+
 /** Call it after the write. Leaves out the services that were refused. */
 export function changesOf(
   { tx }: StackWrite,
@@ -24,8 +28,16 @@ export function changesOf(
   return written.flatMap(({ spec: { Name = "" }, stored: before }) => {
     const [after] = tx.by("service", "name", Name);
     if (after === undefined || after.specVersion === before?.specVersion) return [];
-    return { before, after, imagePaths: deploy?.seen.get(Name)?.Paths };
+    return { before, after: withImageVolumes(after, deploy) };
   });
+}
+
+function withImageVolumes(service: Service, deploy: Deploy | undefined): Service {
+  const { spec, imageVolumes = [] } = service;
+  const [image, paths] = [imageOf(spec), deploy?.seen.get(spec.Name ?? "")?.Paths];
+  if (paths === undefined) return service;
+  const others = imageVolumes.filter((one) => one.image !== image);
+  return { ...service, imageVolumes: [{ image, paths }, ...others].slice(0, MAX_IMAGES) };
 }
 
 export function composeFilesOf({ tx, stack }: StackWrite, deploy: Deploy): Files | undefined {
@@ -63,23 +75,24 @@ export function settleStackMounts(
 }
 
 /**
- * Notes which files have deployed the services with data, so that a later deploy can tell a rename.
+ * Notes the files and the image's `VOLUME` of the services with data, for the next deploy's check.
  * For a service of an earlier release, that alone does not raise the level in use.
  */
-export function noteFiles(
+export function noteDeploy(
   { tx }: StackWrite,
   wanted: readonly WantedService[],
-  files: readonly string[] = [],
+  deploy: Deploy,
 ): void {
-  if (files.length === 0 || !storesMounts(tx)) return;
+  const { files = [] } = deploy;
+  if (files.length + deploy.seen.size === 0 || !storesMounts(tx)) return;
+  const isInUse = tx.level >= KINDS.mountRecord.level || tx.count("mountRecord") > 0;
   for (const { spec, stored } of wanted) {
     const [service] = tx.by("service", "name", spec.Name ?? "");
     if (service === undefined || writtenBy(service).length === 0) continue;
     const isWritten = service.specVersion !== stored?.specVersion;
-    const isDue =
-      service.files === undefined
-        ? isWritten && (stored === undefined || tx.level >= KINDS.mountRecord.level)
-        : !isSame(service.files.map(baseName), files.map(baseName));
-    if (isDue) put(tx, { ...service, files });
+    const hasMoved =
+      files.length > 0 && !isSame((service.files ?? files).map(baseName), files.map(baseName));
+    if (hasMoved || (isWritten && (stored === undefined || isInUse)))
+      put(tx, { ...withImageVolumes(service, deploy), ...(files.length > 0 && { files }) });
   }
 }

@@ -94,13 +94,19 @@ function checkService(scene: Scene, change: MountChange): MountCheck {
   const forgotten = storages
     .flatMap(({ name }) => tx.by("mountRecord", "storage", name))
     .filter(({ state }) => state === "forgotten");
+  // A service that runs on beside its successor keeps its own records.
+  const taken = earlier.filter(
+    (one) =>
+      [one.service, one.writer].includes(service) ||
+      tx.by("service", "name", one.service).length === 0,
+  );
   const stack = Labels?.[STACK_LABEL] ?? "";
   const records = [...left.records, ...split.records].map((one) =>
     one.service === service && one.stack === stack && withId(one).id === one.id
       ? one
       : withId({ ...one, service, stack }),
   );
-  return { verdicts: [...remarked, ...others], outdated: [...earlier, ...forgotten], records };
+  return { verdicts: [...remarked, ...others], outdated: [...taken, ...forgotten], records };
 }
 
 type Part = Omit<MountCheck, "outdated">;

@@ -10,7 +10,7 @@ import type { ReadTx } from "../../store/types.ts";
 import { isAt, isOnEveryNode } from "../home.ts";
 import { needsHome } from "../policy.ts";
 import type { VolumeLists } from "./lists.ts";
-import { finds, newRecord, usedHomeOf } from "./records.ts";
+import { finds, imageVolumesOf, isAtVolume, newRecord, usedHomeOf } from "./records.ts";
 import { nodesFor, splitHomeOf } from "./splits.ts";
 import { isSamePlace, partAt, type Storage, storageAt, storagesOf, writtenBy } from "./storage.ts";
 
@@ -18,14 +18,12 @@ export interface MountChange {
   /** Undefined for a new service. */
   readonly before: Service | undefined;
   readonly after: Service;
-  /** The paths of the image's `VOLUME`, if the request knows them. */
-  readonly imagePaths?: readonly string[] | undefined;
 }
 
 /** Returns the record, or those parts of it, that the next task won't find. */
 export function leftParts(
   tx: ReadTx,
-  { before, after, imagePaths }: MountChange,
+  { before, after }: MountChange,
   record: MountRecord,
   earlier: readonly MountRecord[],
 ): readonly MountRecord[] {
@@ -42,13 +40,28 @@ export function leftParts(
     .filter(({ target }) => !had.some((one) => isBetween(one, record.target, target)))
     .map((one) => ({ one, part: partAt(record, one.target) }))
     .flatMap(({ one, part }) => (isSamePlace(part, one) ? [] : [part]));
-  const hasMoved =
-    imagePaths?.includes(record.target) === false &&
-    added.some(
-      ({ origin, target }) =>
-        origin === "image" && (record.origin === "image" || overlap(target, record.target)),
-    );
-  return hasMoved && hidden.length === 0 ? [{ ...record, needsImage: true }] : hidden;
+  if (hidden.length > 0 || !isNewImage) return hidden;
+  const named = added.flatMap(({ origin, target }) => (origin === "image" ? target : []));
+  return hasMovedVolume(after, record, named, had) ? [{ ...record, needsImage: true }] : [];
+}
+
+/**
+ * True if the new image has a `VOLUME` without data, and none where the record's data are.
+ * @param named the paths of its `VOLUME` that get a lasting mount now
+ * @param had the paths at which the service had a mount
+ */
+function hasMovedVolume(
+  service: Service,
+  record: MountRecord,
+  named: readonly string[],
+  had: readonly string[],
+): boolean {
+  const { target, imageVolumes } = record;
+  const [now, then] = [imageVolumesOf(service)?.paths, imageVolumes?.paths];
+  if (isAtVolume(service, record)) return false;
+  if (then === undefined) return named.length > 0;
+  const fresh = (now ?? named).filter((path) => !then.includes(path) && !had.includes(path));
+  return fresh.some((path) => then.includes(target) || overlap(path, target));
 }
 
 function isBetween(path: string, outer: string, inner: string): boolean {

@@ -39,13 +39,20 @@ export function hasOwnData(service: Service): boolean {
   return !runOf(spec) && ownerOfStep(spec) === undefined && !isHeldForMigration(service);
 }
 
+/** Undefined unless a deploy has read the service's present image. */
+export function imageVolumesOf({ spec, imageVolumes }: Service): MountRecord["imageVolumes"] {
+  return imageVolumes?.find(({ image }) => image === imageOf(spec));
+}
+
 export function newRecord(
-  { id, spec, meta }: Service,
+  service: Service,
   { target, name, device, subpath, origin }: Place,
   fields: Partial<MountRecord> = {},
 ): MountRecord {
+  const { spec, meta } = service;
   const { Name = "", Labels } = spec;
-  const innerTargets = storagesOf({ id, spec }).flatMap((one) =>
+  const imageVolumes = imageVolumesOf(service);
+  const innerTargets = storagesOf(service).flatMap((one) =>
     one.target.startsWith(`${target}/`) ? one.target : [],
   );
   return withId({
@@ -63,13 +70,15 @@ export function newRecord(
     subpath,
     ...(origin !== undefined && { origin }),
     ...(innerTargets.length > 0 && { innerTargets }),
+    ...(imageVolumes && { imageVolumes }),
     ...fields,
   });
 }
 
 export function withId(record: MountRecord): MountRecord {
-  const { state, service, target, name, device = "", subpath } = record;
-  return { ...record, id: JSON.stringify([state, service, target, name, device, subpath]) };
+  const { state, service, target, name, device = "", subpath, nodeIds } = record;
+  const key = [state, service, target, name, device, subpath, nodeIds?.[0] ?? ""];
+  return { ...record, id: JSON.stringify(key) };
 }
 
 /** Returns the home at which a task has last run with the storage. */
@@ -98,15 +107,24 @@ export function impliedRecords(tx: ReadTx, service: Service): readonly MountReco
     .map((storage) => newRecord(service, storage));
 }
 
+/** True if the service mounts the record's data at its image's `VOLUME`. */
+export function isAtVolume(service: Service, record: MountRecord): boolean {
+  const paths = imageVolumesOf(service)?.paths ?? [];
+  return storagesOf(service).some((one) => paths.includes(one.target) && isSamePlace(record, one));
+}
+
 /** True if the service's tasks find the recorded data, as far as their mounts decide that. */
 export function finds(service: Service, record: MountRecord): boolean {
-  if (record.needsImage && imageOf(service.spec) !== record.image) return false;
   const storages = storagesOf(service);
+  const isDeclared = imageVolumesOf(service)?.paths.includes(record.target) === true;
+  if (record.needsImage && imageOf(service.spec) !== record.image)
+    return isAtVolume(service, record);
   const there = storageAt(storages, record.target);
   if (there !== undefined && isSamePlace(record, there)) return true;
   // A config or a secret takes the place of a file.
   if (there?.target !== record.target && covers(service.spec, record.target)) return true;
-  if (there !== undefined) return false;
+  // The engine puts an empty volume at an image's `VOLUME`.
+  if (there !== undefined || isDeclared) return false;
   // The mount has another path. One inside the old path must not shift the files.
   return storages.some((one) =>
     one.target.startsWith(`${record.target}/`)

@@ -1,9 +1,7 @@
 /** Finds the data that a service runs without, although nobody has accepted that. */
 
 import type { MountRecord, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { hasRun, isAt } from "../home.ts";
@@ -37,7 +35,6 @@ export function leftDataOf(
   const records = recordsIn(tx, service, "left");
   if (records.length === 0) return [];
   const tasks = runningTasks(tx, service);
-  if (tasks.length === 0 && (isStopped(service) || wantedReplicas(service) === 0)) return [];
   const isMissed = (record: MountRecord): boolean => {
     const { nodeIds } = record;
     if (nodeIds === undefined) return !finds(service, record) || isOnOtherNode(tx, service, record);

@@ -42,7 +42,7 @@ export function wayBack(tx: ReadTx, record: MountRecord): string {
   if (use !== undefined) return `To use them: \`${use}\``;
   const part = record.subpath === "" ? "it" : `its folder ${record.subpath.slice(1)}`;
   if (record.needsImage)
-    return `To use them, go back to the earlier image, or mount ${part} where this one reads its data`;
+    return `To use them, go back to the earlier image, or mount ${part} at the new VOLUME`;
   const exact = record.origin === undefined ? "" : " as an external volume";
   return `To use them, mount ${part} at ${record.target}${exact}`;
 }

@@ -37,11 +37,11 @@ export function otherWriterOf(
   files: Files | undefined,
 ): OtherWriter | undefined {
   const { spec } = service;
-  if (labelOf(spec, VOLUME_LABEL) === "shared") return undefined;
+  if (isShared(spec)) return undefined;
   const stackOf = ({ Labels }: ServiceSpec): string | undefined => Labels?.[STACK_LABEL];
   const found = [...tx.all("service")].flatMap((other): OtherWriter | never[] => {
     const theirs = writtenBy(other).find((one) => sharesData(one, storage));
-    if (!theirs || other.id === service.id || !writesAlone(other.spec, theirs)) return [];
+    if (!theirs || other.id === service.id || isShared(other.spec)) return [];
     if (!hasOwnData(other) || !mayWrite(tx, other)) return [];
     if (storage.local !== undefined && !haveCommonNode(tx, spec, other.spec)) return [];
     const isOrphan = files?.orphans.some(({ id }) => id === other.id) === true;
@@ -57,7 +57,7 @@ export function otherWriterOf(
       return { other, sign: "orphan" };
     const isTwin =
       isSameCommand && repositoryOf(imageOf(spec)) === repositoryOf(imageOf(other.spec));
-    return isTwin ? { other, sign: "twin" } : [];
+    return isTwin && writesAlone(other.spec, theirs) ? { other, sign: "twin" } : [];
   });
   return found.find(({ sign }) => sign === "renamed") ?? found[0];
 }
@@ -65,7 +65,11 @@ export function otherWriterOf(
 /** Tasks that share their storage with each other can take one more writer. */
 function writesAlone(spec: ServiceSpec, { name, local }: Storage): boolean {
   const volume = local ?? { name, perSlot: false, writes: true };
-  return hasOneUser(spec, volume) && labelOf(spec, VOLUME_LABEL) !== "shared";
+  return hasOneUser(spec, volume);
+}
+
+function isShared(spec: ServiceSpec): boolean {
+  return labelOf(spec, VOLUME_LABEL) === "shared";
 }
 
 /** A stopped service counts, because `skep start` starts it with the others. */

@@ -19,6 +19,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Service.stoppedMs","level":4,"path":["stoppedMs"]},
     {"name":"the field Service.hasUncheckedVolumes","level":5,"path":["hasUncheckedVolumes"]},
     {"name":"the field Service.files","level":5,"path":["files"]},
+    {"name":"the field Service.imageVolumes","level":5,"path":["imageVolumes"]},
     {"name":"the field Service.owner","level":4,"path":["owner"]},
   ],
   task: [

@@ -122,6 +122,8 @@ export interface Service {
   readonly hasUncheckedVolumes?: boolean;
   /** The Compose files that deployed it, if it writes data. */
   readonly files?: readonly string[];
+  /** What deploys have read of its last images, if it writes data. Newest first. */
+  readonly imageVolumes?: readonly ImageVolumes[];
   /** OwnedStack.owner, if a team has its stack */
   readonly owner?: string;
 }
@@ -157,6 +159,7 @@ export function encodeService(value: Service): skep.v1.Service.$Properties {
   if (value.stoppedMs !== undefined) wire.stoppedMs = value.stoppedMs;
   if (value.hasUncheckedVolumes !== undefined) wire.hasUncheckedVolumes = value.hasUncheckedVolumes;
   if (value.files !== undefined) wire.files = value.files.slice();
+  if (value.imageVolumes !== undefined) wire.imageVolumes = value.imageVolumes.map(encodeImageVolumes);
   if (value.owner !== undefined) wire.owner = value.owner;
   return wire;
 }
@@ -192,6 +195,7 @@ export function decodeService(wire: skep.v1.Service.$Properties): Service {
   if (wire.stoppedMs) value.stoppedMs = wire.stoppedMs;
   if (wire.hasUncheckedVolumes) value.hasUncheckedVolumes = wire.hasUncheckedVolumes;
   if (wire.files?.length) value.files = decodeList(wire.files);
+  if (wire.imageVolumes?.length) value.imageVolumes = decodeList(wire.imageVolumes, decodeImageVolumes);
   if (wire.owner) value.owner = wire.owner;
   return value;
 }
@@ -1486,6 +1490,8 @@ export interface MountRecord {
   readonly needsImage?: boolean;
   /** the writer had other mounts at these paths inside */
   readonly innerTargets?: readonly string[];
+  /** of the writer's image, if a deploy has read that */
+  readonly imageVolumes?: ImageVolumes;
 }
 
 export function encodeMountRecord(value: MountRecord): skep.v1.MountRecord.$Properties {
@@ -1507,6 +1513,7 @@ export function encodeMountRecord(value: MountRecord): skep.v1.MountRecord.$Prop
   if (value.nodeIds !== undefined) wire.nodeIds = value.nodeIds.slice();
   if (value.needsImage !== undefined) wire.needsImage = value.needsImage;
   if (value.innerTargets !== undefined) wire.innerTargets = value.innerTargets.slice();
+  if (value.imageVolumes !== undefined) wire.imageVolumes = encodeImageVolumes(value.imageVolumes);
   return wire;
 }
 
@@ -1529,6 +1536,7 @@ export function decodeMountRecord(wire: skep.v1.MountRecord.$Properties): MountR
   if (wire.nodeIds?.length) value.nodeIds = decodeList(wire.nodeIds);
   if (wire.needsImage) value.needsImage = wire.needsImage;
   if (wire.innerTargets?.length) value.innerTargets = decodeList(wire.innerTargets);
+  if (wire.imageVolumes) value.imageVolumes = decodeImageVolumes(wire.imageVolumes);
   return value;
 }
 
@@ -2002,6 +2010,28 @@ export function decodeMigration(wire: skep.v1.Migration.$Properties): Migration 
   if (wire.heading) value.heading = (wire.heading) as Heading;
   if (wire.way) value.way = (wire.way) as MigrationWay;
   if (wire.skepDigest) value.skepDigest = wire.skepDigest;
+  return value;
+}
+
+export interface ImageVolumes {
+  readonly image: string;
+  /** those of its VOLUME */
+  readonly paths: readonly string[];
+}
+
+export function encodeImageVolumes(value: ImageVolumes): skep.v1.ImageVolumes.$Properties {
+  const wire: skep.v1.ImageVolumes.$Properties = {
+    image: value.image,
+  };
+  if (value.paths.length > 0) wire.paths = value.paths.slice();
+  return wire;
+}
+
+export function decodeImageVolumes(wire: skep.v1.ImageVolumes.$Properties): ImageVolumes {
+  const value: Draft<ImageVolumes> = {
+    image: wire.image ?? "",
+    paths: decodeList(wire.paths),
+  };
   return value;
 }
 

@@ -252,6 +252,7 @@ describe("the problem", () => {
 describe("an image's VOLUME", () => {
   test.each([
     ["moves", [], ["/data"], ["/srv/data"]],
+    ["moves away from the volume", ["data:/pg"], ["/pg"], ["/bitnami"]],
     ["moves out of the volume", ["data:/pg/data"], ["/pg/data"], ["/pg"]],
     ["hides a part of the volume", ["data:/pg"], [], ["/pg/data"]],
   ])("that %s is guarded", async (_name, mounts, first, second) => {
@@ -262,6 +263,29 @@ describe("an image's VOLUME", () => {
     expect(shop.problems()).toHaveLength(1);
     await shop.rollBack("refuse");
     expect(shop.problems()).toEqual([]);
+  });
+
+  test("that is added beside the data is not guarded, nor one that the mount follows", async () => {
+    const shop = await openShop();
+    await shop.up([app("db", ["data:/pg"])]);
+    const up = (target, Image, paths) =>
+      shop.up([app("db", [`data:${target}`], { Image })], { paths, guard: "refuse" });
+    expect((await up("/pg", "pg:2", ["/cache"])).refused).toBe("");
+    expect((await up("/pg", "pg:3", ["/cache", "/pg"])).refused).toBe("");
+    expect((await up("/srv", "pg:4", ["/cache", "/srv"])).refused).toBe("");
+    expect(shop.problems()).toEqual([]);
+  });
+
+  test("that has moved is found again by a mount at its new path", async () => {
+    const shop = await openShop();
+    await shop.up([app("db", ["data:/pg"])], { paths: ["/pg"] });
+    for (const [target, problems] of [
+      ["/pg", 1],
+      ["/srv", 0],
+    ]) {
+      await shop.up([app("db", [`data:${target}`], { Image: "pg:2" })], { paths: ["/srv"] });
+      expect(shop.problems()).toHaveLength(problems);
+    }
   });
 
   test("is left by a rename, and found again under the old name", async () => {
