@@ -1,7 +1,7 @@
 /** The writes of `skep volume forget` and `policy`, of `accept-data`, and of `skep volume use` for folders. */
 
 import { plainPath } from "../../../shared/domain/api-access.ts";
-import { shownName, titleOf } from "../../../shared/domain/folders.ts";
+import { meansFolder, shownName, titleOf } from "../../../shared/domain/folders.ts";
 import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import type { Node, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import { slotName } from "../../../shared/domain/task-name.ts";
@@ -50,14 +50,17 @@ export const forgetVolumes: ClusterAction = (document) => {
       tx,
       ({ name }) => names.has(name) || names.has(shownName(name)),
     ).flatMap(({ name }) => [name, shownName(name)]);
-    const isRecorded = (name: string): boolean => tx.by("mountRecord", "storage", name).length > 0;
+    const recorded = [...tx.all("mountRecord")].map(({ name }) => name);
+    const recordsOf = (name: string): readonly string[] =>
+      recorded.filter((one) => one === name || shownName(one) === name);
+    const isRecorded = (name: string): boolean => recordsOf(name).length > 0;
     const homed = [...names].filter(
       (name) => !(released.includes(name) || isRecorded(name)) || currentHome(view, name),
     );
     const warnings = homed.flatMap((name) => forget(tx, view, name, now));
     for (const name of names) {
-      endRecords(tx, name);
-      if (shownName(name) === name && view.mountersOf(name).length === 0) noteForgotten(tx, name);
+      for (const one of recordsOf(name)) endRecords(tx, one);
+      if (!meansFolder(name) && view.mountersOf(name).length === 0) noteForgotten(tx, name);
     }
     return [...new Set(warnings)];
   };

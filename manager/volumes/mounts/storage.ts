@@ -1,8 +1,9 @@
 /** Says which storage a service's task finds at a path: a volume, a folder, or a part of one. */
 
 import { isBind, plainPath } from "../../../shared/domain/api-access.ts";
-import { isAtOrIn, shownName } from "../../../shared/domain/folders.ts";
+import { folderName, isAtOrIn, PATHS_LABEL, shownName } from "../../../shared/domain/folders.ts";
 import { originOf } from "../../../shared/domain/image-volumes.ts";
+import { labelOf } from "../../../shared/domain/label-values.ts";
 import {
   boundFolderOf,
   isLocalDriver,
@@ -45,15 +46,18 @@ function storageOf({ id, spec }: Described, mount: Mount): Storage {
   const [local] = localVolumesOf(withMounts(spec, [mount]), id, 1);
   const device = isBind(mount) ? plainPath(Source) : deviceOf(Source, DriverConfig);
   const isElsewhere = Type === "volume" && device !== undefined && !Source.includes("{{");
+  // The deploy has seen this folder, but several tasks or nodes have it, so it has no home.
+  const isNoted = isBind(mount) && labelOf(spec, PATHS_LABEL)?.[Source] !== undefined;
+  const folder = { service: spec.Name ?? id, path: Source, writes: mount.ReadOnly !== true };
   const origin = originOf(mount);
   return {
     target: targetOf(mount),
-    name: local?.name ?? Source,
+    name: local?.name ?? (isNoted ? folderName(folder) : Source),
     ...(device !== undefined && { device: local?.folder ? shownName(local.name) : device }),
     subpath: Subpath === "" ? "" : plainPath(Subpath).replace(/\/$/, ""),
     ...(origin !== undefined && { origin }),
-    writes: mount.ReadOnly !== true,
-    isData: Source !== "" && (local !== undefined || isElsewhere),
+    writes: folder.writes,
+    isData: Source !== "" && (local !== undefined || isElsewhere || isNoted),
     local,
   };
 }

@@ -59,6 +59,16 @@ test.each([
   ["up-volume: careful, target", []],
   ["up-volume: yes, target", []],
   ["up-volume: source home 1", ["left-data"]],
+  // An image with its VOLUME elsewhere, and a mount that leaves that path with two replicas.
+  ["up-volume: image a 1", ["left-data"]],
+  ["up-folder: replicas, target b 11", ["left-data"]],
+  // A rename beside two replicas, on a volume and on a folder without a home.
+  ["up-plain: scale, rename-service", ["left-data"]],
+  ["up-plain: replicas away 7, source home 11, rename-service away 3", ["left-data"]],
+  // The problem outlasts an edit and its undoing, a second service, and a stop.
+  ["up-after-compose: up, source b 7, source b 6", ["left-data"]],
+  ["up-volume: source away 2, rename-service, rename-service", ["left-data"]],
+  ["up-plain: source away 0, stop, run", ["left-data"]],
 ])("after %s, the status lists %j", async (text, expected) => {
   let kinds: readonly string[] | undefined;
   const onEnd = ({ cluster }: Operator): void => {
