@@ -6,6 +6,7 @@ import { refuse } from "../../shared/util/document.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
+import { writeHome } from "../volumes/home.ts";
 import {
   checkMounts,
   type MountCheck,
@@ -62,14 +63,19 @@ export function settleMounts(
 ): readonly string[] {
   const after = tx.get("service", id);
   if (after === undefined || after.spec === before?.spec) return [];
-  const { remarks, outdated, records } = judgeMounts(tx, { changes: [{ before, after }] }, context);
+  const { remarks, ...check } = judgeMounts(tx, { changes: [{ before, after }] }, context);
   const texts = (kind: MountRemark["kind"]): readonly string[] =>
     remarks.flatMap((one) => (one.kind === kind ? one.text : []));
   const [[refusal], doubts] = [texts("refusal"), texts("doubt").slice(0, MAX_DOUBTS)];
   if (refusal !== undefined) refuse("", refusal, "FAILED_PRECONDITION");
   if (doubts.length > 0) refuse("", guardRefusal(doubts), "FAILED_PRECONDITION");
-  writeRecords(tx, outdated, records);
+  storeMounts(tx, check);
   return texts("warning");
+}
+
+export function storeMounts(tx: WriteTx, { outdated, records, homeless }: MountCheck): void {
+  writeRecords(tx, outdated, records);
+  for (const name of homeless) writeHome(tx, tx.get("volumeHome", name), undefined);
 }
 
 class ListsWanted extends Error {}

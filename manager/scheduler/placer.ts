@@ -22,7 +22,7 @@ import type { RequirementClass, Requirements } from "./requirements.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 import type { SchedulerView } from "./scheduler-view.ts";
 import { SpreadIndex, spreadCandidates } from "./spread-tree.ts";
-import { chooseByVolumes, type NodeTest } from "./volume-choice.ts";
+import { chooseByVolumes, type NodeTest, writerReason } from "./volume-choice.ts";
 
 const ASSIGNED = "scheduler assigned task to node";
 const IN_PLACE = "scheduler assigned task to the node of the task that stops for it";
@@ -314,6 +314,7 @@ export class Placer {
     const whyNot =
       this.#view.waitsFor(task.serviceId) ??
       holdReason(this.#view.volumes, task, task.nodeId) ??
+      writerReason({ view: this.#view, task, requirements, needs: [] }) ??
       (rejection && explain(new Map([[rejection, 1]])));
     if (whyNot !== undefined) {
       const inPlace = ours > 0 ? this.#placeInPlace(task, now, true) : undefined;

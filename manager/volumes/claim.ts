@@ -102,6 +102,7 @@ export function renamedWriter(
     const spec = view.specOf(id, specVersion) ?? {};
     return labelOf(spec, VOLUME_LABEL) === "shared" ? [] : writtenBy({ id, spec });
   };
+  if (!view.follows(task.serviceId)) return undefined;
   for (const writer of view.tasksOfRemoved()) {
     if (writer.serviceName === task.serviceName || !isOnNode(writer)) continue;
     if (!isReachable(view.nodeOf(writer.nodeId))) continue;

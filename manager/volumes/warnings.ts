@@ -3,7 +3,9 @@
 import { nodeMeets } from "../../shared/domain/constraint.ts";
 import { titleOf } from "../../shared/domain/folders.ts";
 import { hostnameOf } from "../../shared/domain/hostname.ts";
+import { type LocalVolume, localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service } from "../../shared/domain/objects.ts";
+import { isPerNode } from "../../shared/domain/service-mode.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { asksToStartFirst } from "../../shared/domain/update-order.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
@@ -15,6 +17,7 @@ import {
   hasFollowingVolumes,
   hasOneWriter,
   homedVolumesOf,
+  needsHome,
   waitsFor,
 } from "./policy.ts";
 
@@ -43,18 +46,27 @@ export function orderWarnings(service: Described, byDefault: boolean): readonly 
 
 function constraintWarnings(tx: ReadTx, service: Described, byDefault: boolean): readonly string[] {
   const { spec } = service;
-  return homedVolumesOf(service).flatMap((volume) => {
-    const { name } = volume;
-    const home = tx.get("volumeHome", name);
-    const node = binds(home) ? tx.get("node", home.nodeId) : undefined;
-    if (node === undefined || nodeMeets(spec.TaskTemplate?.Placement?.Constraints, node)) return [];
-    if (hasFollowingVolumes(service)) return [];
-    const outcome = waitsFor(spec, volume, byDefault) ? "will wait" : "will start on a new volume";
-    return [
-      `${spec.Name}: its constraints exclude ${hostnameOf(node)}, which has ${titleOf(name)}, ` +
-        `so its task ${outcome}`,
-    ];
-  });
+  // One of several replicas waits for a volume's home too.
+  const isBound = (volume: LocalVolume): boolean =>
+    needsHome(spec, volume) ||
+    (!isPerNode(spec) && !volume.folder && waitsFor(spec, volume, byDefault));
+  return localVolumesOf(spec, service.id, 1)
+    .filter(isBound)
+    .flatMap((volume) => {
+      const { name } = volume;
+      const home = tx.get("volumeHome", name);
+      const node = binds(home) ? tx.get("node", home.nodeId) : undefined;
+      if (node === undefined || nodeMeets(spec.TaskTemplate?.Placement?.Constraints, node))
+        return [];
+      if (hasFollowingVolumes(service)) return [];
+      const outcome = waitsFor(spec, volume, byDefault)
+        ? "will wait"
+        : "will start on a new volume";
+      return [
+        `${spec.Name}: its constraints exclude ${hostnameOf(node)}, which has ${titleOf(name)}, ` +
+          `so its task ${outcome}`,
+      ];
+    });
 }
 
 export function policyWarnings(tx: ReadTx): readonly string[] {

@@ -2604,6 +2604,8 @@ export namespace skep {
 
             imageVolumes?: (skep.v1.ImageVolumes.$Properties|null);
 
+            owner: string;
+
             static encode(message: skep.v1.MountRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MountRecord & skep.v1.MountRecord.$Shape;
@@ -2646,6 +2648,8 @@ export namespace skep {
                 innerTargets?: (string[]|null);
 
                 imageVolumes?: (skep.v1.ImageVolumes.$Properties|null);
+
+                owner?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }

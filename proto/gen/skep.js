@@ -7882,6 +7882,8 @@ export const skep = $root.skep = (() => {
 
             MountRecord.prototype.imageVolumes = null;
 
+            MountRecord.prototype.owner = "";
+
             MountRecord.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -7925,6 +7927,8 @@ export const skep = $root.skep = (() => {
                         writer.uint32(/* id 16, wireType 2 =*/130).string(message.innerTargets[i]);
                 if (message.imageVolumes != null && $Object.hasOwnProperty.call(message, "imageVolumes"))
                     $root.skep.v1.ImageVolumes.encode(message.imageVolumes, writer.uint32(/* id 17, wireType 2 =*/138).fork(), _depth + 1).ldelim();
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                    writer.uint32(/* id 18, wireType 2 =*/146).string(message.owner);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8101,6 +8105,15 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.imageVolumes = $root.skep.v1.ImageVolumes.decode(reader, reader.size(), $undefined, _depth + 1, message.imageVolumes);
+                            continue;
+                        }
+                    case 18: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.owner = value;
+                            else
+                                delete message.owner;
                             continue;
                         }
                     }

@@ -4,7 +4,7 @@ import { shownName } from "../../../shared/domain/folders.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { imageOf } from "../../../shared/domain/spec-parts.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import { judgeMounts } from "../../control/mount-writes.ts";
+import { judgeMounts, storeMounts } from "../../control/mount-writes.ts";
 import { KINDS, nameKey } from "../../store/schema.ts";
 import type { MountRequest } from "../../volumes/mounts/check.ts";
 import type { MountChange } from "../../volumes/mounts/leaving.ts";
@@ -56,7 +56,8 @@ export function settleStackMounts(
   isRun = false,
 ): readonly string[] {
   const { tx, outcome } = write;
-  const { verdicts, remarks, outdated, records } = judgeMounts(tx, request, write);
+  const { remarks, ...check } = judgeMounts(tx, request, write);
+  const { verdicts, records } = check;
   for (const { service: Name, text: Message, kind } of remarks) {
     const guarded = kind === "doubt" && { IsGuarded: true };
     const list = kind === "warning" ? outcome.warnings : outcome.refusals;
@@ -68,7 +69,8 @@ export function settleStackMounts(
   }
   // A run gives a new volume its home, after which nothing else would tell of the nodes' own.
   const isOfNodes = ({ nodeIds }: MountRecord): boolean => nodeIds !== undefined;
-  writeRecords(tx, isRun ? [] : outdated, isRun ? records.filter(isOfNodes) : records);
+  if (isRun) writeRecords(tx, [], records.filter(isOfNodes));
+  else storeMounts(tx, check);
   return verdicts.flatMap(({ service, outcome: what, remark }) =>
     what === "leaves" && remark?.weight === "guard" ? service : [],
   );

@@ -1,29 +1,29 @@
 /** The one check of which data each mount of a changed service gets, and who else writes them. */
 
-import { overlap } from "../../../shared/domain/folders.ts";
+import { isAtOrIn, overlap } from "../../../shared/domain/folders.ts";
 import { discardsImageVolumes } from "../../../shared/domain/image-volumes.ts";
 import { labelOf } from "../../../shared/domain/label-values.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
-import { mostReplicas } from "../../../shared/domain/replica-range.ts";
+import { hasOneTask, mostReplicas } from "../../../shared/domain/replica-range.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type { MountOutcome } from "../../../shared/domain/stack.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../labels.ts";
 import { needsHome } from "../policy.ts";
 import { earlierRecords } from "./earlier.ts";
-import { isOnOtherNode, leftParts, type MountChange, strandedData } from "./leaving.ts";
+import { leftParts, type MountChange, strandedData } from "./leaving.ts";
 import type { VolumeLists } from "./lists.ts";
 import {
   exists,
-  finds,
   hasOwnData,
   impliedRecords,
   newRecord,
+  reaches,
   usedHomeOf,
   withId,
 } from "./records.ts";
-import { folderRefusal, maySplit, splitHomeOf } from "./splits.ts";
-import { isSamePlace, type Place, sharesData, storagesOf, writtenBy } from "./storage.ts";
+import { folderRefusal, isKeptAtHome, maySplit } from "./splits.ts";
+import { isSamePlace, type Place, partAt, sharesData, storagesOf, writtenBy } from "./storage.ts";
 import { leftText, splitText, writerText } from "./words.ts";
 import { type Files, otherWriterOf } from "./writers.ts";
 
@@ -51,6 +51,8 @@ export interface MountCheck {
   /** If the change is stored, `records` take the place of `outdated`. */
   readonly outdated: readonly MountRecord[];
   readonly records: readonly MountRecord[];
+  /** The volumes that got a home only because their service had no replica for a while. */
+  readonly homeless: readonly string[];
 }
 
 interface Scene extends MountRequest {
@@ -67,6 +69,7 @@ export function checkMounts(tx: ReadTx, lists: VolumeLists, request: MountReques
     verdicts: checks.flatMap(({ verdicts }) => verdicts),
     outdated: checks.flatMap(({ outdated }) => outdated),
     records: checks.flatMap(({ records }) => records),
+    homeless: checks.flatMap(({ homeless }) => homeless),
   };
 }
 
@@ -106,22 +109,28 @@ function checkService(scene: Scene, change: MountChange): MountCheck {
       ? one
       : withId({ ...one, service, stack }),
   );
-  return { verdicts: [...remarked, ...others], outdated: [...taken, ...forgotten], records };
+  const homeless = earlier.flatMap(({ state, name }) =>
+    state === "spread" && !hasOneTask(after.spec) && !isKeptAtHome(tx, name) ? name : [],
+  );
+  const outdated = [...taken, ...forgotten];
+  return { verdicts: [...remarked, ...others], outdated, records, homeless };
 }
 
-type Part = Omit<MountCheck, "outdated">;
+type Part = Pick<MountCheck, "verdicts" | "records">;
 
 function checkEarlier(scene: Scene, change: MountChange, earlier: readonly MountRecord[]): Part {
   const { tx, lists, isAccepted, renews, changes } = scene;
   const { before, after } = change;
   const service = after.spec.Name ?? "";
   const isBackAt = (record: MountRecord): boolean =>
-    record.nodeIds === undefined && finds(after, record) && !isOnOtherNode(tx, after, record);
+    record.nodeIds === undefined && reaches(tx, after, record);
   const open = earlier.filter(({ state }) => state === "left");
   const back = open.filter(isBackAt);
+  const returning = back.filter((one) => before === undefined || !reaches(tx, before, one));
   // Going back gives up what was written since.
   const isSince = (record: MountRecord): boolean =>
-    back.some(
+    !returning.some((one) => isOf(one, record)) &&
+    returning.some(
       (one) =>
         (overlap(one.target, record.target) || one.needsImage) &&
         (record.state === "kept" || record.meta.createdMs > one.meta.createdMs),
@@ -140,7 +149,9 @@ function checkEarlier(scene: Scene, change: MountChange, earlier: readonly Mount
   const isSplit = ({ name }: Place): boolean =>
     earlier.some((one) => one.state === "split" && one.name === name);
   const leaving = [
-    ...kept.flatMap((record) => leftParts(tx, change, record, earlier)),
+    ...[...kept, ...returning.filter(({ needsImage }) => !needsImage)].flatMap((record) =>
+      leftParts(tx, change, record, earlier),
+    ),
     ...storagesOf(after)
       .filter((storage) => !isSplit(storage) && !givesUp(after, storage))
       .flatMap((storage) => strandedData(tx, lists, change, storage, isMountedElsewhere) ?? []),
@@ -164,7 +175,7 @@ function checkEarlier(scene: Scene, change: MountChange, earlier: readonly Mount
   const staysOpen = (record: MountRecord): boolean => {
     if (givesUp(after, record) || leaving.some((one) => isSameData(one, record))) return false;
     // The way back may fail, and the service then returns to its present spec without a check.
-    return back.includes(record) ? !!before && !finds(before, record) : !isSince(record);
+    return back.includes(record) ? !!before && returning.includes(record) : !isSince(record);
   };
   const records = [
     ...open.filter(staysOpen),
@@ -174,6 +185,12 @@ function checkEarlier(scene: Scene, change: MountChange, earlier: readonly Mount
       .map((record) => ({ ...record, state: "left" as const })),
   ];
   return { verdicts, records };
+}
+
+/** True if the second record is the first one, or a part of it. */
+function isOf(whole: MountRecord, part: MountRecord): boolean {
+  const isInside = isAtOrIn(part.target, whole.target);
+  return isInside && !whole.needsImage && isSamePlace(partAt(whole, part.target), part);
 }
 
 function isSameData(a: MountRecord, b: MountRecord): boolean {
@@ -194,21 +211,22 @@ function checkSplits(
   }
   const [verdicts, records]: [MountVerdict[], MountRecord[]] = [[], []];
   for (const place of storagesOf(after)) {
-    const accepted = earlier.find(({ state, name }) => state === "split" && name === place.name);
+    const known = earlier.find(
+      ({ state, name }) => (state === "split" || state === "spread") && name === place.name,
+    );
     const old = before && storagesOf(before).find(({ name }) => name === place.name);
-    const isAtZero = mostReplicas(after.spec) === 0;
-    if (accepted !== undefined && (isAtZero || splitHomeOf(tx, after, place)))
-      records.push(accepted);
-    // The volume gets a home at 0 replicas, although each node has always had its own.
-    const wasSpread =
-      before && old?.local && !old.local.folder && !needsHome(before.spec, old.local);
-    if (isAtZero && wasSpread && !usedHomeOf(tx, place))
-      records.push(newRecord(after, place, { state: "split" }));
-    const home = accepted ? undefined : maySplit(tx, after, place);
-    if (home === undefined || (before && old && maySplit(tx, before, old))) continue;
-    const remark = { weight: "guard", text: splitText(service, place, home) } as const;
-    verdicts.push({ service, place, outcome: "splits", remark });
-    if (isAccepted) records.push(newRecord(after, place, { state: "split" }));
+    if (mostReplicas(after.spec) === 0) {
+      const wasSpread = before && old?.local && !needsHome(before.spec, old.local);
+      if (known !== undefined) records.push(known);
+      else if (wasSpread && !usedHomeOf(tx, place))
+        records.push(newRecord(after, place, { state: "spread" }));
+    } else if (known !== undefined) {
+      if (known.state === "split" && !hasOneTask(after.spec)) records.push(known);
+    } else if (maySplit(tx, after, place) && !(before && old && maySplit(tx, before, old))) {
+      const text = splitText(service, place, usedHomeOf(tx, place));
+      verdicts.push({ service, place, outcome: "splits", remark: { weight: "guard", text } });
+      if (isAccepted) records.push(newRecord(after, place, { state: "split" }));
+    }
   }
   return { verdicts, records };
 }

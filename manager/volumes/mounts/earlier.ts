@@ -5,7 +5,7 @@ import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import { imageOf } from "../../../shared/domain/spec-parts.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { finds, impliedRecords } from "./records.ts";
+import { finds, impliedRecords, mayKnow, ownRecords } from "./records.ts";
 import { sharesData, writtenBy } from "./storage.ts";
 import { programOf } from "./writers.ts";
 
@@ -20,11 +20,11 @@ export function earlierRecords(
   replaced: readonly Service[],
 ): readonly MountRecord[] {
   const { Name = "", Labels } = after.spec;
-  const own = tx.by("mountRecord", "service", Name);
+  const own = ownRecords(tx, after);
   if (before !== undefined) return [...own, ...impliedRecords(tx, before)];
   const stack = Labels?.[STACK_LABEL];
   if (!stack) return own;
-  const stored = tx.by("mountRecord", "stack", stack);
+  const stored = tx.by("mountRecord", "stack", stack).filter((one) => mayKnow(after, one));
   const all = [...stored, ...replaced.flatMap((service) => impliedRecords(tx, service))];
   // Another service has taken this one's place, and has left its data.
   const written = all.filter(
@@ -65,7 +65,9 @@ function inherited(
     const ownSinceMs = Math.max(-1, ...own.filter(isHere).map(({ sinceMs }) => sinceMs));
     const rank = (record: MountRecord): number => Number(finds(service, record));
     const [last] = gone
-      .filter((one) => isHere(one) && one.state !== "split" && one.sinceMs > ownSinceMs)
+      .filter(
+        (one) => isHere(one) && ["kept", "left"].includes(one.state) && one.sinceMs > ownSinceMs,
+      )
       .filter((one) => !isTaken(one) && (sharesData(one, storage) || isAlike(one)))
       .sort((a, b) => b.sinceMs - a.sinceMs || rank(b) - rank(a));
     return gone.filter((one) => one.service === last?.service && isHere(one));

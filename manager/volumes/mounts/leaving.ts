@@ -7,12 +7,12 @@ import { imageOf } from "../../../shared/domain/spec-parts.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { isAt, isOnEveryNode } from "../home.ts";
+import { isAt } from "../home.ts";
 import { needsHome } from "../policy.ts";
 import type { VolumeLists } from "./lists.ts";
-import { finds, imageVolumesOf, isAtVolume, newRecord, usedHomeOf } from "./records.ts";
-import { nodesFor, splitHomeOf } from "./splits.ts";
-import { isSamePlace, partAt, type Storage, storageAt, storagesOf, writtenBy } from "./storage.ts";
+import { imageVolumesOf, isAtVolume, newRecord, nodesFor, reaches } from "./records.ts";
+import { splitHomeOf } from "./splits.ts";
+import { isSamePlace, partAt, type Storage, storagesOf, writtenBy } from "./storage.ts";
 
 export interface MountChange {
   /** Undefined for a new service. */
@@ -27,7 +27,7 @@ export function leftParts(
   record: MountRecord,
   earlier: readonly MountRecord[],
 ): readonly MountRecord[] {
-  if (!finds(after, record) || isOnOtherNode(tx, after, record)) return [record];
+  if (!reaches(tx, after, record)) return [record];
   const had = [...earlier, ...(before ? storagesOf(before) : [])].map(({ target }) => target);
   had.push(...(record.innerTargets ?? []));
   const isNewImage = imageOf(after.spec) !== record.image;
@@ -66,17 +66,6 @@ function hasMovedVolume(
 
 function isBetween(path: string, outer: string, inner: string): boolean {
   return path.startsWith(`${outer}/`) && inner.startsWith(`${path}/`);
-}
-
-/** Each service has a home of its own for a folder, so one path may mean two folders. */
-export function isOnOtherNode(tx: ReadTx, service: Service, record: MountRecord): boolean {
-  const there = storageAt(storagesOf(service), record.target);
-  const home = usedHomeOf(tx, record);
-  if (!there?.local?.folder || there.name === record.name || !home || isOnEveryNode(home))
-    return false;
-  const first = tx.get("volumeHome", there.name)?.nodeId || there.local.folder.Node;
-  const nodeIds = first ? [first as NodeId] : nodesFor(tx, service.spec).map(({ id }) => id);
-  return !nodeIds.some((id) => isAt(home, id, (one) => tx.get("node", one)));
 }
 
 /** Returns a record of the nodes that have a volume's data, if its one task may run on another. */

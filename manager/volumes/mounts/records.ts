@@ -3,20 +3,22 @@
  * `MountRecord` only for data that a service has left, or whose service is gone.
  */
 
+import { nodeMeets } from "../../../shared/domain/constraint.ts";
 import { parseFolderName } from "../../../shared/domain/folders.ts";
 import { covers } from "../../../shared/domain/image-volumes.ts";
-import type { MountRecord, Service, VolumeHome } from "../../../shared/domain/objects.ts";
+import type { MountRecord, Node, Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { imageOf } from "../../../shared/domain/spec-parts.ts";
 import { isHeldForMigration } from "../../../shared/features/migration/stage.ts";
 import { runOf } from "../../../shared/features/run/label.ts";
 import { ownerOfStep } from "../../../shared/features/run/step.ts";
-import { specRevisionId } from "../../../shared/util/ids.ts";
+import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
 import { managersLevel } from "../../store/managers-level.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { KINDS } from "../../store/schema.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
-import { binds, hasRun } from "../home.ts";
+import { binds, hasRun, isAt, isOnEveryNode } from "../home.ts";
 import type { VolumeLists } from "./lists.ts";
 import {
   isSamePlace,
@@ -49,7 +51,7 @@ export function newRecord(
   { target, name, device, subpath, origin }: Place,
   fields: Partial<MountRecord> = {},
 ): MountRecord {
-  const { spec, meta } = service;
+  const { spec, meta, owner } = service;
   const { Name = "", Labels } = spec;
   const imageVolumes = imageVolumesOf(service);
   const innerTargets = storagesOf(service).flatMap((one) =>
@@ -71,6 +73,7 @@ export function newRecord(
     ...(origin !== undefined && { origin }),
     ...(innerTargets.length > 0 && { innerTargets }),
     ...(imageVolumes && { imageVolumes }),
+    ...(owner !== undefined && { owner }),
     ...fields,
   });
 }
@@ -79,6 +82,16 @@ export function withId(record: MountRecord): MountRecord {
   const { state, service, target, name, device = "", subpath, nodeIds } = record;
   const key = [state, service, target, name, device, subpath, nodeIds?.[0] ?? ""];
   return { ...record, id: JSON.stringify(key) };
+}
+
+/** A team that gets a stack's name learns nothing of the team that had it before. */
+export function mayKnow({ owner }: Service, record: MountRecord): boolean {
+  return owner === undefined || record.owner === undefined || record.owner === owner;
+}
+
+export function ownRecords(tx: ReadTx, service: Service): readonly MountRecord[] {
+  const named = tx.by("mountRecord", "service", service.spec.Name ?? "");
+  return named.filter((record) => mayKnow(service, record));
 }
 
 /** Returns the home at which a task has last run with the storage. */
@@ -133,6 +146,28 @@ export function finds(service: Service, record: MountRecord): boolean {
   );
 }
 
+/** Like `finds`, but a folder must be on the same node too. */
+export function reaches(tx: ReadTx, service: Service, record: MountRecord): boolean {
+  return finds(service, record) && !isOnOtherNode(tx, service, record);
+}
+
+/** Each service has a home of its own for a folder, so one path may mean two folders. */
+function isOnOtherNode(tx: ReadTx, service: Service, record: MountRecord): boolean {
+  const there = storageAt(storagesOf(service), record.target);
+  const home = usedHomeOf(tx, record);
+  if (!there?.local?.folder || there.name === record.name || !home || isOnEveryNode(home))
+    return false;
+  const first = tx.get("volumeHome", there.name)?.nodeId || there.local.folder.Node;
+  const nodeIds = first ? [first as NodeId] : nodesFor(tx, service.spec).map(({ id }) => id);
+  return !nodeIds.some((id) => isAt(home, id, (one) => tx.get("node", one)));
+}
+
+/** Returns the nodes that may get a task of the service, at present or after a drain. */
+export function nodesFor(tx: ReadTx, spec: ServiceSpec): readonly Node[] {
+  const constraints = spec.TaskTemplate?.Placement?.Constraints;
+  return [...tx.all("node")].filter((node) => nodeMeets(constraints, node));
+}
+
 /** False once the data are deleted, also by the engine's own commands. */
 export function exists(tx: ReadTx, lists: VolumeLists, record: MountRecord): boolean {
   const { name, nodeIds } = record;
@@ -163,9 +198,12 @@ export function writeRecords(
 
 /** A stack's records outlive their services. */
 export function noteRemoval(tx: WriteTx, service: Service): void {
-  const { Name = "", Labels } = service.spec;
-  if (Labels?.[STACK_LABEL]) writeRecords(tx, [], impliedRecords(tx, service));
-  else writeRecords(tx, tx.by("mountRecord", "service", Name), []);
+  const own = ownRecords(tx, service);
+  const undone = own.filter(
+    (one) => one.state === "left" && !one.nodeIds && reaches(tx, service, one),
+  );
+  if (service.spec.Labels?.[STACK_LABEL]) writeRecords(tx, undone, impliedRecords(tx, service));
+  else writeRecords(tx, own, []);
 }
 
 /** For a volume or a folder that is deleted or forgotten. */

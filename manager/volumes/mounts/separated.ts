@@ -6,9 +6,17 @@ import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { hasRun, isAt } from "../home.ts";
 import { givesUp } from "./check.ts";
-import { isOnOtherNode } from "./leaving.ts";
 import type { VolumeLists } from "./lists.ts";
-import { exists, finds, hasOwnData, newRecord, usedHomeOf, writeRecords } from "./records.ts";
+import {
+  exists,
+  finds,
+  hasOwnData,
+  newRecord,
+  ownRecords,
+  reaches,
+  usedHomeOf,
+  writeRecords,
+} from "./records.ts";
 import { splitHomeOf } from "./splits.ts";
 import { type Storage, storagesOf } from "./storage.ts";
 
@@ -19,8 +27,8 @@ export interface Split {
   readonly tasks: readonly Task[];
 }
 
-function recordsIn(tx: ReadTx, { spec }: Service, state: MountRecord["state"]): MountRecord[] {
-  return tx.by("mountRecord", "service", spec.Name ?? "").filter((one) => one.state === state);
+function recordsIn(tx: ReadTx, service: Service, state: MountRecord["state"]): MountRecord[] {
+  return ownRecords(tx, service).filter((one) => one.state === state);
 }
 
 function runningTasks(tx: ReadTx, { id }: Service): readonly Task[] {
@@ -37,7 +45,7 @@ export function leftDataOf(
   const tasks = runningTasks(tx, service);
   const isMissed = (record: MountRecord): boolean => {
     const { nodeIds } = record;
-    if (nodeIds === undefined) return !finds(service, record) || isOnOtherNode(tx, service, record);
+    if (nodeIds === undefined) return !reaches(tx, service, record);
     const places = [...tasks, usedHomeOf(tx, record) ?? []].flat();
     return !finds(service, record) || places.some(({ nodeId }) => !nodeIds.includes(nodeId));
   };

@@ -1,8 +1,7 @@
 /** Decides whether several tasks of a service would each have data of their own. */
 
-import { nodeMeets } from "../../../shared/domain/constraint.ts";
 import { FOLDER_LABEL, whySplit } from "../../../shared/domain/folder-volumes.ts";
-import type { Node, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
+import type { Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import { hasOneTask } from "../../../shared/domain/replica-range.ts";
 import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
@@ -10,7 +9,7 @@ import { mountsOf } from "../../../shared/features/migration/kept-mounts.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds, isAt, isOnEveryNode, type NodeOf } from "../home.ts";
 import { clusterWaits, homedVolumesOf, needsHome, waitsFor } from "../policy.ts";
-import { usedHomeOf } from "./records.ts";
+import { nodesFor, usedHomeOf } from "./records.ts";
 import type { Storage } from "./storage.ts";
 
 /** Returns the home of data that not all of the service's tasks are bound to. */
@@ -29,28 +28,37 @@ export function splitHomeOf(
   if (origin !== undefined) return home;
   if (needsHome(spec, local) || local.perSlot) return undefined;
   // A global service looks at each node's own volume, whichever service keeps one at a home.
-  const isKept = (other: Service): boolean =>
-    homedVolumesOf(other).some((one) => one.name === name);
-  return isPerNode(spec) && [...tx.all("service")].some(isKept) ? undefined : home;
+  return isPerNode(spec) && isKeptAtHome(tx, name) ? undefined : home;
 }
 
-/** Returns the nodes that may get a task of the service, at present or after a drain. */
-export function nodesFor(tx: ReadTx, spec: ServiceSpec): readonly Node[] {
-  const constraints = spec.TaskTemplate?.Placement?.Constraints;
-  return [...tx.all("node")].filter((node) => nodeMeets(constraints, node));
+export function isKeptAtHome(tx: ReadTx, name: string): boolean {
+  return [...tx.all("service")].some((one) =>
+    homedVolumesOf(one).some((volume) => volume.name === name),
+  );
 }
 
-/** Like `splitHomeOf`, if the scheduler may really give a task other data. */
-export function maySplit(tx: ReadTx, service: Service, storage: Storage): VolumeHome | undefined {
-  const home = splitHomeOf(tx, service, storage);
-  if (home === undefined || storage.origin !== undefined) return home;
+/** True if the scheduler may give some of the service's tasks other data than those at the home. */
+export function maySplit(tx: ReadTx, service: Service, storage: Storage): boolean {
   const { spec } = service;
+  const { local, origin, name } = storage;
+  if (local === undefined || hasOneTask(spec)) return false;
   const nodes = nodesFor(tx, spec);
+  const home = splitHomeOf(tx, service, storage);
+  if (home === undefined) {
+    // Another service is about to give the volume its home.
+    const isShared = !local.folder && !local.perSlot && !isPerNode(spec) && nodes.length > 1;
+    return (
+      isShared &&
+      !usedHomeOf(tx, storage) &&
+      waitsFor(spec, local, clusterWaits(tx)) &&
+      isKeptAtHome(tx, name)
+    );
+  }
+  if (origin !== undefined) return true;
   const away = nodes.filter(({ id }) => !isAt(home, id, (one) => tx.get("node", one)));
   // Replicas follow their folder, unless they must spread.
   const mustSpread = isPerNode(spec) || !!spec.TaskTemplate?.Placement?.MaxReplicas;
-  const follows = storage.local?.folder && !mustSpread && away.length < nodes.length;
-  return away.length > 0 && !follows ? home : undefined;
+  return away.length > 0 && !(local.folder && !mustSpread && away.length < nodes.length);
 }
 
 /**

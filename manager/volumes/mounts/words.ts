@@ -70,19 +70,19 @@ export function leftText(
 }
 
 /** Says which tasks lack the data. */
-export function splitCause({ target, name, origin }: Place, { hostname }: VolumeHome): string {
+export function splitCause({ target, name, origin }: Place, home: VolumeHome | undefined): string {
   return origin === undefined
-    ? `the ${titleOf(name)} is on ${hostname}, and tasks on other nodes have one of their own at ${target}`
+    ? `the ${titleOf(name)} is on ${home?.hostname ?? "one node"}, and tasks on other nodes have one of their own at ${target}`
     : `only the first replica has the data at ${target}, and each other one has its own`;
 }
 
-export function splitRemedy({ origin }: Place, { hostname }: VolumeHome): string {
+export function splitRemedy({ origin }: Place, home: VolumeHome | undefined): string {
   return origin === undefined
-    ? `Run one replica, or add the constraint node.hostname==${hostname}`
+    ? `Run one replica, or add the constraint node.hostname==${home?.hostname ?? "NODE"}`
     : "Run one replica, or mount shared storage there";
 }
 
-export function splitText(service: string, place: Place, home: VolumeHome): string {
+export function splitText(service: string, place: Place, home: VolumeHome | undefined): string {
   return `${service}: several tasks split the data: ${splitCause(place, home)}. ${splitRemedy(place, home)}`;
 }
 

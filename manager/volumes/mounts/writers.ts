@@ -11,8 +11,7 @@ import { isSame } from "../../../shared/util/is-same.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../labels.ts";
 import { hasOneUser } from "../policy.ts";
-import { hasOwnData } from "./records.ts";
-import { nodesFor } from "./splits.ts";
+import { hasOwnData, nodesFor } from "./records.ts";
 import { type Storage, sharesData, writtenBy } from "./storage.ts";
 
 /** What a deploy knows of its Compose files. */

@@ -1492,6 +1492,8 @@ export interface MountRecord {
   readonly innerTargets?: readonly string[];
   /** of the writer's image, if a deploy has read that */
   readonly imageVolumes?: ImageVolumes;
+  /** the writer's, as in Service */
+  readonly owner?: string;
 }
 
 export function encodeMountRecord(value: MountRecord): skep.v1.MountRecord.$Properties {
@@ -1514,6 +1516,7 @@ export function encodeMountRecord(value: MountRecord): skep.v1.MountRecord.$Prop
   if (value.needsImage !== undefined) wire.needsImage = value.needsImage;
   if (value.innerTargets !== undefined) wire.innerTargets = value.innerTargets.slice();
   if (value.imageVolumes !== undefined) wire.imageVolumes = encodeImageVolumes(value.imageVolumes);
+  if (value.owner !== undefined) wire.owner = value.owner;
   return wire;
 }
 
@@ -1537,6 +1540,7 @@ export function decodeMountRecord(wire: skep.v1.MountRecord.$Properties): MountR
   if (wire.needsImage) value.needsImage = wire.needsImage;
   if (wire.innerTargets?.length) value.innerTargets = decodeList(wire.innerTargets);
   if (wire.imageVolumes) value.imageVolumes = decodeImageVolumes(wire.imageVolumes);
+  if (wire.owner) value.owner = wire.owner;
   return value;
 }
 

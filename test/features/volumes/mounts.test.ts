@@ -216,6 +216,23 @@ describe("the problem", () => {
     expect([shop.problems(), shop.records()]).toEqual([[], 0]);
   });
 
+  test.each([false, true])(
+    "begins with another edit after the way back, removed: %s",
+    async (isRemoved) => {
+      const { shop } = await leftShop();
+      await shop.up([app("db", ["data:/db"])]);
+      if (isRemoved) await shop.down();
+      const hiding = [app("db", ["data:/db", "wal:/db/wal"])];
+      expect((await shop.up(hiding, { guard: "refuse" })).refused).toContain("/db/wal no longer");
+    },
+  );
+
+  test("begins with another edit on the way back", async () => {
+    const { shop } = await leftShop();
+    await shop.up([app("db", ["data:/db", "wal:/db/wal"])]);
+    expect(shop.problems()).toMatchObject([{ cause: expect.stringContaining("of /db/wal") }]);
+  });
+
   test("leaves no record once the node has said that the data are gone", async () => {
     const { shop, home } = await leftShop();
     expect(shop.settled()).toBe(0);
@@ -340,6 +357,17 @@ describe("a rename", () => {
     expect([shop.cluster.nodeOf("shop_pg"), shop.problems()]).toEqual([where, []]);
   });
 
+  test("of a global service waits too", async () => {
+    const shop = await openShop();
+    const global = (name) => [{ ...app(name, ["data:/db"]), Mode: { Global: {} } }];
+    await shop.up(global("db"));
+    for (const id of NODES) shop.cluster.machine(id).stopMs = 20_000;
+    await shop.up(global("pg"), { Prune: true });
+    expect(shop.cluster.nodesOf("shop_pg")).toEqual([]);
+    await shop.cluster.run(25);
+    expect(shop.cluster.nodesOf("shop_pg")).toEqual(NODES);
+  });
+
   test("of the stack is guarded if both write one volume", async () => {
     const shop = await openShop();
     await shop.cluster.create("old_db", app("db", ["data:/db"]));
@@ -448,6 +476,15 @@ describe("a second replica", () => {
       });
       expect([refused, shop.problems()]).toEqual(["", []]);
     }
+    expect(shop.cluster.homes()).toEqual({});
+  });
+
+  test("beside a service of one replica is guarded in the first deploy", async () => {
+    const shop = await openShop();
+    const both = [app("web", ["up:/up"], { Replicas: 3 }), app("worker", ["up:/up"])];
+    expect((await shop.up(both, { guard: "refuse" })).refused).toContain("split the data");
+    await shop.up(both, { guard: "accept" });
+    expect(shop.problems()).toEqual([]);
   });
 
   test("that is the only one left, away from the data, is guarded", async () => {
