@@ -167,6 +167,8 @@ export class CopiesLoop implements CopiesView {
 
   #apply({ table, before, after }: Change): boolean {
     if (table === "task") return this.#waiting.put((after ?? before).id, after);
+    if (table === "volumeCopy" && before?.isInUse && !after?.isInUse)
+      this.#measurements.forget(before.id);
     if (table === "node") this.#changedNodes.add((after ?? before).id);
     else if (table === "volumeCopy") this.#dirtyVolumes.add((after ?? before).volume);
     else if (table === "volumeHome") this.#dirtyVolumes.add((after ?? before).id);

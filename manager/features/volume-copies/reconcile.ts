@@ -109,11 +109,11 @@ export function changesOf(tx: ReadTx, node: Node, holdings: Holdings): readonly 
       const { size: _, ...unmeasured } = copy;
       return { kind: "update", copy: { ...unmeasured, isDisputed: true, isInUse: hasTask } };
     }
-    const next = {
-      ...copy,
-      isTorn: found?.isTorn ?? copy.isTorn,
-      isInUse: (copy.isInUse || copy.isDisputed) && hasTask,
-    };
+    const isInUse = (copy.isInUse || copy.isDisputed) && hasTask;
+    // The task that has ended may have written since the last measurement.
+    const { size: _, ...unmeasured } = copy;
+    const known = copy.isInUse && !isInUse ? unmeasured : copy;
+    const next = { ...known, isTorn: found?.isTorn ?? copy.isTorn, isInUse };
     const isSame = next.isTorn === copy.isTorn && next.isInUse === copy.isInUse;
     return isSame && copy === stored ? [] : { kind: "update", copy: next };
   });

@@ -99,9 +99,7 @@ function checkService(scene: Scene, change: MountChange): MountCheck {
     .filter(({ state }) => state === "forgotten");
   // A service that runs on beside its successor keeps its own records.
   const taken = earlier.filter(
-    (one) =>
-      [one.service, one.writer].includes(service) ||
-      tx.by("service", "name", one.service).length === 0,
+    (one) => !files?.orphans.some(({ spec }) => spec.Name === one.service),
   );
   const stack = Labels?.[STACK_LABEL] ?? "";
   const records = [...left.records, ...split.records].map((one) =>
@@ -234,13 +232,16 @@ function checkSplits(
 function addedWriters({ tx, files }: Scene, { before, after }: MountChange): MountVerdict[] {
   if (mostReplicas(after.spec) === 0) return [];
   const had = before && mostReplicas(before.spec) > 0 ? writtenBy(before) : [];
+  const isAdded = (place: Place): boolean => !had.some((one) => sharesData(one, place));
+  // `docker stack deploy` prints the warnings of an update, but not those of a create.
+  const isByDocker = files === undefined && after.files === undefined;
   const service = after.spec.Name ?? "";
   return writtenBy(after)
-    .filter((place) => !had.some((one) => sharesData(one, place)))
+    .filter((place) => isAdded(place) || isByDocker)
     .flatMap((place): MountVerdict | never[] => {
       const writer = otherWriterOf(tx, { service: after, isNew: !before }, place, files);
       if (writer === undefined) return [];
-      const weight = writer.sign === "renamed" ? "refusal" : "guard";
+      const weight = writer.sign === "renamed" ? "refusal" : isAdded(place) ? "guard" : "warning";
       const remark = { weight, text: writerText(service, place, writer) } as const;
       return { service, place, outcome: "adds-writer", remark };
     });

@@ -175,8 +175,13 @@ export function exists(tx: ReadTx, lists: VolumeLists, record: MountRecord): boo
     return nodeIds.some((id) => tx.get("node", id) && lists.has(id, name) !== false);
   const home = usedHomeOf(tx, record);
   if (home === undefined || parseFolderName(name) !== undefined) return true;
-  const hasOther = tx.by("volumeCopy", "volume", name).length > 0 || tx.get("volumeBackup", name);
-  return !!hasOther || lists.has(home.nodeId, name) !== false;
+  // After a move, the new home's list may not have the volume yet.
+  const others = [...tx.by("volumeCopy", "volume", name), ...tx.by("volumeMove", "volume", name)];
+  return (
+    others.length > 0 ||
+    tx.get("volumeBackup", name) !== undefined ||
+    lists.has(home.nodeId, name) !== false
+  );
 }
 
 /** Replaces these stored records. Does nothing while a manager would not understand them. */

@@ -33,6 +33,7 @@ test.each([
   "plain: destroy away 2, move a, backup-cluster, use-copy b 7, use-copy away 1, restore-cluster, backup-cluster, advice, restore-cluster, forget c 5",
   "plain: scale a 5 1.5, election, prune c 5 2.5, kill-skepd, clients away 0 3, backup-cluster, move a, election, clients, discard home 0 4, restore-cluster, restore-cluster, election, docker-run away",
   "anywhere: use b 9 5, backup-cluster b 1 8, docker-run away 10 1, move away 9 8, rejoin home 7 3.5, docker-run away 5 4, rejoin b 9 8, restore-cluster c 4 8, drain home 4 2, docker-run away 6 8, docker-rm home 8 8, rejoin home 3 8",
+  "anywhere: backup-cluster, backup, clients, restore b 1, restore-cluster, clients, crash",
 ])("no data are lost in %s", async (text) => {
   const [sequence, acted] = [parseSequence(text), []];
   const failure = await play(sequence, { onActed: (step) => acted.push(step) });
@@ -65,6 +66,9 @@ test.each([
   // A rename beside two replicas, on a volume and on a folder without a home.
   ["up-plain: scale, rename-service", ["left-data"]],
   ["up-plain: replicas away 7, source home 11, rename-service away 3", ["left-data"]],
+  // The old service's data move, and the old service comes back beside the new one.
+  ["up-image: rename-service c 0, move away 3", ["left-data"]],
+  ["up-image: rename-service b 1, rename-service home 6", ["left-data"]],
   // The problem outlasts an edit and its undoing, a second service, and a stop.
   ["up-after-compose: up, source b 7, source b 6", ["left-data"]],
   ["up-volume: source away 2, rename-service, rename-service", ["left-data"]],

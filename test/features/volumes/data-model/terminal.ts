@@ -97,8 +97,13 @@ export class Terminal {
       };
       const answer = await this.#cluster.route(method, url)(request);
       if (answer.kind === "list") return JSON.parse([...answer.parts].join(""));
-      return answer.kind === "json" ? JSON.parse(JSON.stringify(answer.value)) : "";
+      if (answer.kind !== "json") return "";
+      if (answer.status < 400) return JSON.parse(JSON.stringify(answer.value));
+      // A plan answers with its refusals.
+      const { message } = answer.value;
+      throw new RefusalError(exitCodeOf(answer.status, message), message);
     } catch (error) {
+      if (error instanceof RefusalError) throw error;
       if (error instanceof TypeError || error?.cause instanceof TypeError) throw error;
       const { status, message } = refusalOf(error);
       throw new RefusalError(exitCodeOf(status, message), message.replace(/^rpc .*? desc = /, ""));

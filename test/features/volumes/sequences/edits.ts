@@ -123,7 +123,7 @@ export const EDITS: Sequences = {
         "-c",
         join(folder, "compose.yaml"),
       ];
-      assert.match(await ok(stage.manager.docker(...deploy, "composed")), use);
+      await ok(stage.manager.docker(...deploy, "composed"));
       await isRed(stage, use);
       await node("active");
       await ok(stage.skep("volume", "use", "composed_data", "host-3"));
@@ -146,7 +146,8 @@ export const EDITS: Sequences = {
           services: { db: { ...IDLE, image: "with-volume", volumes: [mount] } },
           volumes: { data: {}, other: {} },
         });
-      const rows = () => stage.exec("moved_db", "ls /var/lib/pg/data");
+      const rows = () =>
+        stage.exec("moved_db", "find /var/lib/pg/data -type f | xargs -r basename");
       await ok(stage.skepIn(file("data:/var/lib/pg/data"), "up"));
       await stage.exec("moved_db", "touch /var/lib/pg/data/row");
       const said = await ok(stage.skepIn(file("data:/var/lib/pg"), "up"));
