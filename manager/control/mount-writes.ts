@@ -5,7 +5,7 @@ import type { Service } from "../../shared/domain/objects.ts";
 import { refuse } from "../../shared/util/document.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
-import type { ViewReader } from "../topics/duty-views.ts";
+import { NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";
 import { writeHome } from "../volumes/home.ts";
 import {
   checkMounts,
@@ -35,7 +35,7 @@ const MAX_DOUBTS = 5;
 export function judgeMounts(
   tx: ReadTx,
   request: Omit<MountRequest, "isAccepted">,
-  { views, guard }: Guarding,
+  { views = NO_VIEWS, guard }: Guarding,
 ): MountCheck & { readonly remarks: readonly MountRemark[] } {
   const lists = views.read(VOLUME_LISTS) ?? NO_LISTS;
   const check = checkMounts(tx, lists, { ...request, isAccepted: guard === "accept" });

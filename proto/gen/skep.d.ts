@@ -2606,6 +2606,8 @@ export namespace skep {
 
             owner: string;
 
+            otherNames: string[];
+
             static encode(message: skep.v1.MountRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MountRecord & skep.v1.MountRecord.$Shape;
@@ -2650,6 +2652,8 @@ export namespace skep {
                 imageVolumes?: (skep.v1.ImageVolumes.$Properties|null);
 
                 owner?: (string|null);
+
+                otherNames?: (string[]|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -7842,6 +7842,7 @@ export const skep = $root.skep = (() => {
             const MountRecord = function (properties) {
                 this.nodeIds = [];
                 this.innerTargets = [];
+                this.otherNames = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -7883,6 +7884,8 @@ export const skep = $root.skep = (() => {
             MountRecord.prototype.imageVolumes = null;
 
             MountRecord.prototype.owner = "";
+
+            MountRecord.prototype.otherNames = $util.emptyArray;
 
             MountRecord.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -7929,6 +7932,9 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ImageVolumes.encode(message.imageVolumes, writer.uint32(/* id 17, wireType 2 =*/138).fork(), _depth + 1).ldelim();
                 if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
                     writer.uint32(/* id 18, wireType 2 =*/146).string(message.owner);
+                if (message.otherNames != null && message.otherNames.length)
+                    for (let i = 0; i < message.otherNames.length; ++i)
+                        writer.uint32(/* id 19, wireType 2 =*/154).string(message.otherNames[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8114,6 +8120,14 @@ export const skep = $root.skep = (() => {
                                 message.owner = value;
                             else
                                 delete message.owner;
+                            continue;
+                        }
+                    case 19: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.otherNames && message.otherNames.length))
+                                message.otherNames = [];
+                            message.otherNames.push(reader.stringVerify());
                             continue;
                         }
                     }

@@ -28,8 +28,8 @@ import {
 import { decideDeletion } from "../../volumes/deletion.ts";
 import { binds, forgotten, isAt } from "../../volumes/home.ts";
 import { NO_LISTS, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
-import { endRecords, writeRecords } from "../../volumes/mounts/records.ts";
-import { settledRecords } from "../../volumes/mounts/separated.ts";
+import { endRecords } from "../../volumes/mounts/records.ts";
+import { listedChange } from "../../volumes/mounts/separated.ts";
 import { holdsTasks } from "../../volumes/moving.ts";
 import { recordsOf } from "../../volumes/records.ts";
 import { AwaitedVolumes } from "./awaited.ts";
@@ -210,9 +210,8 @@ export class CopiesLoop implements CopiesView {
     const nodes = new Set([...this.#dirtyNodes, ...this.#awaited]);
     for (const nodeId of this.#withUnknownTasks) this.#release(tx, nodeId, now);
     const lists = this.#ports.views.read(VOLUME_LISTS) ?? NO_LISTS;
-    const settle: Write = (next) => writeRecords(next, settledRecords(next, lists), []);
     return [
-      ...(settledRecords(tx, lists).length > 0 ? [settle] : []),
+      ...[listedChange(tx, lists) ?? []].flat(),
       ...(stores ? this.#waiting.check(tx, this.#questions, now) : []),
       ...[...nodes].flatMap((nodeId) => this.#planNode(tx, nodeId, now) ?? []),
       ...copies.flatMap((copy) => {

@@ -131,6 +131,7 @@ function checkEarlier(scene: Scene, change: MountChange, earlier: readonly Mount
     returning.some(
       (one) =>
         (overlap(one.target, record.target) || one.needsImage) &&
+        (one.target === record.target || !one.otherNames?.includes(record.name)) &&
         (record.state === "kept" || record.meta.createdMs > one.meta.createdMs),
     );
   const kept = [...new Map(earlier.map((one) => [one.id, one])).values()].filter(
@@ -146,13 +147,14 @@ function checkEarlier(scene: Scene, change: MountChange, earlier: readonly Mount
     );
   const isSplit = ({ name }: Place): boolean =>
     earlier.some((one) => one.state === "split" && one.name === name);
+  const stranded = storagesOf(after)
+    .filter((storage) => !isSplit(storage) && !givesUp(after, storage))
+    .flatMap((storage) => strandedData(tx, lists, change, storage, isMountedElsewhere));
   const leaving = [
     ...[...kept, ...returning.filter(({ needsImage }) => !needsImage)].flatMap((record) =>
       leftParts(tx, change, record, earlier),
     ),
-    ...storagesOf(after)
-      .filter((storage) => !isSplit(storage) && !givesUp(after, storage))
-      .flatMap((storage) => strandedData(tx, lists, change, storage, isMountedElsewhere) ?? []),
+    ...stranded.filter(({ state }) => state !== "unseen"),
   ].filter((record) => exists(tx, lists, record));
   const isAsked = (record: MountRecord): boolean =>
     givesUp(after, record) ||
@@ -177,6 +179,7 @@ function checkEarlier(scene: Scene, change: MountChange, earlier: readonly Mount
   };
   const records = [
     ...open.filter(staysOpen),
+    ...[...earlier, ...stranded].filter(({ state }) => state === "unseen"),
     ...unsaid.map((one) => (one.state === "kept" ? one : { ...one, state: "kept" as const })),
     ...leaving
       .filter((record) => !isAccepted && !isAsked(record))

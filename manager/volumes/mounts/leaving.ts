@@ -68,32 +68,34 @@ function isBetween(path: string, outer: string, inner: string): boolean {
   return path.startsWith(`${outer}/`) && inner.startsWith(`${path}/`);
 }
 
-/** Returns a record of the nodes that have a volume's data, if its one task may run on another. */
+/** Returns records of the nodes that have a volume's data, if its one task may run on another. */
 export function strandedData(
   tx: ReadTx,
   lists: VolumeLists,
   { before, after }: MountChange,
   storage: Storage,
   isMountedElsewhere: (name: string) => boolean,
-): MountRecord | undefined {
+): readonly MountRecord[] {
   const { local, name } = storage;
-  if (!local || local.folder || !needsHome(after.spec, local)) return undefined;
+  if (!local || local.folder || !needsHome(after.spec, local)) return [];
   const old = before && storagesOf(before).find((one) => one.name === name);
   if (before !== undefined && old !== undefined) {
     // The last of several replicas stays where it runs.
     const home = hasOneTask(after.spec) ? splitHomeOf(tx, before, old) : undefined;
-    if (home === undefined) return undefined;
+    if (home === undefined) return [];
     const tasks = tx.by("task", "service", after.id).filter(isWanted);
     const isAway = ({ nodeId }: { readonly nodeId: NodeId }): boolean =>
       nodeId !== "" && !isAt(home, nodeId, (id) => tx.get("node", id));
     const isLeft = tasks.length > 0 && tasks.every(isAway);
-    return isLeft ? newRecord(after, storage, { nodeIds: [home.nodeId] }) : undefined;
+    return isLeft ? [newRecord(after, storage, { nodeIds: [home.nodeId] })] : [];
   }
-  if (tx.get("volumeHome", name) !== undefined) return undefined;
-  if (tx.by("mountRecord", "storage", name).some(({ state }) => state === "forgotten"))
-    return undefined;
-  const nodeIds = [...tx.all("node")].flatMap(({ id }) => (lists.has(id, name) ? id : []));
-  if (nodeIds.length === 0 || isMountedElsewhere(name)) return undefined;
+  if (tx.get("volumeHome", name) !== undefined) return [];
+  if (tx.by("mountRecord", "storage", name).some(({ state }) => state === "forgotten")) return [];
+  const nodes = [...tx.all("node")];
+  const nodeIds = nodes.flatMap(({ id }) => (lists.has(id, name) ? id : []));
+  const down = nodes.flatMap(({ id, status }) => (status.state === "down" ? id : []));
+  if (nodeIds.length + down.length === 0 || isMountedElsewhere(name)) return [];
+  if (nodeIds.length === 0) return [newRecord(after, storage, { state: "unseen", nodeIds: down })];
   const isSafe = nodesFor(tx, after.spec).every(({ id }) => nodeIds.includes(id));
-  return isSafe ? undefined : newRecord(after, storage, { nodeIds });
+  return isSafe ? [] : [newRecord(after, storage, { nodeIds })];
 }

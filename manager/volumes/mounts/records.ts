@@ -4,7 +4,7 @@
  */
 
 import { nodeMeets } from "../../../shared/domain/constraint.ts";
-import { parseFolderName } from "../../../shared/domain/folders.ts";
+import { overlap, parseFolderName } from "../../../shared/domain/folders.ts";
 import { covers } from "../../../shared/domain/image-volumes.ts";
 import type { MountRecord, Node, Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
@@ -54,6 +54,7 @@ export function newRecord(
   const { spec, meta, owner } = service;
   const { Name = "", Labels } = spec;
   const imageVolumes = imageVolumesOf(service);
+  const otherNames = storagesOf(service).flatMap((one) => (one.name === name ? [] : one.name));
   const innerTargets = storagesOf(service).flatMap((one) =>
     one.target.startsWith(`${target}/`) ? one.target : [],
   );
@@ -72,6 +73,7 @@ export function newRecord(
     subpath,
     ...(origin !== undefined && { origin }),
     ...(innerTargets.length > 0 && { innerTargets }),
+    ...(otherNames.length > 0 && { otherNames }),
     ...(imageVolumes && { imageVolumes }),
     ...(owner !== undefined && { owner }),
     ...fields,
@@ -123,7 +125,10 @@ export function impliedRecords(tx: ReadTx, service: Service): readonly MountReco
 /** True if the service mounts the record's data at its image's `VOLUME`. */
 export function isAtVolume(service: Service, record: MountRecord): boolean {
   const paths = imageVolumesOf(service)?.paths ?? [];
-  return storagesOf(service).some((one) => paths.includes(one.target) && isSamePlace(record, one));
+  // A mount around or inside the old path shifts the files.
+  return storagesOf(service)
+    .filter(({ target }) => target === record.target || !overlap(target, record.target))
+    .some((one) => paths.includes(one.target) && isSamePlace(record, one));
 }
 
 /** True if the service's tasks find the recorded data, as far as their mounts decide that. */
@@ -174,14 +179,11 @@ export function exists(tx: ReadTx, lists: VolumeLists, record: MountRecord): boo
   if (nodeIds !== undefined)
     return nodeIds.some((id) => tx.get("node", id) && lists.has(id, name) !== false);
   const home = usedHomeOf(tx, record);
-  if (home === undefined || parseFolderName(name) !== undefined) return true;
   // After a move, the new home's list may not have the volume yet.
   const others = [...tx.by("volumeCopy", "volume", name), ...tx.by("volumeMove", "volume", name)];
-  return (
-    others.length > 0 ||
-    tx.get("volumeBackup", name) !== undefined ||
-    lists.has(home.nodeId, name) !== false
-  );
+  if (home === undefined || others.length > 0 || tx.get("volumeBackup", name)) return true;
+  if (home.fault === "missing") return false;
+  return parseFolderName(name) !== undefined || lists.has(home.nodeId, name) !== false;
 }
 
 /** Replaces these stored records. Does nothing while a manager would not understand them. */

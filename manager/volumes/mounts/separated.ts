@@ -15,6 +15,7 @@ import {
   ownRecords,
   reaches,
   usedHomeOf,
+  withId,
   writeRecords,
 } from "./records.ts";
 import { splitHomeOf } from "./splits.ts";
@@ -52,16 +53,36 @@ export function leftDataOf(
   return records.filter((one) => !givesUp(service, one) && isMissed(one) && exists(tx, lists, one));
 }
 
-/** The records of left data that are deleted, or that the service has got back on their node. */
+/** The records of data that are gone, or that the service has got back on their node. */
 export function settledRecords(tx: ReadTx, lists: VolumeLists): readonly MountRecord[] {
   return [...tx.all("mountRecord")].filter((record) => {
     const { state, nodeIds } = record;
-    if (state !== "left") return false;
+    if (state !== "left" && state !== "unseen") return false;
     if (!exists(tx, lists, record)) return true;
     const home = nodeIds && usedHomeOf(tx, record);
     const tasks = tx.by("service", "name", record.service).flatMap((one) => runningTasks(tx, one));
     return !!home && [home, ...tasks].every(({ nodeId }) => nodeIds.includes(nodeId));
   });
+}
+
+/** Returns the write that the nodes' lists call for, if there is one. */
+export function listedChange(
+  tx: ReadTx,
+  lists: VolumeLists,
+): ((next: WriteTx) => void) | undefined {
+  const outdated = [...settledRecords(tx, lists)];
+  const shown = [...tx.all("mountRecord")].flatMap((record) => {
+    const asked = record.state === "unseen" && !outdated.includes(record) ? record.nodeIds : [];
+    const nodeIds = asked?.filter((id) => lists.has(id, record.name)) ?? [];
+    if (nodeIds.length === 0) return [];
+    outdated.push(record);
+    return withId({ ...record, state: "left", nodeIds });
+  });
+  if (outdated.length === 0) return undefined;
+  return (next) => {
+    if (outdated.every((one) => next.get("mountRecord", one.id) === one))
+      writeRecords(next, outdated, shown);
+  };
 }
 
 export function splitsOf(tx: ReadTx, service: Service): readonly Split[] {

@@ -1494,6 +1494,8 @@ export interface MountRecord {
   readonly imageVolumes?: ImageVolumes;
   /** the writer's, as in Service */
   readonly owner?: string;
+  /** the writer's other storages */
+  readonly otherNames?: readonly string[];
 }
 
 export function encodeMountRecord(value: MountRecord): skep.v1.MountRecord.$Properties {
@@ -1517,6 +1519,7 @@ export function encodeMountRecord(value: MountRecord): skep.v1.MountRecord.$Prop
   if (value.innerTargets !== undefined) wire.innerTargets = value.innerTargets.slice();
   if (value.imageVolumes !== undefined) wire.imageVolumes = encodeImageVolumes(value.imageVolumes);
   if (value.owner !== undefined) wire.owner = value.owner;
+  if (value.otherNames !== undefined) wire.otherNames = value.otherNames.slice();
   return wire;
 }
 
@@ -1541,6 +1544,7 @@ export function decodeMountRecord(wire: skep.v1.MountRecord.$Properties): MountR
   if (wire.innerTargets?.length) value.innerTargets = decodeList(wire.innerTargets);
   if (wire.imageVolumes) value.imageVolumes = decodeImageVolumes(wire.imageVolumes);
   if (wire.owner) value.owner = wire.owner;
+  if (wire.otherNames?.length) value.otherNames = decodeList(wire.otherNames);
   return value;
 }
 

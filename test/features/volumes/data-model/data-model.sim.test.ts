@@ -66,6 +66,14 @@ test.each([
   // A rename beside two replicas, on a volume and on a folder without a home.
   ["up-plain: scale, rename-service", ["left-data"]],
   ["up-plain: replicas away 7, source home 11, rename-service away 3", ["left-data"]],
+  // Compose's host is off during the first deploy.
+  ["up-after-compose: off home, up, on c", ["left-data"]],
+  // An edit that only looks like the way back.
+  ["up-volume: image c 6, target away 0", ["left-data"]],
+  [
+    "up-volume: target home 2, image away 8, target home 9, rename-source, accept-data, target away 2, target c 2",
+    ["left-data"],
+  ],
   // The old service's data move, and the old service comes back beside the new one.
   ["up-image: rename-service c 0, move away 3", ["left-data"]],
   ["up-image: rename-service b 1, rename-service home 6", ["left-data"]],

@@ -1,0 +1,200 @@
+/** Who else has a mount's data: a renamed service, a second replica, or another node. */
+import { describe, expect, test } from "vitest";
+import { app, mount, NODES, nfs, openShop } from "./shop.ts";
+
+describe("a rename", () => {
+  test.each([
+    ["a volume", "data:/db", "home"],
+    ["a volume that may fail over", "data:/db", "anywhere"],
+    ["a folder", "/srv/pg:/db", "home"],
+    ["a share", mount("data:/db", nfs(":/a")), "home"],
+  ])("with %s needs --prune, and then waits", async (_name, one, policy) => {
+    const shop = await openShop(policy);
+    await shop.up([app("db", [one])]);
+    const home = shop.cluster.nodeOf("shop_db");
+    const renamed = [app("pg", [one], { Image: "other:2" })];
+    expect((await shop.up(renamed, { guard: "accept" })).refused).toMatch(/shop_db.*--prune/);
+    shop.cluster.machine(home).stopMs = 20_000;
+    const { outcomes } = await shop.up(renamed, { Prune: true, guard: "refuse" });
+    expect(outcomes).toEqual(["goes-on"]);
+    expect(shop.cluster.reasonOf("shop_pg")).toContain("waits for the end of task");
+    await shop.cluster.run(25);
+    const where = typeof one === "string" ? home : expect.any(String);
+    expect([shop.cluster.nodeOf("shop_pg"), shop.problems()]).toEqual([where, []]);
+  });
+
+  test("of a global service waits too", async () => {
+    const shop = await openShop();
+    const global = (name) => [{ ...app(name, ["data:/db"]), Mode: { Global: {} } }];
+    await shop.up(global("db"));
+    for (const id of NODES) shop.cluster.machine(id).stopMs = 20_000;
+    await shop.up(global("pg"), { Prune: true });
+    expect(shop.cluster.nodesOf("shop_pg")).toEqual([]);
+    await shop.cluster.run(25);
+    expect(shop.cluster.nodesOf("shop_pg")).toEqual(NODES);
+  });
+
+  test("of the stack is guarded if both write one volume", async () => {
+    const shop = await openShop();
+    await shop.cluster.create("old_db", app("db", ["data:/db"]));
+    const { refused } = await shop.up([app("db", ["data:/db"])], { guard: "refuse", Orphans: [] });
+    expect(refused).toContain("old_db writes the volume data too");
+  });
+
+  const TWIN = /writes the volume data too, with the same image and command/;
+  const [db, other] = [app("db", ["data:/db"]), { Args: ["backup"] }];
+  test.each([
+    ["the label shared", { Labels: { "skep.volume": "shared" } }, {}, /^$/],
+    ["another file", other, { Files: ["shop/backup.yaml"] }, /^$/],
+    ["another project's file", other, { Files: ["tools/compose.yaml"] }, /--prune/],
+    ["a service under a profile", {}, { Orphans: [] }, /^$/],
+    ["another file with the same program", {}, { Files: ["shop/pg.yaml"] }, TWIN],
+    ["a client that names no files", {}, { Files: undefined }, TWIN],
+  ])("is not taken for %s", async (_name, rest, options, warning) => {
+    const shop = await openShop();
+    await shop.up([db]);
+    const { refused, warned } = await shop.up([app("pg", ["data:/db"], rest)], options);
+    expect([refused, warned]).toEqual(["", expect.stringMatching(warning)]);
+  });
+
+  test.each([
+    ["in another checkout", {}, { Files: ["shop2/compose.yaml"] }],
+    ["after an upgrade", { Files: undefined }, {}],
+  ])("is known by its program %s", async (_name, first, second) => {
+    const shop = await openShop();
+    await shop.up([app("db", ["data:/db"], { Image: "shop-db" })], first);
+    const { refused } = await shop.up([app("pg", ["data:/db"], { Image: "shop-pg" })], second);
+    expect(refused).toContain("--prune");
+  });
+
+  test("of a folder's service to another node is guarded", async () => {
+    const shop = await openShop();
+    await shop.up([app("db", ["/srv/pg:/db"], { on: "a" })]);
+    await shop.up([app("pg", ["/srv/pg:/db"], { on: "b" })], { Prune: true });
+    expect(shop.problems()).toMatchObject([{ cause: expect.stringContaining("on host-a") }]);
+  });
+
+  test("is not seen in a stack that comes back with one more service at the same path", async () => {
+    const shop = await openShop();
+    const both = [app("one", ["one:/data"]), app("two", ["two:/data"])];
+    await shop.up(both);
+    await shop.down();
+    const { outcomes } = await shop.up([app("new", ["new:/data"]), ...both], { guard: "refuse" });
+    expect([outcomes, shop.records()]).toEqual([["new", "goes-on", "goes-on"], 0]);
+  });
+});
+
+describe("a second replica", () => {
+  test("is a problem, and the first waits for its data and is the last to go", async () => {
+    const shop = await openShop();
+    const { cluster } = shop;
+    await shop.up([app("web", ["uploads:/up"])]);
+    const home = cluster.nodeOf("shop_web");
+    const two = [app("web", ["uploads:/up"], { Replicas: 2 })];
+    expect((await shop.up(two)).warned).toContain(`node.hostname==host-${home}`);
+    expect(shop.problems()).toMatchObject([{ title: expect.stringMatching(/^shop_web.2 runs/) }]);
+    await cluster.setAvailability(home, "drain");
+    await cluster.run(30);
+    expect(cluster.nodesOf("shop_web")).toHaveLength(1);
+    const first = cluster.tasks("shop_web").findLast(({ slot }) => slot === 1);
+    expect(first.status.err).toMatch(/waits for volume uploads.*scale shop_web=1/);
+    await shop.up([app("web", ["uploads:/up"])], { guard: "refuse" });
+    await cluster.setAvailability(home, "active");
+    await cluster.run();
+    expect([cluster.nodeOf("shop_web"), cluster.homes(), shop.problems()]).toEqual([
+      home,
+      { uploads: home },
+      [],
+    ]);
+  });
+
+  test("stays accepted across deploys, until the service had one replica again", async () => {
+    const shop = await openShop();
+    const up = (Replicas, guard) => shop.up([app("web", ["up:/up"], { Replicas })], { guard });
+    await up(1);
+    await up(2);
+    await shop.accept("shop_web");
+    await shop.down();
+    expect([(await up(3, "refuse")).refused, shop.problems()]).toEqual(["", []]);
+    await up(1);
+    expect((await up(2, "refuse")).refused).toContain("split the data");
+  });
+
+  test.each([
+    ["on the home", "up:/up", (on) => ({ on })],
+    ["that follows a folder", "/srv/up:/up", () => ({})],
+    ["with a volume of its own", "up-{{.Task.Slot}}:/up", () => ({})],
+  ])("%s is not guarded", async (_name, one, rest) => {
+    const shop = await openShop();
+    await shop.up([app("web", [one])]);
+    const two = app("web", [one], { Replicas: 2, ...rest(shop.cluster.nodeOf("shop_web")) });
+    expect([(await shop.up([two], { guard: "refuse" })).refused, shop.problems()]).toEqual([
+      "",
+      [],
+    ]);
+  });
+
+  test("is not guarded if the service never had one, also after a time without any", async () => {
+    const shop = await openShop();
+    for (const Replicas of [2, 0, 2]) {
+      const { refused } = await shop.up([app("web", ["up:/up"], { Replicas })], {
+        guard: "refuse",
+      });
+      expect([refused, shop.problems()]).toEqual(["", []]);
+    }
+    expect(shop.cluster.homes()).toEqual({});
+  });
+
+  test("beside a service of one replica is guarded in the first deploy", async () => {
+    const shop = await openShop();
+    const both = [app("web", ["up:/up"], { Replicas: 3 }), app("worker", ["up:/up"])];
+    expect((await shop.up(both, { guard: "refuse" })).refused).toContain("split the data");
+    await shop.up(both, { guard: "accept" });
+    expect(shop.problems()).toEqual([]);
+  });
+
+  test("that is the only one left, away from the data, is guarded", async () => {
+    const shop = await openShop();
+    const up = (Replicas, Labels?) => shop.up([app("web", ["up:/up"], { Replicas, Labels })]);
+    await up(1);
+    const home = shop.cluster.nodeOf("shop_web");
+    await up(2, { "skep.volume": "anywhere" });
+    await shop.cluster.setAvailability(home, "drain");
+    await shop.cluster.run();
+    await up(2);
+    expect((await up(1)).warned).toContain(`skep volume use up host-${home}`);
+    expect(shop.problems()).toHaveLength(1);
+  });
+});
+
+describe("a volume that a worker has before the first deploy", () => {
+  async function composedShop() {
+    const shop = await openShop();
+    shop.cluster.machine("b").volumes.set("data", "created:1");
+    return shop;
+  }
+
+  test("is named with its command, and gets no home by the worker's report", async () => {
+    const shop = await composedShop();
+    await shop.cluster.setAvailability("b", "pause");
+    expect((await shop.up([app("db", ["data:/db"])])).warned).toContain("volume use data host-b");
+    expect(shop.cluster.homes()["data"]).not.toBe("b");
+    expect(shop.problems()).toMatchObject([{ next: { command: "skep volume use data host-b" } }]);
+  });
+
+  test("is not guarded with a constraint for that worker", async () => {
+    const shop = await composedShop();
+    const { refused } = await shop.up([app("db", ["data:/db"], { on: "b" })], { guard: "refuse" });
+    expect([refused, shop.problems()]).toEqual(["", []]);
+  });
+
+  test("is not guarded once it is forgotten", async () => {
+    const shop = await openShop();
+    await shop.up([app("db", ["data:/db"])]);
+    await shop.down();
+    await shop.cluster.forget("data");
+    await shop.cluster.run(2);
+    const { refused } = await shop.up([app("db", ["data:/db"])], { guard: "refuse" });
+    expect([refused, shop.problems()]).toEqual(["", []]);
+  });
+});

@@ -1,0 +1,102 @@
+/** Deploys the stack `shop` on the managers' own duties and the agents' task loops. */
+import { parseAction } from "../../../manager/api/action.ts";
+import { removeService, writeSpec } from "../../../manager/control/service-writes.ts";
+import { leftDataFindings } from "../../../manager/features/problems/left-data.ts";
+import { deployStack } from "../../../manager/features/stacks/deploy.ts";
+import { rollBackStack } from "../../../manager/features/stacks/rollback.ts";
+import { VOLUMES } from "../../../manager/features/volumes/feature.ts";
+import { rolledBackService } from "../../../manager/orchestrator/next-spec.ts";
+import { FEATURES } from "../../../manager/process/features.ts";
+import { DutyViews } from "../../../manager/topics/duty-views.ts";
+import { listsFrom, VOLUME_LISTS } from "../../../manager/volumes/mounts/lists.ts";
+import { settledRecords } from "../../../manager/volumes/mounts/separated.ts";
+import { newId } from "../../../shared/util/ids.ts";
+import { seededRng } from "../../../shared/util/rng.ts";
+import { VolumeCluster } from "../../lib/volume-cluster.ts";
+
+export const NODES = ["a", "b", "c"];
+export const nfs = (device: string, o = "addr=192.0.2.9") => ({
+  DriverConfig: { Options: { type: "nfs", o, device } },
+});
+
+/** Takes `SOURCE:TARGET[:ro]`, as a Compose file does. */
+export function mount(text, VolumeOptions?) {
+  if (typeof text !== "string") return text;
+  const [Source, Target, mode] = text.split(":");
+  const kind = Source.startsWith("/")
+    ? { Type: "bind", BindOptions: { CreateMountpoint: true } }
+    : { Type: "volume", VolumeOptions };
+  return { ...kind, Source, Target, ReadOnly: mode === "ro" };
+}
+
+export function app(name, mounts, { Replicas = 1, Image = "pg:1", Labels = {}, on, Args } = {}) {
+  const ContainerSpec = { Image, Args, Mounts: mounts.map((one) => mount(one)) };
+  const Placement = on && { Constraints: [`node.id==${on}`] };
+  const TaskTemplate = { ContainerSpec, Placement };
+  return { Name: `shop_${name}`, Labels, Mode: { Replicated: { Replicas } }, TaskTemplate };
+}
+
+export async function openShop(policy?) {
+  const cluster = await VolumeCluster.start(policy);
+  const rng = seededRng(3);
+  const views = new DutyViews();
+  const listOf = (id) => [id, { names: [...cluster.machine(id).volumes.keys()], isWhole: true }];
+  const lists = () => listsFrom(Object.fromEntries(NODES.map(listOf)));
+  const live = { has: (id, name) => lists().has(id, name) };
+  views.publish(VOLUME_LISTS, live, new AbortController().signal);
+  const services = () => cluster.store.view((tx) => [...tx.all("service")]);
+  const act = async (action, document, guard?, seconds = 6) => {
+    const now = cluster.clock.now();
+    const context = { now, subject: "shop", client: "", features: FEATURES, views, guard };
+    const { answer } = await cluster.store.update((tx) =>
+      action(JSON.parse(JSON.stringify(document)))(tx, now, {
+        ...context,
+        newId: () => newId(rng),
+      }),
+    );
+    await cluster.run(seconds);
+    const textOf = (remarks) => remarks.map(({ Message }) => Message).join("\n");
+    const outcomes = (answer.Mounts ?? []).map(({ Outcome }) => Outcome);
+    return { outcomes, warned: textOf(answer.Warnings), refused: textOf(answer.Refusals) };
+  };
+  /** As `skep up`. `paths` are those of the image's `VOLUME`. */
+  const up = (Services, { guard, paths = [], seconds, ...rest } = {}) => {
+    const names = Services.map(({ Name }) => Name);
+    const seen = (name) => {
+      const task = cluster.tasks(name).at(-1);
+      return [name, { Paths: paths, Container: task && { TaskID: task.id, Volumes: {} } }];
+    };
+    const document = {
+      Spec: { Services },
+      Files: ["shop/compose.yaml"],
+      Orphans: services().flatMap(({ spec }) => (names.includes(spec.Name) ? [] : spec.Name)),
+      AnonymousVolumes: "keep",
+      SeenVolumes: Object.fromEntries(names.map(seen)),
+    };
+    return act(deployStack, { ...document, ...rest }, guard, seconds);
+  };
+  return {
+    cluster,
+    up,
+    rollBack: (guard?) => act(rollBackStack, {}, guard),
+    down: async () => {
+      for (const { id } of services())
+        await cluster.store.update((tx) => removeService(tx, id, FEATURES));
+      await cluster.run(4);
+    },
+    accept: (name) => {
+      const asked = { action: "accept-data", argumentsJson: new Uint8Array() };
+      const accept = parseAction([VOLUMES.serviceActions], asked);
+      return cluster.store.update((tx) => accept(tx, tx.by("service", "name", name)[0], {}));
+    },
+    problems: () => cluster.store.view((tx) => leftDataFindings({ tx, views, now: 0 })),
+    /** As the orchestrator does after a failed update. */
+    failUpdate: () =>
+      cluster.store.update((tx) => {
+        writeSpec(tx, rolledBackService(services()[0], undefined, cluster.clock.now()), "");
+      }),
+    settled: () => cluster.store.view((tx) => settledRecords(tx, live).length),
+    records: () => cluster.store.view((tx) => tx.count("mountRecord")),
+    index: () => services().map(({ meta }) => meta.versionIndex),
+  };
+}
