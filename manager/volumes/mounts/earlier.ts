@@ -5,7 +5,7 @@ import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import { imageOf } from "../../../shared/domain/spec-parts.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { finds, impliedRecords, mayKnow, ownRecords } from "./records.ts";
+import { finds, hasOwnData, impliedRecords, mayKnow, ownRecords } from "./records.ts";
 import { sharesData, writtenBy } from "./storage.ts";
 import { programOf } from "./writers.ts";
 
@@ -47,7 +47,9 @@ function inherited(
     (one) => !own.includes(one) && tx.by("service", "name", one.service).every(isReplaced),
   );
   if (gone.length === 0) return [];
-  const others = [...tx.all("service")].filter((one) => one.id !== service.id && !isReplaced(one));
+  const others = [...tx.all("service")].filter(
+    (one) => one.id !== service.id && !isReplaced(one) && hasOwnData(one),
+  );
   const isTaken = (record: MountRecord): boolean =>
     !finds(service, record) &&
     others.some((other) =>

@@ -46,7 +46,7 @@ export function leftParts(
 }
 
 /**
- * True if the new image has a `VOLUME` without data, and none where the record's data are.
+ * True if the new image has a `VOLUME` at another path, and none where the record's data are.
  * @param named the paths of its `VOLUME` that get a lasting mount now
  * @param had the paths at which the service had a mount
  */
@@ -60,8 +60,10 @@ function hasMovedVolume(
   const [now, then] = [imageVolumesOf(service)?.paths, imageVolumes?.paths];
   if (isAtVolume(service, record)) return false;
   if (then === undefined) return named.length > 0;
-  const fresh = (now ?? named).filter((path) => !then.includes(path) && !had.includes(path));
-  return fresh.some((path) => then.includes(target) || overlap(path, target));
+  const fresh = (now ?? named).filter((path) => !then.includes(path));
+  return fresh.some(
+    (path) => then.includes(target) || (overlap(path, target) && !had.includes(path)),
+  );
 }
 
 function isBetween(path: string, outer: string, inner: string): boolean {

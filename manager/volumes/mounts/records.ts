@@ -176,8 +176,10 @@ export function nodesFor(tx: ReadTx, spec: ServiceSpec): readonly Node[] {
 /** False once the data are deleted, also by the engine's own commands. */
 export function exists(tx: ReadTx, lists: VolumeLists, record: MountRecord): boolean {
   const { name, nodeIds } = record;
-  if (nodeIds !== undefined)
-    return nodeIds.some((id) => tx.get("node", id) && lists.has(id, name) !== false);
+  // A machine keeps its volumes when its node is removed.
+  const mayHave = (id: NodeId): boolean =>
+    tx.get("node", id) ? lists.has(id, name) !== false : record.state !== "unseen";
+  if (nodeIds !== undefined) return nodeIds.some(mayHave);
   const home = usedHomeOf(tx, record);
   // After a move, the new home's list may not have the volume yet.
   const others = [...tx.by("volumeCopy", "volume", name), ...tx.by("volumeMove", "volume", name)];

@@ -4,7 +4,7 @@ import type { MountRecord, Service, Task, VolumeHome } from "../../../shared/dom
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
-import { hasRun, isAt } from "../home.ts";
+import { hasRun, isAt, isReachable } from "../home.ts";
 import { givesUp } from "./check.ts";
 import type { VolumeLists } from "./lists.ts";
 import {
@@ -65,19 +65,32 @@ export function settledRecords(tx: ReadTx, lists: VolumeLists): readonly MountRe
   });
 }
 
+/** Finds the data on a node that was down, or on a machine that has joined again as a new node. */
+function holdersOf(tx: ReadTx, lists: VolumeLists, record: MountRecord): readonly NodeId[] {
+  const { state, name, nodeIds } = record;
+  if (nodeIds === undefined) return [];
+  if (state !== "unseen" && nodeIds.some((id) => isReachable(tx.get("node", id)))) return [];
+  const home = tx.get("volumeHome", name);
+  return [...tx.all("node")].flatMap(({ id, meta }) => {
+    const mayBeIt = nodeIds.includes(id)
+      ? state === "unseen"
+      : meta.createdMs > record.meta.createdMs;
+    const isHome = !nodeIds.includes(id) && home && isAt(home, id, (one) => tx.get("node", one));
+    return mayBeIt && !isHome && lists.has(id, name) ? id : [];
+  });
+}
+
 /** Returns the write that the nodes' lists call for, if there is one. */
 export function listedChange(
   tx: ReadTx,
   lists: VolumeLists,
 ): ((next: WriteTx) => void) | undefined {
-  const outdated = [...settledRecords(tx, lists)];
-  const shown = [...tx.all("mountRecord")].flatMap((record) => {
-    const asked = record.state === "unseen" && !outdated.includes(record) ? record.nodeIds : [];
-    const nodeIds = asked?.filter((id) => lists.has(id, record.name)) ?? [];
-    if (nodeIds.length === 0) return [];
-    outdated.push(record);
-    return withId({ ...record, state: "left", nodeIds });
+  const found = [...tx.all("mountRecord")].flatMap((record) => {
+    const nodeIds = holdersOf(tx, lists, record);
+    return nodeIds.length === 0 ? [] : { record, nodeIds };
   });
+  const shown = found.map(({ record, nodeIds }) => withId({ ...record, state: "left", nodeIds }));
+  const outdated = [...found.map(({ record }) => record), ...settledRecords(tx, lists)];
   if (outdated.length === 0) return undefined;
   return (next) => {
     if (outdated.every((one) => next.get("mountRecord", one.id) === one))

@@ -27,7 +27,7 @@ export function whereText(tx: ReadTx, record: MountRecord): string {
 function hostsOf(tx: ReadTx, record: MountRecord): string {
   const nodes = record.nodeIds?.flatMap((id) => tx.get("node", id) ?? []);
   const names = nodes?.map(hostnameOf).sort() ?? [usedHomeOf(tx, record)?.hostname ?? ""];
-  return names.slice(0, MAX_HOSTS).join(", ");
+  return names.slice(0, MAX_HOSTS).join(", ") || (nodes ? "a node that was removed" : "");
 }
 
 /** The command that takes the tasks to data on another node. */
@@ -40,6 +40,7 @@ export function useCommand(tx: ReadTx, { name, nodeIds = [] }: MountRecord): str
 export function wayBack(tx: ReadTx, record: MountRecord): string {
   const use = useCommand(tx, record);
   if (use !== undefined) return `To use them: \`${use}\``;
+  if (record.nodeIds !== undefined) return "To use them, let that machine join again";
   const part = record.subpath === "" ? "it" : `its folder ${record.subpath.slice(1)}`;
   if (record.needsImage)
     return `To use them, go back to the earlier image, or mount ${part} at the new VOLUME`;

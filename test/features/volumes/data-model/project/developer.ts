@@ -57,7 +57,7 @@ export class Developer extends Operator {
   checkout: Checkout;
   /** The next command that can be guarded gets this flag. */
   flag: Flag | undefined;
-  hasDeployed = false;
+  #hasDeployed = false;
   #source = `${STACK}_data`;
 
   constructor(cluster: DataCluster, setup: ProjectSetup) {
@@ -125,7 +125,7 @@ export class Developer extends Operator {
   /** Edits the file and deploys it. A refused edit is taken back. */
   async up(edit: Partial<ComposeFile> = {}, options: Partial<DeployOptions> = {}): Promise<void> {
     // Nobody but the developer knows that another volume was meant to have Compose's data.
-    const file = this.hasDeployed ? { ...this.file, ...edit } : this.file;
+    const file = this.#hasDeployed ? { ...this.file, ...edit } : this.file;
     const services = await this.services();
     // An orphan of an earlier deploy goes now, so that no two services share a volume on purpose.
     const hasOrphan = services.some(({ Spec }) => Spec.Name !== `${STACK}_${this.file.service}`);
@@ -142,8 +142,17 @@ export class Developer extends Operator {
     });
     if (exitCode !== 0) return;
     this.file = file;
-    this.hasDeployed = true;
+    if (!this.#hasDeployed && this.#isComposeGone()) this.application.acceptsAny = true;
+    this.#hasDeployed = true;
     if (renewAnonVolumes) this.application.acceptsAny = true;
+  }
+
+  /** No manager can know of Compose's volume if its disk is lost, or its host is no node any more. */
+  #isComposeGone(): boolean {
+    const nodeId = this.homeOf()?.nodeId;
+    return (
+      this.setup === "up-after-compose" && !this.cluster.nodes().some(({ id }) => id === nodeId)
+    );
   }
 
   /** Types a command that takes `--yes` and `--careful`. */

@@ -84,8 +84,6 @@ export const PROJECT_ACTIONS = {
     if ((await operator.type(line)).exitCode !== 0) return;
     operator.note(`${host.name} goes off`);
     await host.powerOff();
-    // No manager can know of Compose's volume on a machine that has left before the first deploy.
-    if (!operator.hasDeployed && operator.homeOf() === host) operator.application.acceptsAny = true;
   },
 } satisfies Record<string, (turn: ProjectTurn) => unknown>;
 
