@@ -130,7 +130,7 @@ export type CopyFate = "delete" | "set-aside";
 /**
  * - `kept`: the mount last wrote these data.
  * - `left`: the service went on without them, and nobody has accepted that.
- * - `unseen`: the volume began while nodes were down, which may have one of its name.
+ * - `unseen`: the volume began while nodes were away, which may have one of its name.
  * - `split`: the operator has accepted that only some of the service's tasks have them.
  * - `spread`: each node has always had its own, and the service has no replica at present.
  * - `forgotten`: the operator has given the volume up, although a node may still have it.

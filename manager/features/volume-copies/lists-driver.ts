@@ -2,7 +2,7 @@
 
 import { isEngineName } from "../../../shared/domain/image-volumes.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
-import type { Clock } from "../../../shared/util/clock.ts";
+import type { Clock, Instant } from "../../../shared/util/clock.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { CopiedLists, VolumeLists } from "../../volumes/mounts/lists.ts";
 import type { Holdings } from "./reconcile.ts";
@@ -17,15 +17,24 @@ export interface ListSource {
 }
 
 const WAIT_MS = 2_000;
+/** After an election, a node reports within this time, or is down. */
+const RECONNECT_MS = 30_000;
 const LOOK_AGAIN_MS = 20;
 
 export class NodeLists implements VolumeLists {
   readonly #source: ListSource;
+  readonly #sinceMs: Instant;
   /** A node with a hung engine delays one write, and not each. */
   readonly #late = new Set<NodeId>();
 
   constructor(source: ListSource) {
     this.#source = source;
+    this.#sinceMs = source.clock.now();
+  }
+
+  isExpected(nodeId: NodeId): boolean {
+    const { clock, holdings } = this.#source;
+    return !holdings.has(nodeId) && Math.abs(clock.now() - this.#sinceMs) < RECONNECT_MS;
   }
 
   has(nodeId: NodeId, name: string): boolean | undefined {

@@ -95,9 +95,11 @@ export function strandedData(
   if (tx.by("mountRecord", "storage", name).some(({ state }) => state === "forgotten")) return [];
   const nodes = [...tx.all("node")];
   const nodeIds = nodes.flatMap(({ id }) => (lists.has(id, name) ? id : []));
-  const down = nodes.flatMap(({ id, status }) => (status.state === "down" ? id : []));
-  if (nodeIds.length + down.length === 0 || isMountedElsewhere(name)) return [];
-  if (nodeIds.length === 0) return [newRecord(after, storage, { state: "unseen", nodeIds: down })];
+  const away = nodes.flatMap(({ id, status }) =>
+    status.state === "down" || lists.isExpected?.(id) ? id : [],
+  );
+  if (nodeIds.length + away.length === 0 || isMountedElsewhere(name)) return [];
+  if (nodeIds.length === 0) return [newRecord(after, storage, { state: "unseen", nodeIds: away })];
   const isSafe = nodesFor(tx, after.spec).every(({ id }) => nodeIds.includes(id));
   return isSafe ? [] : [newRecord(after, storage, { nodeIds })];
 }

@@ -5,6 +5,8 @@ import type { DutyView } from "../../topics/duty-views.ts";
 export interface VolumeLists {
   /** Undefined if the node's list does not tell. */
   has(nodeId: NodeId, name: string): boolean | undefined;
+  /** True for a node that has yet to reach a new leader. */
+  isExpected?(nodeId: NodeId): boolean;
   /** For a plan, which has no nodes to ask. */
   copy(): CopiedLists;
   /** Resolves when the nodes have listed again, or after a short time. */

@@ -68,6 +68,7 @@ test.each([
   ["up-plain: replicas away 7, source home 11, rename-service away 3", ["left-data"]],
   // Compose's host is off during the first deploy.
   ["up-after-compose: off home, up, on c", ["left-data"]],
+  ["up-after-compose: election c 0 0.5, up", ["left-data"]],
   ["up-after-compose: up, rejoin home 0, node-rm", ["left-data"]],
   // An earlier image's VOLUME, and a rename beside a run.
   ["up-folder: image home 2, image home 7, rename-source, accept-data, image a 6", ["left-data"]],
