@@ -1,6 +1,6 @@
 /** The skepd process: its options, its log, its signals and its exit status. */
 
-import { whyNeedsLinux } from "../shared/domain/needs-linux.ts";
+import { whyNeedsLinux } from "../shared/domain/specs/needs-linux.ts";
 import { SKEP_VERSION } from "../shared/domain/version.ts";
 import { waitForFarServers } from "../shared/node/far-servers.ts";
 import { closeInheritedFiles } from "../shared/node/inherited-files.ts";

@@ -197,7 +197,7 @@ function writeImports(fields) {
       return `import type { ${types.filter((name) => homeOf(name) === file).join(", ")} } from "${file}";`;
     }),
     `import { type Draft, ${[HELPERS, ...converters].join(", ")} } from "../codec.ts";`,
-    `import { ${JSON_HELPERS} } from "../json-bytes.ts";`,
+    `import { ${JSON_HELPERS} } from "../api/json-bytes.ts";`,
   ];
 }
 

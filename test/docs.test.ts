@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { programFor } from "../cli/program.ts";
+import { programFor } from "../cli/program/program.ts";
 import { CONTEXT } from "./generate/skep-reference.ts";
 import { blocksOf } from "./lib/manual.ts";
 import { projectFiles } from "./lib/project-files.ts";

@@ -1,6 +1,6 @@
 /** Judges the shown services. A service's tasks are counted again only after a change. */
 import { computed, type ReadonlySignal } from "@preact/signals";
-import { nodeFrom } from "../shared/domain/api-node.ts";
+import { nodeFrom } from "../shared/domain/specs/api-node.ts";
 import { awaitedBy, type NodeFacts } from "../shared/domain/verdict/facts.ts";
 import { countOwedNodes } from "../shared/domain/verdict/replicas.ts";
 import type { LiveNode, LiveService, LiveTask } from "../shared/features/live/protocol.ts";

@@ -12,7 +12,7 @@ import {
   type ServerResponse,
 } from "node:http";
 import type { AddressInfo } from "node:net";
-import { AS_SKEPD } from "../../shared/domain/api-caller.ts";
+import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
 import { readText, statusOf } from "../../shared/node/docker-client/answers.ts";
 import { DockerClient } from "../../shared/node/docker-client/docker-client.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";

@@ -1,5 +1,5 @@
 /** Chooses the volumes to prune where the engine would remove too many. */
-import { isEngineName } from "../../shared/domain/image-volumes.ts";
+import { isEngineName } from "../../shared/domain/volumes/image-volumes.ts";
 import type { Filters } from "../../shared/node/docker-query.ts";
 import { labelsAllowPrune } from "../../shared/node/prune-filter.ts";
 

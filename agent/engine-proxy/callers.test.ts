@@ -2,7 +2,7 @@
 
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { AS_SKEPD, CALLER_HEADER, formatApiCaller } from "../../shared/domain/api-caller.ts";
+import { AS_SKEPD, CALLER_HEADER, formatApiCaller } from "../../shared/domain/api/api-caller.ts";
 import { AUDIT_NOTE_PATH } from "../../shared/features/audit/api.ts";
 import { choosePageApi } from "../features/access/login-driver.ts";
 import { ask, exchange, MANAGER, proxyForTest } from "./testing/fakes.ts";

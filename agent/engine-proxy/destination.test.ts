@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isSwarmNetwork } from "../../shared/domain/docker-api.ts";
+import { isSwarmNetwork } from "../../shared/domain/api/docker-api.ts";
 import type { Answerer } from "../../shared/domain/routes/route-facts.ts";
 import { destinationOf, takesJson } from "./destination.ts";
 

@@ -12,8 +12,8 @@ import {
   requireSupported,
   splitTarget,
   type VersionedPath,
-} from "../../shared/domain/docker-api.ts";
-import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
+} from "../../shared/domain/api/docker-api.ts";
+import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { liveSocketOf } from "../../shared/features/live/live-socket.ts";
 import { abortWith } from "../../shared/node/abort-with.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";

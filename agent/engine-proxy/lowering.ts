@@ -5,7 +5,7 @@ import {
   compareApiVersions,
   formatApiVersion,
   isBefore,
-} from "../../shared/domain/docker-api.ts";
+} from "../../shared/domain/api/docker-api.ts";
 import { OLD_COPY_LABEL } from "../../shared/features/volume-copies/copy-names.ts";
 import {
   type Filters,

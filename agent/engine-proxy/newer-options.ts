@@ -2,7 +2,7 @@
  * Refuses options that an older engine would silently drop. `lowering.ts` translates calls whose
  * meaning can be kept.
  */
-import { type ApiVersion, formatApiVersion, isBefore } from "../../shared/domain/docker-api.ts";
+import { type ApiVersion, formatApiVersion, isBefore } from "../../shared/domain/api/docker-api.ts";
 import { booleanOf } from "../../shared/node/docker-query.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 

@@ -1,5 +1,5 @@
 /** Gives an older engine's answers what a client of API 1.52 or later expects in them. */
-import { type ApiVersion, isBefore, MAX_API_VERSION } from "../../shared/domain/docker-api.ts";
+import { type ApiVersion, isBefore, MAX_API_VERSION } from "../../shared/domain/api/docker-api.ts";
 import { type IpamConfig, networkStatus } from "../../shared/domain/network/network-status.ts";
 import { booleanOf } from "../../shared/node/docker-query.ts";
 import { withUsageTotals } from "./disk-usage.ts";

@@ -1,5 +1,5 @@
 /** Parses the engine's address, and negotiates its API version. */
-import { isBefore, parseApiVersion } from "../../shared/domain/docker-api.ts";
+import { isBefore, parseApiVersion } from "../../shared/domain/api/docker-api.ts";
 import type { SocketAddress } from "../../shared/node/docker-client/connections.ts";
 
 const DEFAULT_TCP_PORT = 2375;

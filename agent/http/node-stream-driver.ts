@@ -5,7 +5,7 @@ import {
   FRAMED_HEADER,
   HANDED_OVER_HEADER,
   TASK_STREAM_PATH,
-} from "../../shared/domain/docker-api.ts";
+} from "../../shared/domain/api/docker-api.ts";
 import { DirectStream } from "../../shared/node/direct-streams/direct-stream.ts";
 import type { HandedStreams } from "../../shared/node/direct-streams/handed-streams.ts";
 import { readRefusal } from "../../shared/node/docker-client/answers.ts";

@@ -1,7 +1,7 @@
 /** A client for one HTTP server behind the proxy: the engine or the local manager. */
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import type { Readable } from "node:stream";
-import { type ApiVersion, parseApiVersion } from "../../shared/domain/docker-api.ts";
+import { type ApiVersion, parseApiVersion } from "../../shared/domain/api/docker-api.ts";
 import { readText, type SizeLimit, statusOf } from "../../shared/node/docker-client/answers.ts";
 import type { ProxyAddress } from "../../shared/node/docker-client/connections.ts";
 import { DockerClient, type UpgradeAnswer } from "../../shared/node/docker-client/docker-client.ts";

@@ -1,6 +1,6 @@
 /** Decides which images Skep brought to this engine, and when each of them may go. */
 
-import { taggedImage } from "../../shared/domain/image-name.ts";
+import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { conform, list, map, number, object, string } from "../../shared/util/document.ts";
 import { parseImageReference } from "../engine/image-reference.ts";

@@ -1,8 +1,8 @@
 /** The part of a manager's node in the cluster's images: keeps what services use, and no more. */
 
-import { AS_SKEPD } from "../../shared/domain/api-caller.ts";
-import { parseDigest } from "../../shared/domain/image-manifest.ts";
-import type { ImageProgress } from "../../shared/domain/image-progress.ts";
+import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
+import { parseDigest } from "../../shared/domain/images/image-manifest.ts";
+import type { ImageProgress } from "../../shared/domain/images/image-progress.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { Slots } from "../../shared/node/slots.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";

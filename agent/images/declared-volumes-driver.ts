@@ -1,7 +1,7 @@
 /** Reads the paths of an image's `VOLUME` on this node. */
 
-import { parseDigest, parseManifest } from "../../shared/domain/image-manifest.ts";
-import { parseVolumePaths } from "../../shared/domain/image-volumes.ts";
+import { parseDigest, parseManifest } from "../../shared/domain/images/image-manifest.ts";
+import { parseVolumePaths } from "../../shared/domain/volumes/image-volumes.ts";
 import type { ContentStore } from "../../shared/node/images/content-store.ts";
 import { parseJson } from "../../shared/util/document.ts";
 import type { Digest } from "../../shared/util/ids.ts";

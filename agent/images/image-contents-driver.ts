@@ -4,7 +4,7 @@ import {
   MAX_MANIFEST_BYTES,
   parseManifest,
   platformOf,
-} from "../../shared/domain/image-manifest.ts";
+} from "../../shared/domain/images/image-manifest.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import type { Content, ContentStore, Parts } from "../../shared/node/images/content-store.ts";
 import type { Clock } from "../../shared/util/clock.ts";

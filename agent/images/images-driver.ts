@@ -1,7 +1,7 @@
 /** The images that this node can give to others. */
 
 import { join } from "node:path";
-import { parseDigest } from "../../shared/domain/image-manifest.ts";
+import { parseDigest } from "../../shared/domain/images/image-manifest.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import {
   ContentStore,

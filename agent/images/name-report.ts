@@ -1,6 +1,6 @@
 /** What one node knows of an image's name, as it tells a manager. */
 
-import { parseDigest } from "../../shared/domain/image-manifest.ts";
+import { parseDigest } from "../../shared/domain/images/image-manifest.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import {
   anything,

@@ -1,8 +1,8 @@
 /** Answers the calls of managers and nodes about the images of this node. */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { parseDigest } from "../../shared/domain/image-manifest.ts";
-import { taggedImage } from "../../shared/domain/image-name.ts";
+import { parseDigest } from "../../shared/domain/images/image-manifest.ts";
+import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import { sendError, serveContent } from "../../shared/node/images/content-server.ts";
 import { conform, object, refuse, string } from "../../shared/util/document.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";

@@ -1,6 +1,6 @@
 /** A manager's calls to its own API, and to the `node-images-server.ts` of other nodes. */
 import type { Readable } from "node:stream";
-import { AS_SKEPD } from "../../shared/domain/api-caller.ts";
+import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import type { Content } from "../../shared/node/images/content-store.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";

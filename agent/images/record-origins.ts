@@ -3,7 +3,7 @@
  * of images shows what happened unseen.
  */
 
-import { taggedImage } from "../../shared/domain/image-name.ts";
+import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 import { isPushName } from "./image-names.ts";

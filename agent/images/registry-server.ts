@@ -6,7 +6,7 @@
 import { createHash, randomBytes, randomUUID, timingSafeEqual } from "node:crypto";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { parseDigest, parseManifest } from "../../shared/domain/image-manifest.ts";
+import { parseDigest, parseManifest } from "../../shared/domain/images/image-manifest.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import {
   type ContentPath,

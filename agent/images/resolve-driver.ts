@@ -3,9 +3,9 @@
  * most managers have an image that was made in the cluster.
  */
 
-import { parseDigest } from "../../shared/domain/image-manifest.ts";
-import type { ImageProgress } from "../../shared/domain/image-progress.ts";
-import { BUILDER_LABEL } from "../../shared/domain/service-labels.ts";
+import { parseDigest } from "../../shared/domain/images/image-manifest.ts";
+import type { ImageProgress } from "../../shared/domain/images/image-progress.ts";
+import { BUILDER_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { refuse } from "../../shared/util/document.ts";

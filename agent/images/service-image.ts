@@ -1,8 +1,8 @@
 /** Decides which image a service gets when a client creates or updates it. */
 
-import { RESOLVE_IMAGE } from "../../shared/domain/docker-api.ts";
-import { taggedImage } from "../../shared/domain/image-name.ts";
-import { IMAGE_ID_LABEL } from "../../shared/domain/service-labels.ts";
+import { RESOLVE_IMAGE } from "../../shared/domain/api/docker-api.ts";
+import { taggedImage } from "../../shared/domain/images/image-name.ts";
+import { IMAGE_ID_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { conform, list, map, object, refuse, show, string } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";

@@ -1,9 +1,9 @@
 /** The one place where a service gets its image, whichever client writes it. */
 
-import { type ApiCaller, AS_SKEPD, callerHeaders } from "../../shared/domain/api-caller.ts";
-import { AGENT_HEADER } from "../../shared/domain/docker-api.ts";
-import { taggedImage } from "../../shared/domain/image-name.ts";
-import type { ServiceVersion } from "../../shared/domain/service-report.ts";
+import { type ApiCaller, AS_SKEPD, callerHeaders } from "../../shared/domain/api/api-caller.ts";
+import { AGENT_HEADER } from "../../shared/domain/api/docker-api.ts";
+import type { ServiceVersion } from "../../shared/domain/api/service-report.ts";
+import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { encodeAuth } from "../engine/client-driver.ts";

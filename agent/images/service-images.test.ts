@@ -1,7 +1,7 @@
 /** From a client's request to the spec that is stored, with a registry and nodes in memory. */
 
 import { beforeEach, describe, expect, test } from "vitest";
-import { SKEPD } from "../../shared/domain/api-caller.ts";
+import { SKEPD } from "../../shared/domain/api/api-caller.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { Digest, NodeId } from "../../shared/util/ids.ts";

@@ -1,14 +1,14 @@
 /** Finds out where a service's image has a `VOLUME`, and which volumes its container has there. */
 
-import { type ApiCaller, AS_SKEPD, callerHeaders } from "../../shared/domain/api-caller.ts";
-import { type DescribedNode, nodeFrom } from "../../shared/domain/api-node.ts";
-import { nodeMeets } from "../../shared/domain/constraint.ts";
-import { isHostImage } from "../../shared/domain/host-image.ts";
-import type { ImageProgress } from "../../shared/domain/image-progress.ts";
-import { isEngineName, parseVolumePaths } from "../../shared/domain/image-volumes.ts";
+import { type ApiCaller, AS_SKEPD, callerHeaders } from "../../shared/domain/api/api-caller.ts";
+import type { SeenContainer, SeenVolumes } from "../../shared/domain/api/stack.ts";
+import { isHostImage } from "../../shared/domain/images/host-image.ts";
+import type { ImageProgress } from "../../shared/domain/images/image-progress.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { imageOf } from "../../shared/domain/spec-parts.ts";
-import type { SeenContainer, SeenVolumes } from "../../shared/domain/stack.ts";
+import { type DescribedNode, nodeFrom } from "../../shared/domain/specs/api-node.ts";
+import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
+import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
+import { isEngineName, parseVolumePaths } from "../../shared/domain/volumes/image-volumes.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { SKEPD } from "../../shared/domain/api-caller.ts";
+import { SKEPD } from "../../shared/domain/api/api-caller.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { ServiceVolumes } from "./service-volumes-driver.ts";
 

@@ -1,6 +1,6 @@
 /** On the leader's node: tells every node which images the services need, so that the others can go. */
 
-import { AS_SKEPD } from "../../shared/domain/api-caller.ts";
+import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";

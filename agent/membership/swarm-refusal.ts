@@ -1,6 +1,6 @@
 /** Says why this node cannot answer a request that needs a manager. */
 
-import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
+import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { LocalNodeStatus } from "./lifecycle.ts";
 

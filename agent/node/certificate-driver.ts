@@ -3,7 +3,7 @@
  * decides when the certificate is renewed.
  */
 
-import { formatUnlockKey, parseUnlockKey } from "../../shared/domain/join-token.ts";
+import { formatUnlockKey, parseUnlockKey } from "../../shared/domain/nodes/join-token.ts";
 import type { NodeRole } from "../../shared/domain/objects.ts";
 import { type NodeCertificates, writeCertificates } from "../../shared/node/certificate-files.ts";
 import {

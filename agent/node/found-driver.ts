@@ -1,7 +1,7 @@
 /** Makes this node the first manager of a cluster, for an init or a restore. */
 
-import { parseUnlockKey } from "../../shared/domain/join-token.ts";
-import type { ManagerStart } from "../../shared/domain/manager-ipc.ts";
+import { parseUnlockKey } from "../../shared/domain/nodes/join-token.ts";
+import type { ManagerStart } from "../../shared/domain/nodes/manager-ipc.ts";
 import { readCertificates } from "../../shared/node/certificate-files.ts";
 import { waitInBackground } from "../../shared/node/with-timeout.ts";
 import type { Clock } from "../../shared/util/clock.ts";

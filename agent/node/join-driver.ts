@@ -1,7 +1,7 @@
 /** Joins a cluster with a token. */
 
-import { type JoinToken, parseJoinToken } from "../../shared/domain/join-token.ts";
 import { type BesideSwarm, checkBesideSwarm } from "../../shared/domain/network/beside-swarm.ts";
+import { type JoinToken, parseJoinToken } from "../../shared/domain/nodes/join-token.ts";
 import { type NodeCertificates, writeCertificates } from "../../shared/node/certificate-files.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { anonymousCredentials } from "../../shared/node/tls.ts";

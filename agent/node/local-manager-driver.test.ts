@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { ManagerStart } from "../../shared/domain/manager-ipc.ts";
+import type { ManagerStart } from "../../shared/domain/nodes/manager-ipc.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { LocalManager, type ManagerEvent } from "./local-manager-driver.ts";

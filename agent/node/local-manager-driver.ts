@@ -5,7 +5,7 @@ import type {
   ManagerStart,
   Successor,
   ToManager,
-} from "../../shared/domain/manager-ipc.ts";
+} from "../../shared/domain/nodes/manager-ipc.ts";
 import { HandedStreams } from "../../shared/node/direct-streams/handed-streams.ts";
 import { processMemory } from "../../shared/node/process-memory.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";

@@ -1,7 +1,7 @@
 /** Executes the steps that node-plan.ts chooses for a node in a cluster. */
 
-import { formatUnlockKey } from "../../shared/domain/join-token.ts";
-import type { ManagerStart, Successor } from "../../shared/domain/manager-ipc.ts";
+import { formatUnlockKey } from "../../shared/domain/nodes/join-token.ts";
+import type { ManagerStart, Successor } from "../../shared/domain/nodes/manager-ipc.ts";
 import type { NodeRole } from "../../shared/domain/objects.ts";
 import type { NodeCertificates } from "../../shared/node/certificate-files.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";

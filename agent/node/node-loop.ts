@@ -1,9 +1,9 @@
 /** Handles this machine's membership in a cluster, one request at a time. */
 import { mkdir, rm } from "node:fs/promises";
-import { parseUnlockKey } from "../../shared/domain/join-token.ts";
-import type { ManagerStart } from "../../shared/domain/manager-ipc.ts";
+import { unavailable } from "../../shared/domain/api/swarm-errors.ts";
 import { checkBesideSwarm, dataPathOf } from "../../shared/domain/network/beside-swarm.ts";
-import { unavailable } from "../../shared/domain/swarm-errors.ts";
+import { parseUnlockKey } from "../../shared/domain/nodes/join-token.ts";
+import type { ManagerStart } from "../../shared/domain/nodes/manager-ipc.ts";
 import { readCertificates } from "../../shared/node/certificate-files.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { SerialQueue } from "../../shared/node/slots.ts";

@@ -1,8 +1,8 @@
 /** The phases of a node's membership, and how `docker info` shows them. */
 
-import type { Successor } from "../../shared/domain/manager-ipc.ts";
+import { leaveWarning, SWARM_TEXTS, unavailable } from "../../shared/domain/api/swarm-errors.ts";
+import type { Successor } from "../../shared/domain/nodes/manager-ipc.ts";
 import type { NodeRole } from "../../shared/domain/objects.ts";
-import { leaveWarning, SWARM_TEXTS, unavailable } from "../../shared/domain/swarm-errors.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { bareHost } from "../../shared/util/host-port.ts";

@@ -1,7 +1,7 @@
 /** Says why a node can't join, unlock or take part, and what to do. */
 
-import { madeBy, type Successor } from "../../shared/domain/manager-ipc.ts";
-import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
+import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
+import { madeBy, type Successor } from "../../shared/domain/nodes/manager-ipc.ts";
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { CertificateFacts } from "./node-plan.ts";

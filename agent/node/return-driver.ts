@@ -4,8 +4,8 @@
  * id, and so its tasks and the homes of its volumes. A refusal changes nothing.
  */
 
-import { parseJoinToken } from "../../shared/domain/join-token.ts";
-import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
+import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
+import { parseJoinToken } from "../../shared/domain/nodes/join-token.ts";
 import { writeCertificates } from "../../shared/node/certificate-files.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";

@@ -3,7 +3,7 @@
 import { createServer } from "node:https";
 import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
-import { AS_SKEPD } from "../../shared/domain/api-caller.ts";
+import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { PageFiles } from "../../shared/node/page-server/page-files.ts";
 import { PAGE_LIMITS, servePage } from "../../shared/node/page-server/page-server.ts";

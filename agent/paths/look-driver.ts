@@ -1,6 +1,6 @@
 /** Looks at a user's path, and waits for one that does not answer. */
 import { realpath } from "node:fs/promises";
-import { silentPathText } from "../../shared/domain/silent-path.ts";
+import { silentPathText } from "../../shared/domain/nodes/silent-path.ts";
 import { followLinks } from "../../shared/node/host-root.ts";
 import { type SeenPath, seePath } from "../../shared/node/look-at-path.ts";
 import type { Clock } from "../../shared/util/clock.ts";

@@ -11,8 +11,8 @@ import {
   writeFile,
 } from "node:fs/promises";
 import { join } from "node:path";
-import { mountAround } from "../../shared/domain/mount-table.ts";
-import { isFolderMode } from "../../shared/domain/packed-folders.ts";
+import { mountAround } from "../../shared/domain/volumes/mount-table.ts";
+import { isFolderMode } from "../../shared/domain/volumes/packed-folders.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";

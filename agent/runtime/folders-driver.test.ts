@@ -10,7 +10,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { isSameVolume, MISSING, SHARED } from "../../shared/domain/volume-identity.ts";
+import { isSameVolume, MISSING, SHARED } from "../../shared/domain/volumes/volume-identity.ts";
 import { ensureFolders, identityOfFolder } from "./folders-driver.ts";
 import { type RunnableTask, TaskRejected } from "./runtime.ts";
 

@@ -2,9 +2,9 @@
 
 import { chown, mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
-import { isBind } from "../../shared/domain/api-access.ts";
+import { isBind } from "../../shared/domain/labels/api-access.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
-import { folderIdentity } from "../../shared/domain/volume-identity.ts";
+import { folderIdentity } from "../../shared/domain/volumes/volume-identity.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { pathJob } from "../paths/jobs-driver.ts";
 import { lookAt, reach } from "../paths/look-driver.ts";

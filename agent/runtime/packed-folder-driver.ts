@@ -1,11 +1,14 @@
-/** Unpacks a folder that came in configs (shared/domain/packed-folders.ts). */
+/** Unpacks a folder that came in configs (shared/domain/volumes/packed-folders.ts). */
 import { existsSync } from "node:fs";
 import { chmod, lchown, mkdir, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
 import { type ParsedTarEntryWithData, unpackTar } from "modern-tar";
-import { MAX_FOLDER_BYTES, MAX_FOLDER_ENTRIES } from "../../shared/domain/packed-folders.ts";
+import {
+  MAX_FOLDER_BYTES,
+  MAX_FOLDER_ENTRIES,
+} from "../../shared/domain/volumes/packed-folders.ts";
 import { show } from "../../shared/util/document.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { type RunnableFile, TaskRejected } from "./runtime.ts";

@@ -10,7 +10,7 @@ export interface VolumeSettings {
 export const NO_SETTINGS: VolumeSettings = { labels: {}, options: {} };
 
 export interface RuntimeVolume extends VolumeSettings {
-  /** See shared/domain/volume-identity.ts. */
+  /** See shared/domain/volumes/volume-identity.ts. */
   readonly identity: string;
   /** The folder of the volume's files, as the host names it. */
   readonly hostPath: string;

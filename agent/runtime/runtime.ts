@@ -3,9 +3,9 @@
  * find containers by their task label, so an agent can restart at any time.
  */
 
-import type { LogLimit } from "../../shared/domain/log-limit.ts";
 import type { NodeDescription, Port, RuntimeName, Task } from "../../shared/domain/objects.ts";
 import type { ContainerHook, Driver, NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
+import type { LogLimit } from "../../shared/domain/specs/log-limit.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { PausableTask, Resume } from "./pause/pauses.ts";
@@ -231,7 +231,7 @@ export interface Runtime {
     signal: AbortSignal,
     onSilent?: (taskId: TaskId) => void,
   ): Promise<readonly Observed[]>;
-  /** See shared/domain/volume-identity.ts. Absent if the runtime keeps no volumes. */
+  /** See shared/domain/volumes/volume-identity.ts. Absent if the runtime keeps no volumes. */
   volumeIdentity?(name: string, signal: AbortSignal): Promise<string>;
   /** The same for the source of a bind mount. Absent if the runtime's files are not this machine's. */
   readonly folderIdentity?: ((path: string, signal: AbortSignal) => Promise<string>) | undefined;

@@ -4,8 +4,8 @@
  */
 import { constants } from "node:fs";
 import { lchown, mkdir, open } from "node:fs/promises";
-import { FOLDER_LABEL } from "../../shared/domain/folder-volumes.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
+import { FOLDER_LABEL } from "../../shared/domain/volumes/folder-volumes.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { pathJob } from "../paths/jobs-driver.ts";
 import { reach } from "../paths/look-driver.ts";

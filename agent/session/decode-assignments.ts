@@ -1,10 +1,10 @@
 /** Decodes the assignments that a manager sends. */
 
 import type { skep } from "../../proto/messages.ts";
+import { parseJsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import { decodeConfig, decodeSecret, decodeTask } from "../../shared/domain/gen/objects.ts";
-import { parseJsonBytes } from "../../shared/domain/json-bytes.ts";
-import { type LogLimitSetting, logLimitOf } from "../../shared/domain/log-limit.ts";
 import type { Driver, NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
+import { type LogLimitSetting, logLimitOf } from "../../shared/domain/specs/log-limit.ts";
 import type { ConfigId, NodeId, SecretId, TaskId } from "../../shared/util/ids.ts";
 import type { ClusterUpdate, ManagerAddr } from "../membership/lifecycle.ts";
 import type { LogDefaults } from "../runtime/runtime.ts";

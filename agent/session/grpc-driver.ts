@@ -3,7 +3,7 @@
  * spare a new leader the TLS handshakes of all agents at once.
  */
 import { dispatcherService, logsService } from "../../proto/gen/services.ts";
-import { SERVER_NAMES } from "../../shared/domain/caller.ts";
+import { SERVER_NAMES } from "../../shared/domain/api/caller.ts";
 import { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
 import type { Connect } from "./manager-connection.ts";

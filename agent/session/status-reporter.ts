@@ -7,10 +7,10 @@
  */
 import type { skep } from "../../proto/messages.ts";
 import { encodeTaskStatus } from "../../shared/domain/gen/objects.ts";
-import type { StateTime } from "../../shared/domain/milestones.ts";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
-import { isSameStatus } from "../../shared/domain/same-status.ts";
 import { compareTaskStates, taskStateNumber } from "../../shared/domain/task-state.ts";
+import type { StateTime } from "../../shared/domain/tasks/milestones.ts";
+import { isSameStatus } from "../../shared/domain/tasks/same-status.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 
 type Update = readonly [id: TaskId, status: TaskStatus, skipped: readonly StateTime[]];

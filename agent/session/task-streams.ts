@@ -7,7 +7,7 @@ import type { Duplex } from "node:stream";
 import { taskStreamsService } from "../../proto/gen/services.ts";
 import type { skep } from "../../proto/messages.ts";
 import type { Method } from "../../proto/method.ts";
-import { SERVER_NAMES } from "../../shared/domain/caller.ts";
+import { SERVER_NAMES } from "../../shared/domain/api/caller.ts";
 import { connectDirectly } from "../../shared/node/direct-streams/connect.ts";
 import { ByteStream, type ChunkStream } from "../../shared/node/grpc/byte-stream.ts";
 import { GrpcChannel } from "../../shared/node/grpc/channel.ts";

@@ -1,7 +1,7 @@
 /** Takes the leader's orders to the capabilities, and their reports to the leader. */
 
 import type { skep } from "../../proto/messages.ts";
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import {
   inParts,
   MAX_KEY_LENGTH,

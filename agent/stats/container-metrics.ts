@@ -3,8 +3,8 @@
  * labels (`service`, `task`, `node`). Uses the last sample: a scrape does not ask the engine.
  */
 
-import { slotName } from "../../shared/domain/task-name.ts";
 import type { TaskState } from "../../shared/domain/task-state.ts";
+import { slotName } from "../../shared/domain/tasks/task-name.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import {
   counter,

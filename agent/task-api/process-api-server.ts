@@ -6,7 +6,7 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Duplex, Writable } from "node:stream";
-import { isBefore, splitTarget, type VersionedPath } from "../../shared/domain/docker-api.ts";
+import { isBefore, splitTarget, type VersionedPath } from "../../shared/domain/api/docker-api.ts";
 import { encodeFrame, encodeLine } from "../../shared/node/docker-frames.ts";
 import { booleanOf, logRangeOf, refuse } from "../../shared/node/docker-query.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";

@@ -1,7 +1,7 @@
 /** Pulls the image or looks for the path that an order names, and says how that went. */
 
 import { type NeedReport, TASK_NEEDS, type TaskNeed } from "../../shared/domain/needs-topic.ts";
-import { MISSING } from "../../shared/domain/volume-identity.ts";
+import { MISSING } from "../../shared/domain/volumes/volume-identity.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";

@@ -1,15 +1,16 @@
 /**
  * Holds the tasks that the managers assigned to this node, with their specs, secrets and configs.
  */
+
+import type { Config, NodeDescription, Secret, Task } from "../../shared/domain/objects.ts";
+import type { ContainerSpec, FileTarget, ServiceSpec } from "../../shared/domain/spec.ts";
 import {
   expandPayload,
   expandSpec,
   type TemplateContext,
-} from "../../shared/domain/expand-spec.ts";
-import type { Config, NodeDescription, Secret, Task } from "../../shared/domain/objects.ts";
-import { isLaterPart, partsAt } from "../../shared/domain/packed-folders.ts";
-import type { ContainerSpec, FileTarget, ServiceSpec } from "../../shared/domain/spec.ts";
-import { TemplateError } from "../../shared/domain/template.ts";
+} from "../../shared/domain/specs/expand-spec.ts";
+import { TemplateError } from "../../shared/domain/specs/template.ts";
+import { isLaterPart, partsAt } from "../../shared/domain/volumes/packed-folders.ts";
 import { invariant } from "../../shared/util/errors.ts";
 import type { ConfigId, NodeId, SecretId, TaskId } from "../../shared/util/ids.ts";
 import type { NodeLocalNetwork, RunnableFile, RunnableTask } from "../runtime/runtime.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { PORT_WAIT_MS } from "../../shared/domain/taken-port.ts";
+import { PORT_WAIT_MS } from "../../shared/domain/tasks/taken-port.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { hostPort } from "../../test/lib/objects.ts";
 import { awaitHostPorts } from "./host-ports-driver.ts";

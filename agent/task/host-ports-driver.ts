@@ -4,7 +4,7 @@
  */
 
 import type { Port } from "../../shared/domain/objects.ts";
-import { PORT_WAIT_MS } from "../../shared/domain/taken-port.ts";
+import { PORT_WAIT_MS } from "../../shared/domain/tasks/taken-port.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import type { Runtime } from "../runtime/runtime.ts";

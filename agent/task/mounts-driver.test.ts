@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { silentPathIn } from "../../shared/domain/silent-path.ts";
+import { silentPathIn } from "../../shared/domain/nodes/silent-path.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
 import { bench, change, nodeId, specOf, task } from "./testing.ts";

@@ -2,9 +2,9 @@
  * Lets a task wait for the paths that it mounts. An engine that meets a dead mount holds the
  * container's lock for ever, and says nothing.
  */
-import { isBind } from "../../shared/domain/api-access.ts";
-import { boundFolderOf } from "../../shared/domain/local-volumes.ts";
+import { isBind } from "../../shared/domain/labels/api-access.ts";
 import type { ContainerSpec } from "../../shared/domain/spec.ts";
+import { boundFolderOf } from "../../shared/domain/volumes/local-volumes.ts";
 import { duringAll } from "../../shared/node/abort-with.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";

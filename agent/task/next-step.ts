@@ -2,9 +2,10 @@
  * Chooses the next step for one task. States and messages are Swarm's: errors reject a task before
  * STARTING, and fail it from then on. An exited container never starts again.
  */
-import { INTERRUPTED, KILLED, NO_CONTAINER } from "../../shared/domain/interrupted.ts";
+
 import type { DesiredState, TaskState } from "../../shared/domain/task-state.ts";
 import { isTerminal, taskStateNumber } from "../../shared/domain/task-state.ts";
+import { INTERRUPTED, KILLED, NO_CONTAINER } from "../../shared/domain/tasks/interrupted.ts";
 import type { Observed } from "../runtime/runtime.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** What a task does when somebody removes its container, as `docker system prune` does. */
 import { expect, onTestFinished, test } from "vitest";
-import { MISSING } from "../../shared/domain/volume-identity.ts";
+import { MISSING } from "../../shared/domain/volumes/volume-identity.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { seededRng } from "../../shared/util/rng.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";

@@ -1,12 +1,12 @@
 /** Runs one task: keeps its status, and starts each step that next-step.ts chooses in turn. */
 
-import { labelOf } from "../../shared/domain/label-values.ts";
-import type { TaskStatus } from "../../shared/domain/objects.ts";
+import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import {
   NOT_HEALTHY_YET,
   START_TIMEOUT_LABEL,
   startPeriodText,
-} from "../../shared/domain/start-timeout.ts";
+} from "../../shared/domain/labels/start-timeout.ts";
+import type { TaskStatus } from "../../shared/domain/objects.ts";
 import {
   compareTaskStates,
   type DesiredState,

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
+import { NOT_HEALTHY_YET } from "../../shared/domain/labels/start-timeout.ts";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { ContainerSpec } from "../../shared/domain/spec.ts";
-import { NOT_HEALTHY_YET } from "../../shared/domain/start-timeout.ts";
 import { compareTaskStates, type DesiredState } from "../../shared/domain/task-state.ts";
 import type { Clock, Instant, Timer } from "../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";

@@ -2,7 +2,7 @@
  * Holds the running tasks that managers have forgotten in a restore of their backup. Such a task
  * may have a volume's newest data, so it runs on until the leader releases it.
  */
-import { parseFolderName } from "../../shared/domain/folders.ts";
+import { parseFolderName } from "../../shared/domain/volumes/folders.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { Assignment, AssignmentChange } from "./assignment.ts";
 

@@ -3,10 +3,10 @@
  * finds none, so the task waits, and says why, until each is the one that had the data.
  */
 
-import { isBind } from "../../shared/domain/api-access.ts";
-import { parseFolderName, titleOf } from "../../shared/domain/folders.ts";
+import { isBind } from "../../shared/domain/labels/api-access.ts";
 import type { FoundVolume, Task, VolumeCheck } from "../../shared/domain/objects.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
+import { parseFolderName, titleOf } from "../../shared/domain/volumes/folders.ts";
 import {
   AS_AT_HOME,
   CREATOR_LABEL,
@@ -16,7 +16,7 @@ import {
   isMarked,
   isSameVolume,
   MISSING,
-} from "../../shared/domain/volume-identity.ts";
+} from "../../shared/domain/volumes/volume-identity.ts";
 import { SWARM_RUNS_IT } from "../../shared/features/migration/swarm-volumes.ts";
 import { stackOrRunsStack } from "../../shared/features/run/label.ts";
 import { sleep } from "../../shared/node/sleep.ts";

@@ -1,8 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { NOT_HEALTHY_YET } from "../../shared/domain/labels/start-timeout.ts";
 import type { Secret, Task } from "../../shared/domain/objects.ts";
-import { NOT_HEALTHY_YET } from "../../shared/domain/start-timeout.ts";
 import type { DesiredState } from "../../shared/domain/task-state.ts";
 import type { SecretId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";

@@ -6,9 +6,14 @@
  * INVARIANT: a volume's name never leads to a part of the data. Each method may be called again
  * after a crash at any point. The caller changes a volume's name only inside `exclusively`.
  */
-import { isEngineName } from "../../shared/domain/image-volumes.ts";
+
 import type { ChosenCopy } from "../../shared/domain/objects.ts";
-import { CREATOR_LABEL, EXTERNAL, isSameVolume } from "../../shared/domain/volume-identity.ts";
+import { isEngineName } from "../../shared/domain/volumes/image-volumes.ts";
+import {
+  CREATOR_LABEL,
+  EXTERNAL,
+  isSameVolume,
+} from "../../shared/domain/volumes/volume-identity.ts";
 import {
   INCOMING_LABEL,
   OLD_COPY_LABEL,

@@ -7,9 +7,9 @@ import {
   NAME_RULE,
 } from "../../shared/domain/cluster-name.ts";
 import { CLUSTER_NAME } from "../../shared/domain/swarm-spec.ts";
-import type { CliContext } from "../context.ts";
-import { usageError } from "../units.ts";
-import { readSwarm, setClusterLabel } from "./cluster-label.ts";
+import { readSwarm, setClusterLabel } from "../api/cluster-label.ts";
+import { usageError } from "../base/units.ts";
+import type { CliContext } from "../context/context.ts";
 
 export function registerClusterName(program: Command, context: CliContext): void {
   program

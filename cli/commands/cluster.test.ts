@@ -4,7 +4,7 @@ import { json } from "node:stream/consumers";
 import { Command } from "commander";
 import { expect, onTestFinished, test } from "vitest";
 import { checkBesideSwarm } from "../../shared/domain/network/beside-swarm.ts";
-import { ApiClient, targetFrom } from "../api-client.ts";
+import { ApiClient, targetFrom } from "../connection/api-client.ts";
 import { registerCluster } from "./cluster.ts";
 
 const swarm = {

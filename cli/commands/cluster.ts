@@ -4,12 +4,12 @@ import type { Command } from "commander";
 import { advisedListenAddr } from "../../shared/domain/network/beside-swarm.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { messageOf } from "../../shared/util/errors.ts";
-import type { CliContext } from "../context.ts";
-import { gather, parsed, withOutput } from "../context.ts";
-import { CliError, EXIT } from "../exit.ts";
-import type { OutputOptions } from "../output.ts";
-import { type Fact, factLines, renderObject } from "../output.ts";
-import { parseInteger } from "../units.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import type { OutputOptions } from "../base/output.ts";
+import { type Fact, factLines, renderObject } from "../base/output.ts";
+import { parseInteger } from "../base/units.ts";
+import type { CliContext } from "../context/context.ts";
+import { gather, parsed, withOutput } from "../context/context.ts";
 
 interface Swarm {
   readonly ID: string;

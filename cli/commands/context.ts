@@ -1,10 +1,15 @@
 /** `skep context` shows and chooses the cluster that commands go to. */
 import type { Command } from "commander";
-import { type CliContext, warn } from "../context.ts";
-import { readContext } from "../docker-context.ts";
-import { choiceText, chooseEndpoint, type GlobalOptions, SKEPS_DEFAULT } from "../endpoint.ts";
-import { readKnownClusters, updateKnownClusters } from "../known-clusters.ts";
-import { factLines } from "../output.ts";
+import { factLines } from "../base/output.ts";
+import { readContext } from "../connection/docker-context.ts";
+import {
+  choiceText,
+  chooseEndpoint,
+  type GlobalOptions,
+  SKEPS_DEFAULT,
+} from "../connection/endpoint.ts";
+import { readKnownClusters, updateKnownClusters } from "../connection/known-clusters.ts";
+import { type CliContext, warn } from "../context/context.ts";
 
 export function registerContext(program: Command, context: CliContext): void {
   const { env } = process;

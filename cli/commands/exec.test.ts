@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { Command } from "commander";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { encodeFrame } from "../../shared/node/docker-frames.ts";
-import { ApiClient, targetFrom } from "../api-client.ts";
-import type { CliContext } from "../context.ts";
+import { ApiClient, targetFrom } from "../connection/api-client.ts";
+import type { CliContext } from "../context/context.ts";
 import { registerExec } from "./exec.ts";
 
 let folder: string;

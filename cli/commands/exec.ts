@@ -1,12 +1,12 @@
 /** `skep exec` runs a command in a running task, on whichever node that is. */
 
 import type { Command } from "commander";
-import type { CliContext } from "../context.ts";
-import { gather, warn } from "../context.ts";
-import { CliError, EXIT } from "../exit.ts";
-import { framesOf } from "../frames.ts";
-import { hasRedirectedInput, useTerminal } from "../terminal.ts";
-import { findTask } from "./find-task.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import { framesOf } from "../base/frames.ts";
+import type { CliContext } from "../context/context.ts";
+import { gather, warn } from "../context/context.ts";
+import { hasRedirectedInput, useTerminal } from "../context/terminal.ts";
+import { findTask } from "../project/names/find-task.ts";
 
 interface ExecOptions {
   readonly interactive?: boolean;

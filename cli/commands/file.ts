@@ -1,11 +1,11 @@
 /** `skep secret` and `skep config` share their subcommands. */
 import { readFileSync } from "node:fs";
 import type { Command } from "commander";
-import { type CliContext, gather, withOutput } from "../context.ts";
-import { reasonOf } from "../errors/system-errors.ts";
-import { CliError, EXIT } from "../exit.ts";
-import { type OutputOptions, renderRows } from "../output.ts";
-import { formatAgo, parsePairs } from "../units.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import { type OutputOptions, renderRows } from "../base/output.ts";
+import { reasonOf } from "../base/system-errors.ts";
+import { formatAgo, parsePairs } from "../base/units.ts";
+import { type CliContext, gather, withOutput } from "../context/context.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 
 interface ApiFile {

@@ -5,11 +5,11 @@ import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { Command } from "commander";
 import { messageOf } from "../../shared/util/errors.ts";
-import { type CliContext, warn } from "../context.ts";
-import { reasonOf } from "../errors/system-errors.ts";
-import { CliError, EXIT } from "../exit.ts";
-import { usageError } from "../units.ts";
-import { findTask } from "./find-task.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import { reasonOf } from "../base/system-errors.ts";
+import { usageError } from "../base/units.ts";
+import { type CliContext, warn } from "../context/context.ts";
+import { findTask } from "../project/names/find-task.ts";
 
 interface PortPair {
   /** 0 lets the system choose. */

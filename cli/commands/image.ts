@@ -3,11 +3,11 @@ import { createInterface } from "node:readline";
 import type { Command } from "commander";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { formatBytes } from "../../shared/util/size.ts";
-import { type CliContext, withOutput } from "../context.ts";
-import { CliError, EXIT } from "../exit.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import { type OutputOptions, renderRows } from "../base/output.ts";
+import { formatAgo } from "../base/units.ts";
+import { type CliContext, withOutput } from "../context/context.ts";
 import { registerUploads } from "../features/access/images/command.ts";
-import { type OutputOptions, renderRows } from "../output.ts";
-import { formatAgo } from "../units.ts";
 
 interface ApiImage {
   readonly Name: string;

@@ -1,5 +1,6 @@
 /** `skep log-limit` shows or sets how much of a container's log the engines keep. */
 import { type Command, Option } from "commander";
+import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import {
   DEFAULT_LOG_LIMIT,
   isLogFileCount,
@@ -8,10 +9,9 @@ import {
   LOG_SIZE_RULE,
   type LogLimitSetting,
   logLimitOf,
-} from "../../shared/domain/log-limit.ts";
-import type { SwarmSpec } from "../../shared/domain/spec.ts";
-import type { CliContext } from "../context.ts";
-import { usageError } from "../units.ts";
+} from "../../shared/domain/specs/log-limit.ts";
+import { usageError } from "../base/units.ts";
+import type { CliContext } from "../context/context.ts";
 
 interface Swarm {
   readonly Version: { readonly Index: number };

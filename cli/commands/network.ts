@@ -1,18 +1,18 @@
 /** `skep network`: commands that the docker CLI lacks. */
 import { Argument, type Command } from "commander";
-import { DEFAULT_ENCRYPTION_LEVEL } from "../../shared/domain/encrypted.ts";
 import { releasesWith, runsVersion } from "../../shared/domain/feature-level.ts";
+import { DEFAULT_ENCRYPTION_LEVEL } from "../../shared/domain/network/encrypted.ts";
 import {
   INGRESS_ACCESS,
   INGRESS_LABEL,
   type IngressAccess,
   ingressAccessOf,
 } from "../../shared/domain/network/ingress-access.ts";
-import { type CliContext, withOutput } from "../context.ts";
-import { CliError, EXIT } from "../exit.ts";
-import { type OutputOptions, renderRows } from "../output.ts";
-import type { ApiNode } from "./api-types.ts";
-import { readSwarm, setClusterLabel } from "./cluster-label.ts";
+import type { ApiNode } from "../api/api-types.ts";
+import { readSwarm, setClusterLabel } from "../api/cluster-label.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import { type OutputOptions, renderRows } from "../base/output.ts";
+import { type CliContext, withOutput } from "../context/context.ts";
 
 export interface Finding {
   readonly level: "ok" | "warning" | "problem";

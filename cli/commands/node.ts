@@ -1,20 +1,20 @@
 /** `skep node` manages the cluster's machines. */
 
 import type { Command } from "commander";
-import { sicknessIn } from "../../shared/domain/node-sickness.ts";
+import { sicknessIn } from "../../shared/domain/nodes/node-sickness.ts";
 import { EDGE_LABEL, edgeLabelWarning } from "../../shared/features/sites/edge-nodes.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
-import type { CliContext, ListOptions } from "../context.ts";
-import { gather, warn } from "../context.ts";
-import { CliError, EXIT } from "../exit.ts";
+import type { ApiNode } from "../api/api-types.ts";
+import { getNode, selfId, updateNode } from "../api/node-calls.ts";
+import { addTasks } from "../api/task-rows.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import { capital, type OutputRow } from "../base/output.ts";
+import { parsePairs } from "../base/units.ts";
+import type { CliContext, ListOptions } from "../context/context.ts";
+import { gather, warn } from "../context/context.ts";
 import { registerNodeAdd } from "../features/setup/command.ts";
 import { registerRetire } from "../features/setup/retire/command.ts";
-import { capital, type OutputRow } from "../output.ts";
-import { parsePairs } from "../units.ts";
-import type { ApiNode } from "./api-types.ts";
-import { getNode, selfId, updateNode } from "./node-calls.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
-import { addTasks } from "./task-rows.ts";
 
 const COLUMNS = {
   ID: "ID",

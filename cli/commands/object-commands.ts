@@ -1,9 +1,9 @@
 /** `ls`, `inspect` and `rm`, which work alike for all kinds of objects. */
 import type { Command } from "commander";
 import { compareNames } from "../../shared/util/compare-names.ts";
-import type { CliContext, ListOptions } from "../context.ts";
-import { filtersQuery, withFilter, withOutput } from "../context.ts";
-import { type OutputOptions, type OutputRow, renderObjects, renderRows } from "../output.ts";
+import { type OutputOptions, type OutputRow, renderObjects, renderRows } from "../base/output.ts";
+import type { CliContext, ListOptions } from "../context/context.ts";
+import { filtersQuery, withFilter, withOutput } from "../context/context.ts";
 
 export interface ListedKind<Listed> {
   readonly description: string;

@@ -4,12 +4,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { formatBytes } from "../../shared/util/size.ts";
-import type { CliContext, ListOptions } from "../context.ts";
-import { filtersQuery, parsed, withFilter, withOutput } from "../context.ts";
-import { CliError, EXIT } from "../exit.ts";
-import type { OutputOptions, OutputRow } from "../output.ts";
-import { expand, renderRows } from "../output.ts";
-import { parseCount, usageError } from "../units.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import type { OutputOptions, OutputRow } from "../base/output.ts";
+import { expand, renderRows } from "../base/output.ts";
+import { parseCount, usageError } from "../base/units.ts";
+import type { CliContext, ListOptions } from "../context/context.ts";
+import { filtersQuery, parsed, withFilter, withOutput } from "../context/context.ts";
 
 export interface TopEntry {
   readonly Name: string;

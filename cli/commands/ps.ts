@@ -1,8 +1,8 @@
 /** `skep ps` lists what runs, or should run, in the whole cluster or in some services and stacks. */
 import type { Command } from "commander";
-import type { CliContext } from "../context.ts";
-import { namedServices } from "./named-services.ts";
-import { addTasks } from "./task-rows.ts";
+import { addTasks } from "../api/task-rows.ts";
+import type { CliContext } from "../context/context.ts";
+import { namedServices } from "../project/names/named-services.ts";
 
 /** `complete` is the desired state of a job's tasks. */
 const WANTED = ["ready", "running", "complete"];

@@ -3,15 +3,10 @@ import { mkdir, mkdtemp } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { json as readJson } from "node:stream/consumers";
 import type { Command } from "commander";
-import type { ApiComparison } from "../../shared/domain/state-comparison.ts";
+import type { ApiComparison } from "../../shared/domain/api/state-comparison.ts";
 import { syncDirectory } from "../../shared/node/atomic-file.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import { type CliContext, withOutput } from "../context.ts";
-import { reasonOf } from "../errors/system-errors.ts";
-import { CliError, EXIT } from "../exit.ts";
-import { saveBackup } from "../features/cluster-backups/backup-file.ts";
-import { type OutputOptions, renderObject } from "../output.ts";
-import type { ApiNode } from "./api-types.ts";
+import type { ApiNode } from "../api/api-types.ts";
 import {
   comparisonText,
   nameIn,
@@ -19,7 +14,12 @@ import {
   type RaftMember,
   type RaftStatus,
   statusText,
-} from "./raft-status.ts";
+} from "../api/raft-status.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import { type OutputOptions, renderObject } from "../base/output.ts";
+import { reasonOf } from "../base/system-errors.ts";
+import { type CliContext, withOutput } from "../context/context.ts";
+import { saveBackup } from "../features/cluster-backups/backup-file.ts";
 
 interface RepairOptions {
   readonly from: string;

@@ -1,10 +1,10 @@
 /** `skep service history` lists the versions that a service can go back to. */
 import type { Command } from "commander";
-import type { ServiceVersion } from "../../shared/domain/service-report.ts";
-import { type CliContext, withOutput } from "../context.ts";
-import { type OutputOptions, renderRows } from "../output.ts";
-import { formatAgo } from "../units.ts";
-import { imageText } from "./task-rows.ts";
+import type { ServiceVersion } from "../../shared/domain/api/service-report.ts";
+import { imageText } from "../api/task-rows.ts";
+import { type OutputOptions, renderRows } from "../base/output.ts";
+import { formatAgo } from "../base/units.ts";
+import { type CliContext, withOutput } from "../context/context.ts";
 
 const COLUMNS = {
   Version: "VERSION",

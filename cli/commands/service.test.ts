@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { expect, test } from "vitest";
-import type { CallOptions } from "../api-client.ts";
-import type { CliContext } from "../context.ts";
+import type { CallOptions } from "../connection/api-client.ts";
+import type { CliContext } from "../context/context.ts";
 import { registerService } from "./service.ts";
 
 test.each([

@@ -1,31 +1,36 @@
 /** `skep service` manages services. */
 
 import { type Command, Option } from "commander";
-import { RESOLVE_IMAGE } from "../../shared/domain/docker-api.ts";
-import { rangeOf } from "../../shared/domain/replica-range.ts";
-import { NEXT_RUNS } from "../../shared/domain/service-report.ts";
+import { RESOLVE_IMAGE } from "../../shared/domain/api/docker-api.ts";
+import { NEXT_RUNS } from "../../shared/domain/api/service-report.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
-import type { CallOptions } from "../api-client.ts";
-import type { FlagValues } from "../apply-flags.ts";
-import { changedServiceSpec, newServiceSpec, scaledServiceSpec, textsOf } from "../apply-flags.ts";
-import { type CliContext, gather, parsed, warn } from "../context.ts";
-import { waitUntilConverged } from "../converge.ts";
-import { CliError, EXIT } from "../exit.ts";
+import type { ApiService } from "../api/api-types.ts";
+import { type GuardOptions, guarded, requireGuards, withGuards } from "../api/guard-driver.ts";
+import { withImageProgress } from "../api/image-progress.ts";
+import { NEW_IMAGE_TIMEOUT_MS } from "../api/stack-api.ts";
+import { addTasks, imageText, portsText } from "../api/task-rows.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import type { OutputRow } from "../base/output.ts";
+import { parseCount, usageError } from "../base/units.ts";
+import type { CallOptions } from "../connection/api-client.ts";
+import { type CliContext, gather, parsed, warn } from "../context/context.ts";
 import { registerServiceLogs } from "../features/logs/command.ts";
-import { loginFor } from "../features/stacks/compose/images/logins-driver.ts";
-import { NEW_IMAGE_TIMEOUT_MS } from "../features/stacks/stack-api.ts";
+import type { FlagValues } from "../flags/apply-flags.ts";
+import {
+  changedServiceSpec,
+  newServiceSpec,
+  scaledServiceSpec,
+  textsOf,
+} from "../flags/apply-flags.ts";
 import { readAsDocker } from "../flags/docker-arguments.ts";
 import { withEnvironment, withFileIds, withNetworkNames } from "../flags/lookups-driver.ts";
-import { type GuardOptions, guarded, requireGuards, withGuards } from "../guard-driver.ts";
-import type { OutputRow } from "../output.ts";
-import { LIST_FLAGS, SINGLE_FLAGS } from "../service-flags.ts";
-import { parseCount, usageError } from "../units.ts";
-import type { ApiService } from "./api-types.ts";
-import { withImageProgress } from "./image-progress.ts";
+import { LIST_FLAGS, SINGLE_FLAGS } from "../flags/service-flags.ts";
+import { loginFor } from "../project/logins-driver.ts";
+import { waitUntilConverged } from "../waiting/converge.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 import { registerHistory } from "./service-history.ts";
-import { addTasks, imageText, portsText } from "./task-rows.ts";
 
 const COLUMNS = {
   ID: "ID",

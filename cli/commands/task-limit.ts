@@ -1,10 +1,10 @@
 /** `skep task-limit` shows or sets how many tasks the cluster may have. */
 import type { Command } from "commander";
 import { formatBytes } from "../../shared/util/size.ts";
-import type { CallOptions } from "../api-client.ts";
-import { type CliContext, withOutput } from "../context.ts";
-import { factLines, type OutputOptions, renderObject } from "../output.ts";
-import { usageError } from "../units.ts";
+import { factLines, type OutputOptions, renderObject } from "../base/output.ts";
+import { usageError } from "../base/units.ts";
+import type { CallOptions } from "../connection/api-client.ts";
+import { type CliContext, withOutput } from "../context/context.ts";
 
 interface TaskLimit {
   readonly MaxTasks: number;

@@ -5,10 +5,10 @@ import {
   SPAN_STATUS,
   type Span,
   type TraceReport,
-} from "../../shared/domain/trace-report.ts";
+} from "../../shared/domain/api/trace-report.ts";
 import { formatLatency } from "../../shared/util/duration.ts";
-import type { CliContext } from "../context.ts";
-import { escapedTexts, type OutputOptions, renderObject, table } from "../output.ts";
+import { escapedTexts, type OutputOptions, renderObject, table } from "../base/output.ts";
+import type { CliContext } from "../context/context.ts";
 
 const BAR_WIDTH = 24;
 const MEANINGS: Readonly<Record<string, string>> = HOPS;

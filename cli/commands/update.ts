@@ -1,6 +1,6 @@
 /** `skep update` decides how a service's update goes on. */
 import type { Command } from "commander";
-import type { CliContext } from "../context.ts";
+import type { CliContext } from "../context/context.ts";
 import { act, type WaitOptions, withWait } from "./service.ts";
 
 const DECISIONS = {

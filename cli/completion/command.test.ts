@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { Command } from "commander";
 import { expect, test } from "vitest";
-import type { CliContext } from "../context.ts";
+import type { CliContext } from "../context/context.ts";
 import { registerCompletion } from "./command.ts";
 
 test.each([

@@ -1,7 +1,7 @@
 /** `skep completion` prints a shell's script, which asks `skep __complete` at each Tab. */
 import { Argument, type Command } from "commander";
-import type { CliContext } from "../context.ts";
-import { joinLines } from "../output.ts";
+import { joinLines } from "../base/output.ts";
+import type { CliContext } from "../context/context.ts";
 import { namedObjects } from "./names-driver.ts";
 import { suggest } from "./suggest.ts";
 

@@ -1,8 +1,8 @@
 /** Asks the cluster for the names of its objects, for completion and for "did you mean". */
-import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
+import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { RECEIVERS_PATH } from "../../shared/features/notify/receiver-report.ts";
-import { type CliContext, filtersQuery } from "../context.ts";
-import { asCliError } from "../exit.ts";
+import { asCliError } from "../base/exit.ts";
+import { type CliContext, filtersQuery } from "../context/context.ts";
 import type { NamedKind } from "./suggest.ts";
 
 /** A person waits meanwhile, for something that is only a help. */

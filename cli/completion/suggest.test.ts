@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { CliContext } from "../context.ts";
-import { programFor } from "../program.ts";
+import type { CliContext } from "../context/context.ts";
+import { programFor } from "../program/program.ts";
 import { suggest } from "./suggest.ts";
 
 const program = programFor({} as CliContext);

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
-import { programFor } from "../program.ts";
+import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
+import { connectionFailure, reasonOf } from "../base/system-errors.ts";
+import { programFor } from "../program/program.ts";
 import { explainRefusal } from "./explain-driver.ts";
-import { connectionFailure, reasonOf } from "./system-errors.ts";
 
 const [NODE, TWIN] = ["n".repeat(25), "t".repeat(25)];
 const ANSWERS = {

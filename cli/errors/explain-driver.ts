@@ -1,10 +1,10 @@
 /** Rewords a refusal of the API for a person, with what the cluster can add. */
 import type { Command } from "commander";
-import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
+import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { nearestTo } from "../../shared/util/spelling.ts";
 import { askBriefly, namedObjects } from "../completion/names-driver.ts";
 import { NAMED_KINDS } from "../completion/suggest.ts";
-import type { CliContext } from "../context.ts";
+import type { CliContext } from "../context/context.ts";
 import { inTypedWords, type TypedCommand } from "./field-names.ts";
 import { type Hints, missingIn, withNextStep } from "./next-steps.ts";
 

@@ -1,5 +1,5 @@
 /** Rewords a refusal of an API's field as one of the flag or argument that the user typed. */
-import { LIST_FLAGS, SINGLE_FLAGS } from "../service-flags.ts";
+import { LIST_FLAGS, SINGLE_FLAGS } from "../flags/service-flags.ts";
 
 /** The command that failed. */
 export interface TypedCommand {

@@ -1,5 +1,5 @@
 /** Adds the next step to refusals whose texts are Docker's, and therefore have none. */
-import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
+import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import type { TypedCommand } from "./field-names.ts";
 
 const LISTS: Readonly<Record<string, string>> = {

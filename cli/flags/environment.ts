@@ -1,5 +1,5 @@
 /** Reads `--env` and `--env-file` by docker's rules. A value is literal: quotes are a part of it. */
-import { CliError, EXIT } from "../exit.ts";
+import { CliError, EXIT } from "../base/exit.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -5,7 +5,7 @@ import { join, resolve } from "node:path";
 import { Command } from "commander";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { registerService } from "../commands/service.ts";
-import { getAt } from "../document-path.ts";
+import { getAt } from "./document-path.ts";
 import { parseEnvFile } from "./environment.ts";
 
 const file = (Name, more = {}) => ({ Name, UID: "0", GID: "0", Mode: 0o444, ...more });

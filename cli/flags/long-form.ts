@@ -1,7 +1,7 @@
 /** Reads docker's long form of a flag's value: `type=bind,source=/a,"volume-opt=o=a,b",readonly`. */
 import { parseSwitch } from "../../shared/util/typed-text.ts";
-import { type Document, getAt, setAt } from "../document-path.ts";
-import { type Parse, parsePair, usageError } from "../units.ts";
+import { type Parse, parsePair, usageError } from "../base/units.ts";
+import { type Document, getAt, setAt } from "./document-path.ts";
 
 /** Names the field that a key sets. `parsePair` adds to a map, and `parseItem` to a list. */
 export type KeyRule = readonly [path: string, parse?: Parse];

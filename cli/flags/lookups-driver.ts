@@ -2,11 +2,11 @@
 import { readFileSync } from "node:fs";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
-import { type FlagValues, textsOf } from "../apply-flags.ts";
-import type { CliContext } from "../context.ts";
-import { type Document, getAt, setAt } from "../document-path.ts";
-import { reasonOf } from "../errors/system-errors.ts";
-import { CliError, EXIT, RefusalError } from "../exit.ts";
+import { CliError, EXIT, RefusalError } from "../base/exit.ts";
+import { reasonOf } from "../base/system-errors.ts";
+import type { CliContext } from "../context/context.ts";
+import { type FlagValues, textsOf } from "./apply-flags.ts";
+import { type Document, getAt, setAt } from "./document-path.ts";
 import { parseEnvFile, withValue } from "./environment.ts";
 import { parseNetwork } from "./names.ts";
 

@@ -1,7 +1,7 @@
 /** Reads `--mount`. */
 import { resolve } from "node:path";
-import { type Document, setAt } from "../document-path.ts";
-import { type Parse, parseMemory, parsePair, usageError } from "../units.ts";
+import { type Parse, parseMemory, parsePair, usageError } from "../base/units.ts";
+import { type Document, setAt } from "./document-path.ts";
 import { type KeyRule, longForm, oneOf, parseBoolean } from "./long-form.ts";
 
 const parseOctal: Parse = (digits, flag) => {

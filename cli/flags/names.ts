@@ -1,5 +1,5 @@
 /** Reads the flags that name hosts, networks, secrets and configs. */
-import { type Parse, parsePair, usageError } from "../units.ts";
+import { type Parse, parsePair, usageError } from "../base/units.ts";
 import { type KeyRule, longForm, parseItem } from "./long-form.ts";
 
 /** Splits `db:10.0.0.9`, `db=10.0.0.9` or `db=[::1]`. The address is empty for a name alone. */

@@ -1,6 +1,6 @@
 /** Reads `--publish`, and finds the ports that `--publish-rm` names. */
 import { DEFAULTS, type EndpointSpec } from "../../shared/domain/spec.ts";
-import { type Parse, usageError } from "../units.ts";
+import { type Parse, usageError } from "../base/units.ts";
 import { type KeyRule, longForm, oneOf } from "./long-form.ts";
 
 type PortConfig = NonNullable<EndpointSpec["Ports"]>[number];

@@ -1,5 +1,5 @@
 /** Splits `--entrypoint` and `--args` into words, as the docker CLI does. Nothing is expanded. */
-import { usageError } from "../units.ts";
+import { usageError } from "../base/units.ts";
 
 /** Matches spaces, a comment, or a word of plain, escaped and quoted parts. */
 const TOKEN = /[ \t\r\n]+|#.*|((?:[^ \t\r\n'"\\]|\\[\s\S]|'[^']*'|"(?:[^"\\]|\\[\s\S])*")+)/gy;

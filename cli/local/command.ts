@@ -2,10 +2,10 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Command } from "commander";
-import { whyNeedsLinux } from "../../shared/domain/needs-linux.ts";
-import type { CliContext } from "../context.ts";
-import { CliError, EXIT } from "../exit.ts";
-import { parseCount, usageError } from "../units.ts";
+import { whyNeedsLinux } from "../../shared/domain/specs/needs-linux.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import { parseCount, usageError } from "../base/units.ts";
+import type { CliContext } from "../context/context.ts";
 import { down, up } from "./up.ts";
 
 export function registerLocal(program: Command, context: CliContext): void {

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { eventually } from "../../test/lib/wait.ts";
-import { EXIT } from "../exit.ts";
+import { EXIT } from "../base/exit.ts";
 import { buildExampleImage } from "./engine-image.ts";
 
 test("Ctrl-C ends the upload of the example's image", async () => {

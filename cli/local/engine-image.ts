@@ -16,8 +16,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { messageOf } from "../../shared/util/errors.ts";
-import { ApiClient, targetFrom } from "../api-client.ts";
-import { CliError, EXIT } from "../exit.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import { ApiClient, targetFrom } from "../connection/api-client.ts";
 
 const ANSWER_TIMEOUT_MS = 2000;
 

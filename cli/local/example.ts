@@ -1,13 +1,13 @@
 /** Deploys the example service and waits until every replica answers. */
-import { RESOLVE_IMAGE } from "../../shared/domain/docker-api.ts";
+import { RESOLVE_IMAGE } from "../../shared/domain/api/docker-api.ts";
 import { packageFile } from "../../shared/node/package-file.ts";
 import { messageOf } from "../../shared/util/errors.ts";
-import type { ApiClient } from "../api-client.ts";
-import type { ApiNode, ApiTask } from "../commands/api-types.ts";
-import type { CliContext } from "../context.ts";
-import { filtersQuery } from "../context.ts";
-import { EXIT } from "../exit.ts";
-import { framesOf } from "../frames.ts";
+import type { ApiNode, ApiTask } from "../api/api-types.ts";
+import { EXIT } from "../base/exit.ts";
+import { framesOf } from "../base/frames.ts";
+import type { ApiClient } from "../connection/api-client.ts";
+import type { CliContext } from "../context/context.ts";
+import { filtersQuery } from "../context/context.ts";
 import { answers, buildExampleImage, isImageFresh, linkedLibraries } from "./engine-image.ts";
 import { libraryFolders } from "./node-libraries.ts";
 import { type ExampleInput, exampleService } from "./plan.ts";

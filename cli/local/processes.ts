@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startTicks } from "../../agent/runtime/process/task-folder-driver.ts";
 import { packageFile } from "../../shared/node/package-file.ts";
-import { CliError, EXIT } from "../exit.ts";
+import { CliError, EXIT } from "../base/exit.ts";
 import type { LocalNode, LocalPlan } from "./plan.ts";
 
 const STOP_TIMEOUT_MS = 20_000;

@@ -12,9 +12,9 @@ import type { StartedRecord } from "../../agent/runtime/process/launch.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
-import { ApiClient, targetFrom } from "../api-client.ts";
-import type { ApiService, ApiTask } from "../commands/api-types.ts";
-import { filtersQuery } from "../context.ts";
+import type { ApiService, ApiTask } from "../api/api-types.ts";
+import { ApiClient, targetFrom } from "../connection/api-client.ts";
+import { filtersQuery } from "../context/context.ts";
 import { isRunning, readClusterFile } from "./cluster-file.ts";
 import { endProcesses } from "./processes.ts";
 

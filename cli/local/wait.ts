@@ -1,7 +1,7 @@
 /** Waits that end early at Ctrl-C or when a node dies. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { CliContext } from "../context.ts";
-import { CliError, EXIT } from "../exit.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import type { CliContext } from "../context/context.ts";
 import { hasEnded, type RunningNode, tailOfLog } from "./processes.ts";
 
 const POLL_MS = 100;

@@ -3,11 +3,11 @@
  * starts as PENDING, which saves a commit; others wait for the allocator as NEW.
  */
 
-import { isHostImage } from "../../shared/domain/host-image.ts";
+import { isHostImage } from "../../shared/domain/images/host-image.ts";
 import { boundAddresses } from "../../shared/domain/network/port-bindings.ts";
 import type { Endpoint, Port, Service } from "../../shared/domain/objects.ts";
-import { portKey, portOf } from "../../shared/domain/published-ports.ts";
 import type { EndpointSpec, ServiceSpec } from "../../shared/domain/spec.ts";
+import { portKey, portOf } from "../../shared/domain/specs/published-ports.ts";
 import { taskPortsOf } from "../../shared/features/sites/labels.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { isSame } from "../../shared/util/is-same.ts";

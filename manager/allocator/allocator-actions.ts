@@ -1,8 +1,9 @@
 /** Writes the allocator's decisions, except those whose objects have changed since. */
-import { allocatedAt } from "../../shared/domain/milestones.ts";
+
 import type { NetworkAttachment, Task } from "../../shared/domain/objects.ts";
-import { publishedPorts } from "../../shared/domain/published-ports.ts";
-import { holdsAddresses } from "../../shared/domain/task-networks.ts";
+import { publishedPorts } from "../../shared/domain/specs/published-ports.ts";
+import { allocatedAt } from "../../shared/domain/tasks/milestones.ts";
+import { holdsAddresses } from "../../shared/domain/tasks/task-networks.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { WriteTx } from "../store/types.ts";
 import type { AllocatorAction } from "./plan.ts";

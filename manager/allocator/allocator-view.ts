@@ -14,11 +14,11 @@ import type {
   SpecRevision,
   Task,
 } from "../../shared/domain/objects.ts";
-import { publishedPorts } from "../../shared/domain/published-ports.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { predecessorIdOf } from "../../shared/domain/successor.ts";
-import { holdsAddresses, isNetworkAttachment } from "../../shared/domain/task-networks.ts";
+import { publishedPorts } from "../../shared/domain/specs/published-ports.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
+import { predecessorIdOf } from "../../shared/domain/tasks/successor.ts";
+import { holdsAddresses, isNetworkAttachment } from "../../shared/domain/tasks/task-networks.ts";
 import { isEdge } from "../../shared/features/sites/edge-nodes.ts";
 import { hasRoutes } from "../../shared/features/sites/labels.ts";
 import {

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { holdsAddresses } from "../../shared/domain/task-networks.ts";
+import { holdsAddresses } from "../../shared/domain/tasks/task-networks.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";

@@ -1,10 +1,10 @@
 /** Decides whether a task may have the addresses that its spec's label `skep.address` names. */
 
 import { fixedAddressesOf } from "../../shared/domain/network/fixed-addresses.ts";
-import { isUnreachable } from "../../shared/domain/node-absence.ts";
+import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
 import type { Task } from "../../shared/domain/objects.ts";
-import { taskName } from "../../shared/domain/task-name.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import { taskName } from "../../shared/domain/tasks/task-name.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
 import type { IpAddress } from "../../shared/util/ip.ts";
 import type { AllocatorView } from "./allocator-view.ts";

@@ -11,9 +11,9 @@ import type {
   Service,
   Task,
 } from "../../shared/domain/objects.ts";
-import { portKey } from "../../shared/domain/published-ports.ts";
-import { servedSpec } from "../../shared/domain/served-spec.ts";
-import { isNetworkAttachment } from "../../shared/domain/task-networks.ts";
+import { portKey } from "../../shared/domain/specs/published-ports.ts";
+import { servedSpec } from "../../shared/domain/specs/served-spec.ts";
+import { isNetworkAttachment } from "../../shared/domain/tasks/task-networks.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
 import { SMALL_WRITE } from "../store/types.ts";

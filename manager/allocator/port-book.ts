@@ -1,5 +1,5 @@
 /** Tracks published ports, and hands out free ones in rotation. */
-import { portKey } from "../../shared/domain/published-ports.ts";
+import { portKey } from "../../shared/domain/specs/published-ports.ts";
 import { tally } from "../../shared/util/tally.ts";
 
 export const FIRST_DYNAMIC_PORT = 30_000;

@@ -1,7 +1,7 @@
 /** Runs the allocator on a real store, for tests. */
 import type { Network, Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
-import { holdsAddresses } from "../../shared/domain/task-networks.ts";
+import { holdsAddresses } from "../../shared/domain/tasks/task-networks.ts";
 import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { seededRng } from "../../shared/util/rng.ts";
 import { newTask } from "../orchestrator/new-task.ts";

@@ -1,6 +1,6 @@
 /** Actions are the writes that Docker's API lacks. The leader parses and runs them. */
 
-import type { Guard } from "../../shared/domain/guard.ts";
+import type { Guard } from "../../shared/domain/api/guard.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { conform, parseJson, refuse, type Shape } from "../../shared/util/document.ts";

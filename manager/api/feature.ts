@@ -3,10 +3,10 @@
  * features, and docs/design/architecture.md has an example.
  */
 
-import type { ApiCaller } from "../../shared/domain/api-caller.ts";
+import type { ApiCaller } from "../../shared/domain/api/api-caller.ts";
+import type { WhyReport } from "../../shared/domain/api/plan-report.ts";
+import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import type { Secret, Service } from "../../shared/domain/objects.ts";
-import type { WhyReport } from "../../shared/domain/plan-report.ts";
-import type { Label } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec, SwarmSpec } from "../../shared/domain/spec.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";

@@ -1,6 +1,6 @@
 /** Resolves `{id}` in paths: an id, an exact name, or a unique prefix of an id. */
 import type { Node, Task } from "../../shared/domain/objects.ts";
-import { slotName, taskName } from "../../shared/domain/task-name.ts";
+import { slotName, taskName } from "../../shared/domain/tasks/task-name.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { IdOf, ReadTx, Tables } from "../store/types.ts";

@@ -1,7 +1,7 @@
 /** What the handler of a route gets from the rest of the manager. */
 
 import type { Duplex } from "node:stream";
-import type { ApiCaller } from "../../shared/domain/api-caller.ts";
+import type { ApiCaller } from "../../shared/domain/api/api-caller.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";

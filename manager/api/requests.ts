@@ -1,6 +1,6 @@
 /** Control's requests, as they come over the wire. The leader checks them. */
 import type { skep } from "../../proto/messages.ts";
-import { GUARD_PARAMETER, GUARDS, type Guard } from "../../shared/domain/guard.ts";
+import { GUARD_PARAMETER, GUARDS, type Guard } from "../../shared/domain/api/guard.ts";
 import { refuse } from "../../shared/util/document.ts";
 
 const CREATED = ["service", "network", "secret", "config", "volume", "ui-token"] as const;

@@ -1,7 +1,7 @@
 /** Defines routes, requests and answers as plain values that do not depend on a socket. */
 
-import type { ApiCaller } from "../../shared/domain/api-caller.ts";
-import type { ApiVersion } from "../../shared/domain/docker-api.ts";
+import type { ApiCaller } from "../../shared/domain/api/api-caller.ts";
+import type { ApiVersion } from "../../shared/domain/api/docker-api.ts";
 import type { RouteFacts } from "../../shared/domain/routes/route-facts.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Instant } from "../../shared/util/clock.ts";

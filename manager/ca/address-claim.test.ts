@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
+import { DOWN_BECAUSE } from "../../shared/domain/nodes/node-absence.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import { node } from "../../test/lib/objects.ts";
 import { storeForTest } from "../store/testing.ts";

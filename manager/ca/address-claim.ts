@@ -12,8 +12,8 @@
  * behind one NAT, while DHCP swaps their addresses, or when a new machine follows a dead one.
  */
 
-import { dataAddressOf, NO_ADDRESS } from "../../shared/domain/data-address.ts";
-import { absenceOf } from "../../shared/domain/node-absence.ts";
+import { dataAddressOf, NO_ADDRESS } from "../../shared/domain/nodes/data-address.ts";
+import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { bareHost } from "../../shared/util/host-port.ts";

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import * as services from "../../proto/gen/services.ts";
 import type { Method } from "../../proto/method.ts";
-import type { Caller } from "../../shared/domain/caller.ts";
-import { SERVER_NAMES } from "../../shared/domain/caller.ts";
+import type { Caller } from "../../shared/domain/api/caller.ts";
+import { SERVER_NAMES } from "../../shared/domain/api/caller.ts";
 import type { NodeRole } from "../../shared/domain/objects.ts";
 import { type ChannelOptions, GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import { GrpcServer } from "../../shared/node/grpc/server.ts";

@@ -4,7 +4,7 @@
  * current role. Handlers still answer a worker only about itself.
  */
 import * as services from "../../proto/gen/services.ts";
-import { ANONYMOUS, type Caller } from "../../shared/domain/caller.ts";
+import { ANONYMOUS, type Caller } from "../../shared/domain/api/caller.ts";
 import type { NodeRole } from "../../shared/domain/objects.ts";
 import type { GrpcServerOptions } from "../../shared/node/grpc/server.ts";
 import { ClusterError } from "../../shared/util/errors.ts";

@@ -1,6 +1,6 @@
 /** Creates a cluster and its only manager, for `docker swarm init` and restored clusters. */
 import { randomBytes } from "node:crypto";
-import { formatJoinToken, formatTokenSecret } from "../../shared/domain/join-token.ts";
+import { formatJoinToken, formatTokenSecret } from "../../shared/domain/nodes/join-token.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { mergeSwarmSpec } from "../../shared/domain/swarm-spec.ts";

@@ -4,12 +4,12 @@
  */
 import { nodeCaService } from "../../proto/gen/services.ts";
 import type { skep } from "../../proto/messages.ts";
-import { certifiedRole } from "../../shared/domain/certified-role.ts";
+import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { levelOfVersion } from "../../shared/domain/feature-level.ts";
 import { decodeNodeDescription } from "../../shared/domain/gen/objects.ts";
 import { dataPathIn } from "../../shared/domain/network/beside-swarm.ts";
+import { certifiedRole } from "../../shared/domain/nodes/certified-role.ts";
 import type { Cluster, NodeDescription } from "../../shared/domain/objects.ts";
-import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
 import type { CallContext, GrpcServer } from "../../shared/node/grpc/server.ts";
 import {
   DEFAULT_CERT_LIFE_MS,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { ANONYMOUS, type Caller } from "../../shared/domain/caller.ts";
+import { ANONYMOUS, type Caller } from "../../shared/domain/api/caller.ts";
 import type { Cluster, Node, NodeRole } from "../../shared/domain/objects.ts";
 import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
 import {

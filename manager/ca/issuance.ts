@@ -1,7 +1,7 @@
 /** Decides who gets which certificate. Pure: the server signs and writes. */
 
-import type { Caller } from "../../shared/domain/caller.ts";
-import { certifiedRole } from "../../shared/domain/certified-role.ts";
+import type { Caller } from "../../shared/domain/api/caller.ts";
+import { certifiedRole } from "../../shared/domain/nodes/certified-role.ts";
 import type { Cluster, Node, NodeRole } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { show } from "../../shared/util/document.ts";

@@ -2,7 +2,7 @@
  * Decides on the two ways back for a node whose certificate TLS no longer accepts. Neither changes
  * a role or adds a node: both give what a renewal would.
  */
-import { certifiedRole } from "../../shared/domain/certified-role.ts";
+import { certifiedRole } from "../../shared/domain/nodes/certified-role.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import {
   DEFAULT_CERT_LIFE_MS,

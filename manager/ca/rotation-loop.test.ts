@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseJoinToken } from "../../shared/domain/join-token.ts";
+import { parseJoinToken } from "../../shared/domain/nodes/join-token.ts";
 import type { Cluster, NodeDescription, RootRotation } from "../../shared/domain/objects.ts";
 import { createRoot, rootDigest } from "../../shared/node/pki.ts";
 import type { ClusterId, NodeId } from "../../shared/util/ids.ts";

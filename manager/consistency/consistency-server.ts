@@ -1,6 +1,6 @@
 /** Carries questions and repairs between managers over gRPC. */
 import { consistencyService } from "../../proto/gen/services.ts";
-import { SERVER_NAMES } from "../../shared/domain/caller.ts";
+import { SERVER_NAMES } from "../../shared/domain/api/caller.ts";
 import { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import type { GrpcServer } from "../../shared/node/grpc/server.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";

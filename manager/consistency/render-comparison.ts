@@ -1,4 +1,4 @@
-import type { ApiComparison } from "../../shared/domain/state-comparison.ts";
+import type { ApiComparison } from "../../shared/domain/api/state-comparison.ts";
 import type { LastComparison } from "./messages.ts";
 
 export function renderComparison({ report, atMs }: LastComparison): ApiComparison {

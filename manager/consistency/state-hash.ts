@@ -4,7 +4,7 @@
  */
 import { createHash, type Hash } from "node:crypto";
 import { skep } from "../../proto/messages.ts";
-import { slotName } from "../../shared/domain/task-name.ts";
+import { slotName } from "../../shared/domain/tasks/task-name.ts";
 import { encodeStoreObject, type Row, TABLE_NAMES, tableNamed } from "../store/schema.ts";
 import type { FrozenTx, TableName, Tables } from "../store/types.ts";
 import type { Digest, ObjectFacts } from "./messages.ts";

@@ -1,7 +1,7 @@
 /** Attaches containers that no service started to networks, with a task for each. */
 
 import type { Network, Task } from "../../shared/domain/objects.ts";
-import { holdsAddresses, isNetworkAttachment } from "../../shared/domain/task-networks.ts";
+import { holdsAddresses, isNetworkAttachment } from "../../shared/domain/tasks/task-networks.ts";
 import { refuse } from "../../shared/util/document.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { contains, parseCidr, parseIp } from "../../shared/util/ip.ts";

@@ -1,7 +1,7 @@
 /** Tests network attachments of containers that no service started. */
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { resourceAllocatorService } from "../../proto/gen/services.ts";
-import type { Caller } from "../../shared/domain/caller.ts";
+import type { Caller } from "../../shared/domain/api/caller.ts";
 import type { CallContext, GrpcServer } from "../../shared/node/grpc/server.ts";
 import type { ClusterId, NetworkId, NodeId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";

@@ -1,7 +1,7 @@
 /** Writes secrets and configs, whose labels and data may change. */
 
+import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import type { Secret } from "../../shared/domain/objects.ts";
-import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import {
   type ConfigSpec,
   MAX_FILE_BYTES,

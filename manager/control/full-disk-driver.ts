@@ -5,7 +5,7 @@
  * The leader's duties keep waiting: they must see the outcome of one write before they plan the next.
  */
 
-import { hostnameOf } from "../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import { type Clock, every, type Timer } from "../../shared/util/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";

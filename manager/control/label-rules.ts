@@ -1,13 +1,13 @@
 /** Validates the `skep.*` labels that a request adds to a service or changes. */
 
-import { labelProblems } from "../../shared/domain/label-values.ts";
-import type { Label } from "../../shared/domain/service-labels.ts";
-import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { labelProblems } from "../../shared/domain/labels/label-values.ts";
+import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import {
   isUnknownLabel,
   nearMissOf,
   unknownLabelWarning,
-} from "../../shared/domain/unknown-labels.ts";
+} from "../../shared/domain/labels/unknown-labels.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { refuse, show } from "../../shared/util/document.ts";
 import { bareText } from "../../shared/util/typed-text.ts";
 import { cleanValue, fieldOf } from "./respell-labels.ts";

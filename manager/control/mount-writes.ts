@@ -1,6 +1,6 @@
 /** Puts a client's change of services through the check of mounts (../volumes/mounts). */
 
-import { type Guard, guardRefusal } from "../../shared/domain/guard.ts";
+import { type Guard, guardRefusal } from "../../shared/domain/api/guard.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { refuse } from "../../shared/util/document.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";

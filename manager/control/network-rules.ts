@@ -1,7 +1,7 @@
 /** Validates a NetworkSpec without the cluster's state. */
 
+import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { NODE_LOCAL_DRIVERS } from "../../shared/domain/network/node-local.ts";
-import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import { type IpamPool, NETWORK_SPEC, type NetworkSpec } from "../../shared/domain/spec.ts";
 import { checkLabels, conform, refuse, show } from "../../shared/util/document.ts";
 import {

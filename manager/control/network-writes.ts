@@ -1,12 +1,12 @@
 /** Creates and removes networks, and allocates subnets in the same transaction. */
 
-import { dataAddressOf } from "../../shared/domain/data-address.ts";
-import { withDefaultEncryption } from "../../shared/domain/encrypted.ts";
+import { withDefaultEncryption } from "../../shared/domain/network/encrypted.ts";
 import { isNodeLocal } from "../../shared/domain/network/node-local.ts";
+import { dataAddressOf } from "../../shared/domain/nodes/data-address.ts";
 import type { Cluster } from "../../shared/domain/objects.ts";
 import type { NetworkSpec } from "../../shared/domain/spec.ts";
-import { holdsAddresses } from "../../shared/domain/task-networks.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import { holdsAddresses } from "../../shared/domain/tasks/task-networks.ts";
 import { refuse } from "../../shared/util/document.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
 import { parseIpAddress } from "../../shared/util/ip.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import { node } from "../../test/lib/objects.ts";
 import { updateRequest } from "../api/requests.ts";
 import { gatewayForTest } from "../gateway/testing/gateway.ts";

@@ -1,9 +1,9 @@
 /** Changes and removes nodes. */
 
-import { hostnameOf } from "../../shared/domain/hostname.ts";
-import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
+import { BUILDER_LABEL } from "../../shared/domain/labels/service-labels.ts";
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
+import { DOWN_BECAUSE } from "../../shared/domain/nodes/node-absence.ts";
 import type { Node } from "../../shared/domain/objects.ts";
-import { BUILDER_LABEL } from "../../shared/domain/service-labels.ts";
 import { NODE_SPEC, type NodeSpec } from "../../shared/domain/spec.ts";
 import { EDGE_LABEL } from "../../shared/features/sites/edge-nodes.ts";
 import { lifeOf } from "../../shared/node/pki.ts";

@@ -4,9 +4,9 @@
  */
 
 import { FEATURE_LEVEL, levelOf, runsVersion } from "../../shared/domain/feature-level.ts";
-import { hostnameOf } from "../../shared/domain/hostname.ts";
+import type { Label } from "../../shared/domain/labels/service-labels.ts";
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../shared/domain/objects.ts";
-import type { Label } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { conform, list, map, object, parseJson, string } from "../../shared/util/document.ts";

@@ -1,6 +1,6 @@
 /** Parses a request's JSON document, unless it is too large. */
 
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import { parseJson, refuse } from "../../shared/util/document.ts";
 import type { ClusterId, ConfigId, NodeId, SecretId } from "../../shared/util/ids.ts";
 import type { CreateRequest, UpdateRequest } from "../api/requests.ts";

@@ -1,8 +1,8 @@
 /** Limits the ports of a service, and warns of what long ranges do. */
 
-import { isHostImage } from "../../shared/domain/host-image.ts";
-import type { PortConfig } from "../../shared/domain/published-ports.ts";
+import { isHostImage } from "../../shared/domain/images/host-image.ts";
 import { DEFAULTS, type EndpointSpec, type ServiceSpec } from "../../shared/domain/spec.ts";
+import type { PortConfig } from "../../shared/domain/specs/published-ports.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { portsOf } from "../allocator/allocation.ts";
 import { FIRST_DYNAMIC_PORT, LAST_DYNAMIC_PORT } from "../allocator/port-book.ts";

@@ -1,6 +1,6 @@
 /** On the leader: asks a node to open a stream to a manager, for a task or for the node's images. */
 import type { skep } from "../../proto/messages.ts";
-import { taskName } from "../../shared/domain/task-name.ts";
+import { taskName } from "../../shared/domain/tasks/task-name.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { ClusterError } from "../../shared/util/errors.ts";

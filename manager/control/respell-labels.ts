@@ -3,9 +3,9 @@
  * what every release reads alike, and a value that an earlier release stored keeps its meaning.
  */
 
-import type { Label } from "../../shared/domain/service-labels.ts";
+import type { Label } from "../../shared/domain/labels/service-labels.ts";
+import { bareLabelName } from "../../shared/domain/labels/unknown-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { bareLabelName } from "../../shared/domain/unknown-labels.ts";
 import { refuse, show } from "../../shared/util/document.ts";
 import { bareText, type Unclear } from "../../shared/util/typed-text.ts";
 

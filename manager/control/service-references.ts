@@ -4,13 +4,13 @@ import type { BindAddress } from "../../shared/domain/network/bind-address.ts";
 import { collide } from "../../shared/domain/network/bind-address.ts";
 import { boundAddresses } from "../../shared/domain/network/port-bindings.ts";
 import type { Network, Port, PublishMode, Service } from "../../shared/domain/objects.ts";
-import { portKey } from "../../shared/domain/published-ports.ts";
-import { publishedSpec } from "../../shared/domain/served-spec.ts";
 import {
   DEFAULTS,
   type NetworkAttachmentConfig,
   type ServiceSpec,
 } from "../../shared/domain/spec.ts";
+import { portKey } from "../../shared/domain/specs/published-ports.ts";
+import { publishedSpec } from "../../shared/domain/specs/served-spec.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { refuse } from "../../shared/util/document.ts";
 import type { ConfigId, NetworkId, SecretId, ServiceId } from "../../shared/util/ids.ts";

@@ -3,9 +3,7 @@
  * match on them.
  */
 
-import { parseConstraints } from "../../shared/domain/constraint.ts";
-import { countActions, expandSpec } from "../../shared/domain/expand-spec.ts";
-import type { Label } from "../../shared/domain/service-labels.ts";
+import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import {
   DEFAULTS,
   type EndpointSpec,
@@ -17,7 +15,9 @@ import {
   type TaskSpec,
   type UpdateConfig,
 } from "../../shared/domain/spec.ts";
-import { TemplateError } from "../../shared/domain/template.ts";
+import { parseConstraints } from "../../shared/domain/specs/constraint.ts";
+import { countActions, expandSpec } from "../../shared/domain/specs/expand-spec.ts";
+import { TemplateError } from "../../shared/domain/specs/template.ts";
 import { stackOrRunsStack } from "../../shared/features/run/label.ts";
 import { checkLabels, conform, refuse, show } from "../../shared/util/document.ts";
 import { checkContainer } from "./container-rules.ts";

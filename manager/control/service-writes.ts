@@ -1,8 +1,8 @@
 /** Creates, updates, rolls back and removes services. */
 
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
-import { isSameSpec } from "../../shared/domain/same-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { isSameSpec } from "../../shared/domain/specs/same-spec.ts";
 import { isStopped, stoppedText } from "../../shared/features/stop/stopped.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { refuse } from "../../shared/util/document.ts";

@@ -1,6 +1,6 @@
 /** A rule that is newer than a release applies only to the values that a request changes. */
 import { beforeEach, describe, expect, test } from "vitest";
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ContainerSpec, Labels, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ConfigId, ServiceId } from "../../shared/util/ids.ts";

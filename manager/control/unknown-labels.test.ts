@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { nearMissOf, unknownLabelWarning } from "../../shared/domain/unknown-labels.ts";
+import { nearMissOf, unknownLabelWarning } from "../../shared/domain/labels/unknown-labels.ts";
 import { SERVICE_LABELS } from "../process/features.ts";
 
 test.each([

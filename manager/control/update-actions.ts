@@ -1,7 +1,7 @@
 /** `skep update`: promotes, pauses, resumes and aborts a service's update; and goes back further. */
 
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
-import { isHeld } from "../../shared/domain/served-spec.ts";
+import { isHeld } from "../../shared/domain/specs/served-spec.ts";
 import { withPresentRules } from "../../shared/features/sites/rule-labels.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";

@@ -1,9 +1,9 @@
 /** On the leader: validates each request that writes, and stores its result. */
 
-import { parseApiCaller } from "../../shared/domain/api-caller.ts";
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { parseApiCaller } from "../../shared/domain/api/api-caller.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
+import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import { nodeLocalId } from "../../shared/domain/network/node-local.ts";
-import type { Label } from "../../shared/domain/service-labels.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { parseSwarmSpec } from "../../shared/domain/swarm-spec.ts";
 import type { Instant } from "../../shared/util/clock.ts";

@@ -1,6 +1,6 @@
 /** Builds what agents know of the cluster. */
 import type { skep } from "../../proto/messages.ts";
-import { certifiedRole } from "../../shared/domain/certified-role.ts";
+import { certifiedRole } from "../../shared/domain/nodes/certified-role.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import { isSame } from "../../shared/util/is-same.ts";
 import { trustedRoots } from "../ca/root-rotation.ts";

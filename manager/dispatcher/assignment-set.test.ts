@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Config, Secret, Service, Task } from "../../shared/domain/objects.ts";
-import { portOf } from "../../shared/domain/published-ports.ts";
+import { portOf } from "../../shared/domain/specs/published-ports.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import { META, revision, service, task } from "../../test/lib/objects.ts";
 import { AssignmentSet, type AssignmentSource } from "./assignment-set.ts";

@@ -10,8 +10,8 @@ import { encodeConfig, encodeSecret, encodeTask } from "../../shared/domain/gen/
 import { withoutBoundHostPorts } from "../../shared/domain/network/port-bindings.ts";
 import type { Config, Secret, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec, TaskSpec } from "../../shared/domain/spec.ts";
-import { isNetworkAttachment } from "../../shared/domain/task-networks.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
+import { isNetworkAttachment } from "../../shared/domain/tasks/task-networks.ts";
 import {
   type ConfigId,
   type SecretId,

@@ -2,8 +2,9 @@
  * Settles disputes over host names and keys: the first node to have one keeps it. Otherwise a node
  * could attract another's pinned tasks or packets. Machines may still share a name, as in Swarm.
  */
-import { dataAddressOf } from "../../shared/domain/data-address.ts";
+
 import { parseWireguardKey } from "../../shared/domain/network/values.ts";
+import { dataAddressOf } from "../../shared/domain/nodes/data-address.ts";
 import type { Node, NodeDescription } from "../../shared/domain/objects.ts";
 import type { NodeAddresses } from "../ca/node-address.ts";
 import type { ReadTx } from "../store/types.ts";

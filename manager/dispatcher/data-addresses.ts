@@ -2,7 +2,7 @@
  * Chooses where other nodes send a node's container traffic. A node whose address lies within a
  * cluster network gets no traffic, because the packets would loop through that network.
  */
-import { dataAddressOf, lacksAddress } from "../../shared/domain/data-address.ts";
+import { dataAddressOf, lacksAddress } from "../../shared/domain/nodes/data-address.ts";
 import type { Network, Node } from "../../shared/domain/objects.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { NetworkId, NodeId } from "../../shared/util/ids.ts";

@@ -1,9 +1,10 @@
 /** Gives a task's member rows its container's host name and short id, and its routed ports. */
-import { expandHostname, type TemplateContext } from "../../shared/domain/expand-spec.ts";
+
 import { parseDnsName } from "../../shared/domain/network/values.ts";
 import type { Node, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { TemplateError } from "../../shared/domain/template.ts";
+import { expandHostname, type TemplateContext } from "../../shared/domain/specs/expand-spec.ts";
+import { TemplateError } from "../../shared/domain/specs/template.ts";
 import { hasRoutes, taskPortsOf } from "../../shared/features/sites/labels.ts";
 import { type SpecRevisionId, specRevisionId } from "../../shared/util/ids.ts";
 import { isUnwanted, type MemberRow } from "./network-wire.ts";

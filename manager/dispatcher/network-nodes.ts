@@ -1,6 +1,6 @@
 /** Finds changes of a node that matter to other nodes' networks. */
-import { dataAddressOf } from "../../shared/domain/data-address.ts";
-import { absenceOf } from "../../shared/domain/node-absence.ts";
+import { dataAddressOf } from "../../shared/domain/nodes/data-address.ts";
+import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
 import type { NetworkAttachment, Node } from "../../shared/domain/objects.ts";
 import { isSame } from "../../shared/util/is-same.ts";
 

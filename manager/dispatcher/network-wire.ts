@@ -4,8 +4,8 @@
  */
 
 import type { skep } from "../../proto/messages.ts";
-import { isEncrypted } from "../../shared/domain/encrypted.ts";
 import { encodeNetworkAttachment, encodePort } from "../../shared/domain/gen/objects.ts";
+import { isEncrypted } from "../../shared/domain/network/encrypted.ts";
 import { NETWORK_LABELS } from "../../shared/domain/network/labels.ts";
 import { boundAddresses } from "../../shared/domain/network/port-bindings.ts";
 import { isWithin } from "../../shared/domain/network/segments.ts";
@@ -17,9 +17,9 @@ import type {
   Service,
   Task,
 } from "../../shared/domain/objects.ts";
-import { publishedSpec, servedSpec } from "../../shared/domain/served-spec.ts";
-import { taskName } from "../../shared/domain/task-name.ts";
+import { publishedSpec, servedSpec } from "../../shared/domain/specs/served-spec.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
+import { taskName } from "../../shared/domain/tasks/task-name.ts";
 import { leavesPortsToSwarm, TAKES_PORTS_LABEL } from "../../shared/features/migration/stage.ts";
 import { stackOrRunsStack } from "../../shared/features/run/label.ts";
 import { hasRoutes, taskPortsOf } from "../../shared/features/sites/labels.ts";

@@ -1,7 +1,7 @@
 /** Collects changes of nodes until they are written, so that a flapping node is written once. */
 
-import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
-import { sicknessOf, withSickness } from "../../shared/domain/node-sickness.ts";
+import { DOWN_BECAUSE } from "../../shared/domain/nodes/node-absence.ts";
+import { sicknessOf, withSickness } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Node, NodeDescription, NodeState, Task } from "../../shared/domain/objects.ts";
 import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
 import type { Instant } from "../../shared/util/clock.ts";

@@ -4,8 +4,8 @@
  * still serves, and otherwise nothing is lost by trying. The same holds for a node without an
  * address, whose own containers still reach its tasks.
  */
-import { lacksAddress } from "../../shared/domain/data-address.ts";
-import { absenceOf } from "../../shared/domain/node-absence.ts";
+import { lacksAddress } from "../../shared/domain/nodes/data-address.ts";
+import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import type { ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { SetMap } from "../../shared/util/set-map.ts";

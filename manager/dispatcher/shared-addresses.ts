@@ -3,7 +3,7 @@
  * prepared successor, or a task on a lost node and its replacement. The nodes' forwarding entries
  * can lead an address to only one of them.
  */
-import { isUnreachable } from "../../shared/domain/node-absence.ts";
+import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
 import type { NetworkAttachment, Node, Task } from "../../shared/domain/objects.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { SetMap } from "../../shared/util/set-map.ts";

@@ -5,7 +5,7 @@
  */
 
 import type { Task } from "../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../shared/domain/replica-range.ts";
+import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { type Change, type ReadTx, SMALL_WRITE } from "../store/types.ts";

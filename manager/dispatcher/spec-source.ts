@@ -1,6 +1,6 @@
 /** Encodes tasks' specs, once for all agents. */
 import type { skep } from "../../proto/messages.ts";
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import { isNodeLocal } from "../../shared/domain/network/node-local.ts";
 import type { SpecRevision } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";

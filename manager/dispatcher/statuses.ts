@@ -1,10 +1,10 @@
 /** Batches reported task statuses, and decides which ones apply. */
 
 import { copyTask } from "../../shared/domain/gen/objects.ts";
-import { milestonesAfter, type StateTime } from "../../shared/domain/milestones.ts";
 import type { FoundVolume, Port, Task, TaskStatus } from "../../shared/domain/objects.ts";
-import { isSameStatus } from "../../shared/domain/same-status.ts";
 import { compareTaskStates, isTerminal } from "../../shared/domain/task-state.ts";
+import { milestonesAfter, type StateTime } from "../../shared/domain/tasks/milestones.ts";
+import { isSameStatus } from "../../shared/domain/tasks/same-status.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { CHANGES_A_WRITE, type WriteTx } from "../store/types.ts";

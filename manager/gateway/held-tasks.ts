@@ -1,7 +1,7 @@
 /** Shows a held update where Docker's clients look for a reason: in the errors of tasks. */
 
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { isHeld } from "../../shared/domain/served-spec.ts";
+import { isHeld } from "../../shared/domain/specs/served-spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";

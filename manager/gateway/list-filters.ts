@@ -1,9 +1,9 @@
 /** Filters lists. Values of one filter are alternatives; several filters must all match. */
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { Labels } from "../../shared/domain/spec.ts";
-import { taskName } from "../../shared/domain/task-name.ts";
-import { isNetworkAttachment } from "../../shared/domain/task-networks.ts";
 import { TASK_STATES } from "../../shared/domain/task-state.ts";
+import { taskName } from "../../shared/domain/tasks/task-name.ts";
+import { isNetworkAttachment } from "../../shared/domain/tasks/task-networks.ts";
 import { type Filters, refuse } from "../../shared/node/docker-query.ts";
 import { hasAllLabels } from "../../shared/node/prune-filter.ts";
 

@@ -1,5 +1,5 @@
 /** The swarm's part of /networks. Lists hide the predefined networks, as in Docker. */
-import { isBefore } from "../../shared/domain/docker-api.ts";
+import { isBefore } from "../../shared/domain/api/docker-api.ts";
 import { booleanOf, filtersOf, givenFiltersOf } from "../../shared/node/docker-query.ts";
 import {
   labelsAllowPrune,

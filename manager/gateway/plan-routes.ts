@@ -1,5 +1,5 @@
 /** Plans: what would a change do? And `why`: where can a task run, and where not? */
-import type { WhyReport } from "../../shared/domain/plan-report.ts";
+import type { WhyReport } from "../../shared/domain/api/plan-report.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { GatewayPorts, Plans } from "../api/ports.ts";
 import { empty, type Handler, idOf, json, type Route } from "../api/route.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { AGENT_HEADER } from "../../shared/domain/docker-api.ts";
+import { AGENT_HEADER } from "../../shared/domain/api/docker-api.ts";
 import { gatewayForTest } from "./testing/gateway.ts";
 import { listen } from "./testing/http-client.ts";
 

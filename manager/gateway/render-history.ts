@@ -1,6 +1,7 @@
 /** Renders the specs that a service can go back to, newest first. */
+
+import type { ServiceVersion } from "../../shared/domain/api/service-report.ts";
 import type { Service } from "../../shared/domain/objects.ts";
-import type { ServiceVersion } from "../../shared/domain/service-report.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
 import { renderMeta } from "../api/json.ts";
 import { historyOf } from "../orchestrator/history.ts";

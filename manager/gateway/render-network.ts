@@ -1,9 +1,9 @@
 /** Renders a network for `ls`, `inspect` and `inspect --verbose`. */
 
-import { dataAddressOf } from "../../shared/domain/data-address.ts";
 import { macOfIpv4, macOfIpv6 } from "../../shared/domain/network/mac.ts";
 import { type IpamConfig, networkStatus } from "../../shared/domain/network/network-status.ts";
 import { vnisOf } from "../../shared/domain/network/segments.ts";
+import { dataAddressOf } from "../../shared/domain/nodes/data-address.ts";
 import type {
   Network,
   NetworkDriverState,
@@ -12,8 +12,8 @@ import type {
   Task,
 } from "../../shared/domain/objects.ts";
 import type { NetworkSpec } from "../../shared/domain/spec.ts";
-import { taskName } from "../../shared/domain/task-name.ts";
-import { holdsAddresses } from "../../shared/domain/task-networks.ts";
+import { taskName } from "../../shared/domain/tasks/task-name.ts";
+import { holdsAddresses } from "../../shared/domain/tasks/task-networks.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { joinsIngress, networksOf } from "../allocator/needs.ts";
 import { bareAddress, timestamp } from "../api/json.ts";

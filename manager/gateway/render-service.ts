@@ -8,7 +8,7 @@ import {
   type TaskSpec,
   type UpdateConfig,
 } from "../../shared/domain/spec.ts";
-import { defaultOrderOf } from "../../shared/domain/update-order.ts";
+import { defaultOrderOf } from "../../shared/domain/specs/update-order.ts";
 import { shownSpec } from "../../shared/features/autoscale/count.ts";
 import { hasRoutes } from "../../shared/features/sites/labels.ts";
 import { stoppedText } from "../../shared/features/stop/stopped.ts";

@@ -1,16 +1,16 @@
 /** Renders a task's way to RUNNING as spans. */
 import { createHash } from "node:crypto";
-import { milestonesOf } from "../../shared/domain/milestones.ts";
-import type { Node, Task } from "../../shared/domain/objects.ts";
-import { taskName } from "../../shared/domain/task-name.ts";
-import { compareTaskStates, isTerminal } from "../../shared/domain/task-state.ts";
 import {
   type Attribute,
   HOPS,
   SPAN_STATUS,
   type Span,
   type TraceReport,
-} from "../../shared/domain/trace-report.ts";
+} from "../../shared/domain/api/trace-report.ts";
+import type { Node, Task } from "../../shared/domain/objects.ts";
+import { compareTaskStates, isTerminal } from "../../shared/domain/task-state.ts";
+import { milestonesOf } from "../../shared/domain/tasks/milestones.ts";
+import { taskName } from "../../shared/domain/tasks/task-name.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 

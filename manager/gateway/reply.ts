@@ -1,5 +1,9 @@
 /** What the gateway's two servers do alike with a request and its answer. */
-import { formatApiVersion, MAX_API_VERSION, requireJson } from "../../shared/domain/docker-api.ts";
+import {
+  formatApiVersion,
+  MAX_API_VERSION,
+  requireJson,
+} from "../../shared/domain/api/docker-api.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { refusalOf } from "../api/refusal.ts";

@@ -1,14 +1,14 @@
 /** Finds the handler of a request, whatever connection the request came over. */
 
 import findMyWay, { type HTTPMethod } from "find-my-way";
-import { CALLER_HEADER, parseApiCaller } from "../../shared/domain/api-caller.ts";
+import { CALLER_HEADER, parseApiCaller } from "../../shared/domain/api/api-caller.ts";
 import {
   CLIENT_HEADER,
   MAX_API_VERSION,
   requireSupported,
   splitTarget,
-} from "../../shared/domain/docker-api.ts";
-import { GUARD_PARAMETER } from "../../shared/domain/guard.ts";
+} from "../../shared/domain/api/docker-api.ts";
+import { GUARD_PARAMETER } from "../../shared/domain/api/guard.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { ManagerFeature } from "../api/feature.ts";
 import type { GatewayPorts } from "../api/ports.ts";

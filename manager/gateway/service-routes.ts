@@ -1,6 +1,6 @@
 /** /services and /tasks. */
 
-import { AGENT_HEADER, isBefore } from "../../shared/domain/docker-api.ts";
+import { AGENT_HEADER, isBefore } from "../../shared/domain/api/docker-api.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import {
   type Filters,

@@ -1,8 +1,8 @@
 /** Counts tasks for `docker service ls`. Pure. */
 
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../shared/domain/replica-range.ts";
 import { DEFAULTS } from "../../shared/domain/spec.ts";
+import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
 import { isStopped } from "../../shared/features/stop/stopped.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { ServiceStatus } from "./render-service.ts";

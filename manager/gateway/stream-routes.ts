@@ -1,6 +1,6 @@
 /** Streams logs and events. */
-import { isBefore } from "../../shared/domain/docker-api.ts";
-import { eventFormatOf } from "../../shared/domain/event-stream.ts";
+import { isBefore } from "../../shared/domain/api/docker-api.ts";
+import { eventFormatOf } from "../../shared/domain/api/event-stream.ts";
 import { encodeLine, encodeWarning, type LineFormat } from "../../shared/node/docker-frames.ts";
 import {
   booleanOf,

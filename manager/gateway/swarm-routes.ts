@@ -1,6 +1,6 @@
 /** /swarm and /nodes. */
 
-import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
+import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { booleanOf, filtersOf, versionOf } from "../../shared/node/docker-query.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { lookUpNode } from "../api/lookup.ts";

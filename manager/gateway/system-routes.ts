@@ -3,7 +3,7 @@ import {
   formatApiVersion,
   MAX_API_VERSION,
   MIN_API_VERSION,
-} from "../../shared/domain/docker-api.ts";
+} from "../../shared/domain/api/docker-api.ts";
 import { instantOf } from "../../shared/node/docker-query.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";

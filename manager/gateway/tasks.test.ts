@@ -1,7 +1,7 @@
 /** Long lists of tasks, and traces. */
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { SPAN_STATUS, type TraceReport } from "../../shared/domain/api/trace-report.ts";
 import type { Task } from "../../shared/domain/objects.ts";
-import { SPAN_STATUS, type TraceReport } from "../../shared/domain/trace-report.ts";
 import { revision, service, task } from "../../test/lib/objects.ts";
 import { taskRenderer } from "./render-task.ts";
 import { type GatewayForTest, gatewayForTest, NODE_ID } from "./testing/gateway.ts";

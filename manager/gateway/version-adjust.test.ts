@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseApiVersion } from "../../shared/domain/docker-api.ts";
+import { parseApiVersion } from "../../shared/domain/api/docker-api.ts";
 import { adjustServiceDocument } from "./version-adjust.ts";
 
 const spec = (ContainerSpec, Resources = {}) => ({ TaskTemplate: { ContainerSpec, Resources } });

@@ -1,5 +1,5 @@
 /** Lets a client neither set nor remove the fields that are newer than its API version. */
-import { type ApiVersion, isBefore } from "../../shared/domain/docker-api.ts";
+import { type ApiVersion, isBefore } from "../../shared/domain/api/docker-api.ts";
 import { SERVICE_SPEC, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { dropYoungerFields, type Shape, versionsOf } from "../../shared/util/document.ts";
 

@@ -1,7 +1,7 @@
 /** Plans an update's canary: which slots have it, and when the others may follow. */
 
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { isHeld } from "../../shared/domain/served-spec.ts";
+import { isHeld } from "../../shared/domain/specs/served-spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { canarySize, canaryWaitMs, isHeldBack, promoted } from "./canary.ts";
 import type { Plan } from "./context.ts";

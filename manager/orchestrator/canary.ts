@@ -3,10 +3,10 @@
  * health or for a user, and replaces the others then. `Service.canary` says how far it is.
  */
 
-import { labelOf } from "../../shared/domain/label-values.ts";
+import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import type { Canary, Service } from "../../shared/domain/objects.ts";
-import { isHeld } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { isHeld } from "../../shared/domain/specs/served-spec.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { compareSpecs } from "./dirty.ts";
 import { isFinished } from "./history.ts";

@@ -1,8 +1,8 @@
 /** The input and output of plans. */
 
-import { isUnreachable } from "../../shared/domain/node-absence.ts";
+import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
-import { isHeld } from "../../shared/domain/served-spec.ts";
+import { isHeld } from "../../shared/domain/specs/served-spec.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { pinnedNodeOf } from "../../shared/features/migration/stage.ts";
 import type { Instant } from "../../shared/util/clock.ts";

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { succeeds } from "../../shared/domain/successor.ts";
 import type { TaskState } from "../../shared/domain/task-state.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
+import { succeeds } from "../../shared/domain/tasks/successor.ts";
 import type { NodeId, ServiceId } from "../../shared/util/ids.ts";
 import { seededRng } from "../../shared/util/rng.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";

@@ -3,15 +3,15 @@
  * the task's node decides. In a stack, tasks take a new restart policy as they run.
  */
 
-import { apiAccessOf } from "../../shared/domain/api-access.ts";
-import { nodeMeets } from "../../shared/domain/constraint.ts";
-import { isHostImage } from "../../shared/domain/host-image.ts";
+import { isHostImage } from "../../shared/domain/images/host-image.ts";
+import { apiAccessOf } from "../../shared/domain/labels/api-access.ts";
+import { isInStack } from "../../shared/domain/labels/service-labels.ts";
 import { fixedAddressesOf } from "../../shared/domain/network/fixed-addresses.ts";
 import { boundHostPorts } from "../../shared/domain/network/port-bindings.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
-import { keepUnchanged } from "../../shared/domain/same-spec.ts";
-import { isInStack } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
+import { keepUnchanged } from "../../shared/domain/specs/same-spec.ts";
 import { hasRoutes, taskPortsOf } from "../../shared/features/sites/labels.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { publishesIngress } from "../allocator/needs.ts";

@@ -3,11 +3,11 @@
  * drained nodes.
  */
 
-import { nodeMeets } from "../../shared/domain/constraint.ts";
-import { NO_LONGER_FITS } from "../../shared/domain/interrupted.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
+import { NO_LONGER_FITS } from "../../shared/domain/tasks/interrupted.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { Change } from "../store/types.ts";
 import { hasUpdateEnded } from "./history.ts";

@@ -9,12 +9,12 @@
  * | beyond 15 s | a task ends once its replacement runs |
  */
 
-import { labelOf } from "../../shared/domain/label-values.ts";
-import { absenceOf } from "../../shared/domain/node-absence.ts";
-import { removalOf } from "../../shared/domain/node-removal.ts";
+import { labelOf } from "../../shared/domain/labels/label-values.ts";
+import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
+import { removalOf } from "../../shared/domain/nodes/node-removal.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
-import { rangeOf } from "../../shared/domain/replica-range.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";

@@ -1,10 +1,10 @@
 /** Plans global services: one task on each eligible node. */
 
-import { nodeMeets } from "../../shared/domain/constraint.ts";
-import { absenceOf } from "../../shared/domain/node-absence.ts";
+import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
-import { isHeld, servedSpec } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
+import { isHeld, servedSpec } from "../../shared/domain/specs/served-spec.ts";
 import { compareTaskStates, isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { isHeldBack } from "./canary.ts";
 import { serviceForTask } from "./canary-plan.ts";

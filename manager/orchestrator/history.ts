@@ -5,8 +5,8 @@
  */
 
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
-import { isSameSpec } from "../../shared/domain/same-spec.ts";
-import { withForceUpdateOf } from "../../shared/domain/spec-parts.ts";
+import { isSameSpec } from "../../shared/domain/specs/same-spec.ts";
+import { withForceUpdateOf } from "../../shared/domain/specs/spec-parts.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";

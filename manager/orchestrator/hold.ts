@@ -10,13 +10,13 @@ import {
   dependenciesOf,
   describeDependencies,
   updateDependenciesOf,
-} from "../../shared/domain/after-labels.ts";
+} from "../../shared/domain/labels/after-labels.ts";
+import type { Dependency } from "../../shared/domain/labels/start-condition.ts";
 import type { Hold, Port, Service, Task } from "../../shared/domain/objects.ts";
-import { portKey } from "../../shared/domain/published-ports.ts";
-import { rangeOf } from "../../shared/domain/replica-range.ts";
-import { isHeld, publishedSpec, servedSpec } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { Dependency } from "../../shared/domain/start-condition.ts";
+import { portKey } from "../../shared/domain/specs/published-ports.ts";
+import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
+import { isHeld, publishedSpec, servedSpec } from "../../shared/domain/specs/served-spec.ts";
 import { isStopped } from "../../shared/features/stop/stopped.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { endpointOf, portsOf } from "../allocator/allocation.ts";

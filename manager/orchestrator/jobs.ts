@@ -3,9 +3,9 @@
  * service, or as its schedule says (../features/cron).
  */
 
-import { nodeMeets } from "../../shared/domain/constraint.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
-import { isHeld, servedSpec } from "../../shared/domain/served-spec.ts";
+import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
+import { isHeld, servedSpec } from "../../shared/domain/specs/served-spec.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { isScheduled } from "../features/cron/labels.ts";
 import { currentRun, scheduleOf } from "../features/cron/schedule.ts";

@@ -1,7 +1,7 @@
 /** The labels that change how the orchestrator updates and replaces a service's tasks. */
-import { DURATION, type Label, lacks } from "../../shared/domain/service-labels.ts";
+import { DURATION, type Label, lacks } from "../../shared/domain/labels/service-labels.ts";
+import { START_TIMEOUT_LABEL } from "../../shared/domain/labels/start-timeout.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { START_TIMEOUT_LABEL } from "../../shared/domain/start-timeout.ts";
 import { respellDuration } from "../../shared/util/duration.ts";
 import type { Unclear } from "../../shared/util/typed-text.ts";
 

@@ -1,7 +1,7 @@
 /** Plans a service that a Docker Swarm still runs: no tasks, or tasks that are ready to start. */
 
 import type { Service } from "../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../shared/domain/replica-range.ts";
+import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
 import { CHANGES_A_WRITE } from "../store/types.ts";
 import type { Plan } from "./context.ts";
 import { participation } from "./global.ts";

@@ -6,8 +6,8 @@
 
 import type { Draft } from "../../shared/domain/codec.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
-import { isHeld, publishedSpec } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { isHeld, publishedSpec } from "../../shared/domain/specs/served-spec.ts";
 import { scaleAfter } from "../../shared/features/autoscale/count.ts";
 import { withPresentRules } from "../../shared/features/sites/rule-labels.ts";
 import type { Instant } from "../../shared/util/clock.ts";

@@ -3,9 +3,9 @@
  * policy lets a task rest after exit code 0.
  */
 
+import { NOT_RUN_AGAIN } from "../../shared/domain/labels/start-condition.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { NOT_RUN_AGAIN } from "../../shared/domain/start-condition.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { isScheduled } from "../features/cron/labels.ts";
 import { compareSpecs } from "./dirty.ts";

@@ -1,7 +1,7 @@
 /** The orchestrators' view of the store. No I/O, no clock. */
 
-import { awaitsCompletion, dependenciesOf } from "../../shared/domain/after-labels.ts";
-import { sicknessOf } from "../../shared/domain/node-sickness.ts";
+import { awaitsCompletion, dependenciesOf } from "../../shared/domain/labels/after-labels.ts";
+import { sicknessOf } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Cluster, Node, Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { Change, ReadTx } from "../store/types.ts";

@@ -4,7 +4,7 @@
  * on until tasks of the new spec are prepared in other slots. If those can't be, the update fails.
  */
 
-import { mustStop } from "../../shared/domain/node-absence.ts";
+import { mustStop } from "../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { DesiredState } from "../../shared/domain/task-state.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";

@@ -1,13 +1,13 @@
 /** Reads policies from specs, with Swarm's defaults. Times are in milliseconds. */
 
-import { hasUnseenExit, isOwnFailure } from "../../shared/domain/interrupted.ts";
-import { labelOf } from "../../shared/domain/label-values.ts";
+import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../shared/domain/replica-range.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
+import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
+import { orderOf } from "../../shared/domain/specs/update-order.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
-import { orderOf } from "../../shared/domain/update-order.ts";
+import { hasUnseenExit, isOwnFailure } from "../../shared/domain/tasks/interrupted.ts";
 import { isConnectedTo, roleOf } from "../../shared/domain/verdict/facts.ts";
 import { isScheduled } from "../features/cron/labels.ts";
 import { hasOneWriter } from "../volumes/policy.ts";

@@ -1,10 +1,10 @@
 /** Plans replicated services: as many occupied slots as replicas. */
 
-import { hasLastingMounts } from "../../shared/domain/image-volumes.ts";
-import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service } from "../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../shared/domain/replica-range.ts";
+import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import { hasLastingMounts } from "../../shared/domain/volumes/image-volumes.ts";
+import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import { keeperSlotOf } from "../volumes/mounts/splits.ts";
 import { waitsFor } from "../volumes/policy.ts";
 import { serviceForTask } from "./canary-plan.ts";

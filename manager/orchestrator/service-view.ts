@@ -3,11 +3,11 @@
  * changed. A slot's key is its number, or its node for global services.
  */
 
-import { hasUnseenExit, INTERRUPTED } from "../../shared/domain/interrupted.ts";
 import type { Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../shared/domain/replica-range.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import { hasUnseenExit, INTERRUPTED } from "../../shared/domain/tasks/interrupted.ts";
 import { isStopped } from "../../shared/features/stop/stopped.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
+import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
+import { NOT_RUN_AGAIN } from "../../shared/domain/labels/start-condition.ts";
 import type { Task } from "../../shared/domain/objects.ts";
-import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { NOT_RUN_AGAIN } from "../../shared/domain/start-condition.ts";
 import type { TaskState } from "../../shared/domain/task-state.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";

@@ -4,10 +4,10 @@
  */
 
 import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
-import { isUnreachable } from "../../shared/domain/node-absence.ts";
+import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
+import { orderOf } from "../../shared/domain/specs/update-order.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
-import { orderOf } from "../../shared/domain/update-order.ts";
 import { wasReady } from "../volumes/home.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
 import { serviceForTask } from "./canary-plan.ts";

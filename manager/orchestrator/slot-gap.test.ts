@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { INTERRUPTED } from "../../shared/domain/interrupted.ts";
-import { DOWN_BECAUSE } from "../../shared/domain/node-absence.ts";
+import { DOWN_BECAUSE } from "../../shared/domain/nodes/node-absence.ts";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import { INTERRUPTED } from "../../shared/domain/tasks/interrupted.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
 import { orphanTasks } from "../dispatcher/node-writes.ts";
 import { absenceExplainer } from "./failover.ts";

@@ -4,9 +4,9 @@
  */
 
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { succeeds } from "../../shared/domain/successor.ts";
-import { slotName } from "../../shared/domain/task-name.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
+import { succeeds } from "../../shared/domain/tasks/successor.ts";
+import { slotName } from "../../shared/domain/tasks/task-name.ts";
 import type { Plan } from "./context.ts";
 import { desire } from "./orchestrator-actions.ts";
 import { isLost, shouldRestart } from "./policy.ts";

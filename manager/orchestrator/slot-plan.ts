@@ -3,17 +3,17 @@
  * tasks, so that a new leader decides alike.
  */
 
-import { INTERRUPTED } from "../../shared/domain/interrupted.ts";
-import { isUnreachable, mustStop } from "../../shared/domain/node-absence.ts";
+import { isUnreachable, mustStop } from "../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { succeeds } from "../../shared/domain/successor.ts";
-import { foundPortTaken, PORT_WAIT_MS } from "../../shared/domain/taken-port.ts";
 import {
   compareTaskStates,
   isOnNode,
   isTerminal,
   isWanted,
 } from "../../shared/domain/task-state.ts";
+import { INTERRUPTED } from "../../shared/domain/tasks/interrupted.ts";
+import { succeeds } from "../../shared/domain/tasks/successor.ts";
+import { foundPortTaken, PORT_WAIT_MS } from "../../shared/domain/tasks/taken-port.ts";
 import { pinnedNodeOf } from "../../shared/features/migration/stage.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { isLostRun } from "../features/cron/scheduled-job.ts";

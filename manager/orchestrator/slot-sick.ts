@@ -13,13 +13,13 @@
  * the stop. The node needs no engine to report the end of a task that it has not started.
  */
 
-import { hostnameOf } from "../../shared/domain/hostname.ts";
 import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
-import { isUnreachable } from "../../shared/domain/node-absence.ts";
-import { SICKNESSES, sicknessOf } from "../../shared/domain/node-sickness.ts";
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
+import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
+import { SICKNESSES, sicknessOf } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { isHeld as isUpdateHeld } from "../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { isHeld as isUpdateHeld } from "../../shared/domain/specs/served-spec.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { pinnedNodeOf } from "../../shared/features/migration/stage.ts";
 import { hasRun } from "../volumes/home.ts";

@@ -7,14 +7,19 @@
  * only in the old task's place (../scheduler/in-place.ts).
  */
 
-import { labelOf } from "../../shared/domain/label-values.ts";
+import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
-import { mustStop } from "../../shared/domain/node-absence.ts";
+import { mustStop } from "../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { PULLING, predecessorIdOf, succeeds, takesPlaceOf } from "../../shared/domain/successor.ts";
+import { asksToStartFirst } from "../../shared/domain/specs/update-order.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
-import { asksToStartFirst } from "../../shared/domain/update-order.ts";
+import {
+  PULLING,
+  predecessorIdOf,
+  succeeds,
+  takesPlaceOf,
+} from "../../shared/domain/tasks/successor.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
 import type { Plan } from "./context.ts";

@@ -1,10 +1,10 @@
 /** Warns of nodes that do not know the label `skep.start.timeout`. */
 
 import { levelOf, releasesWith } from "../../shared/domain/feature-level.ts";
-import { labelOf } from "../../shared/domain/label-values.ts";
+import { labelOf } from "../../shared/domain/labels/label-values.ts";
+import { START_TIMEOUT_LABEL } from "../../shared/domain/labels/start-timeout.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { START_TIMEOUT_LABEL } from "../../shared/domain/start-timeout.ts";
 
 const LEVEL = 3;
 const MAX_NAMES = 3;

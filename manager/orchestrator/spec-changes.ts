@@ -1,7 +1,7 @@
 /** Names what differs between two specs, in one line for a service's history. */
 
-import { keepUnchanged } from "../../shared/domain/same-spec.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
+import { keepUnchanged } from "../../shared/domain/specs/same-spec.ts";
 import { type Change, changesBetween } from "../../shared/util/changes.ts";
 import { deepEqual } from "./dirty.ts";
 

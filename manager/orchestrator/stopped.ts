@@ -5,12 +5,12 @@
  * slots, with their volumes and specs, whatever its restart policy says.
  */
 
-import { nodeMeets } from "../../shared/domain/constraint.ts";
-import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../shared/domain/replica-range.ts";
-import { isHeld } from "../../shared/domain/served-spec.ts";
+import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
+import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
+import { isHeld } from "../../shared/domain/specs/served-spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import type { Change } from "../store/types.ts";
 import { hasRun } from "../volumes/home.ts";
 import { needsHome } from "../volumes/policy.ts";

@@ -1,6 +1,6 @@
 /** What follows a task whose container was removed before its node saw the exit code. */
 import { expect, test } from "vitest";
-import { INTERRUPTED, NO_CONTAINER } from "../../shared/domain/interrupted.ts";
+import { INTERRUPTED, NO_CONTAINER } from "../../shared/domain/tasks/interrupted.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
 import { failedForGood, meetsNow } from "../features/start-order/present-spec.ts";
 

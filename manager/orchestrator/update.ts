@@ -1,10 +1,10 @@
 /** Plans rolling updates: which slots to replace now, and whether the update failed or finished. */
 
-import { nodeMeets } from "../../shared/domain/constraint.ts";
-import { isUnreachable, mustStop } from "../../shared/domain/node-absence.ts";
+import { isInStack } from "../../shared/domain/labels/service-labels.ts";
+import { isUnreachable, mustStop } from "../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts";
-import { isHeld } from "../../shared/domain/served-spec.ts";
-import { isInStack } from "../../shared/domain/service-labels.ts";
+import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
+import { isHeld } from "../../shared/domain/specs/served-spec.ts";
 import {
   compareTaskStates,
   isOnNode,

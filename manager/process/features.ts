@@ -3,8 +3,8 @@
  * change of labels or routes, run `npm run generate`.
  */
 
+import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import { NETWORK_LABELS } from "../../shared/domain/network/labels.ts";
-import type { Label } from "../../shared/domain/service-labels.ts";
 import { labelsOf, type ManagerFeature } from "../api/feature.ts";
 import { ACCESS } from "../features/access/feature.ts";
 import { LOGINS } from "../features/access/logins/feature.ts";

@@ -2,9 +2,9 @@
  * Loads a manager's certificate and keys, or creates them for `swarm init` and restored clusters.
  */
 
-import { parseUnlockKey } from "../../shared/domain/join-token.ts";
-import type { ManagerStart } from "../../shared/domain/manager-ipc.ts";
-import { SWARM_TEXTS } from "../../shared/domain/swarm-errors.ts";
+import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
+import { parseUnlockKey } from "../../shared/domain/nodes/join-token.ts";
+import type { ManagerStart } from "../../shared/domain/nodes/manager-ipc.ts";
 import {
   type NodeCertificates,
   readCertificates,

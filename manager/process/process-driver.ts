@@ -1,12 +1,12 @@
 /** Runs a manager for skepd, the parent process, which talks to it over Node's IPC channel. */
 import type { Worker } from "node:worker_threads";
-import { formatUnlockKey } from "../../shared/domain/join-token.ts";
+import { formatUnlockKey } from "../../shared/domain/nodes/join-token.ts";
 import type {
   FromManager,
   ManagerStart,
   Successor,
   ToManager,
-} from "../../shared/domain/manager-ipc.ts";
+} from "../../shared/domain/nodes/manager-ipc.ts";
 import { systemClock, systemRng } from "../../shared/node/clock.ts";
 import { waitForFarServers } from "../../shared/node/far-servers.ts";
 import { createLogger, type LogLevel } from "../../shared/node/logger.ts";

@@ -1,7 +1,7 @@
 /** Builds the parts of a manager that stand on its store: control, dispatcher, telemetry and so on. */
 
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
-import type { ManagerStart } from "../../shared/domain/manager-ipc.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
+import type { ManagerStart } from "../../shared/domain/nodes/manager-ipc.ts";
 import { hostNetworks } from "../../shared/node/host-networks.ts";
 import { serveContent } from "../../shared/node/images/content-server.ts";
 import { ContentStore, imagesIn } from "../../shared/node/images/content-store.ts";

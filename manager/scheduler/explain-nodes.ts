@@ -1,9 +1,9 @@
 /** Says of each node why a task could run there or not, and in which order they are taken. */
 
-import { titleOf } from "../../shared/domain/folders.ts";
-import { SICKNESSES, sicknessOf } from "../../shared/domain/node-sickness.ts";
+import type { NodeAnswer } from "../../shared/domain/api/plan-report.ts";
+import { SICKNESSES, sicknessOf } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Task } from "../../shared/domain/objects.ts";
-import type { NodeAnswer } from "../../shared/domain/plan-report.ts";
+import { titleOf } from "../../shared/domain/volumes/folders.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
 import { needsOf } from "../volumes/claim.ts";

@@ -4,16 +4,16 @@
  * `runtime` and those after it are Skep's own.
  */
 
+import { isHostImage } from "../../shared/domain/images/host-image.ts";
+import { lacksAddress } from "../../shared/domain/nodes/data-address.ts";
+import { type Mount, TASK_SPEC, type TaskSpec } from "../../shared/domain/spec.ts";
 import {
   type Constraint,
   matchesConstraint,
   matchesConstraints,
   parseConstraints,
-} from "../../shared/domain/constraint.ts";
-import { lacksAddress } from "../../shared/domain/data-address.ts";
-import { isHostImage } from "../../shared/domain/host-image.ts";
-import { type Platform, platformFits } from "../../shared/domain/platform.ts";
-import { type Mount, TASK_SPEC, type TaskSpec } from "../../shared/domain/spec.ts";
+} from "../../shared/domain/specs/constraint.ts";
+import { type Platform, platformFits } from "../../shared/domain/specs/platform.ts";
 import { GPU } from "../../shared/features/devices/node-devices.ts";
 import { formatBytesRoundedDown } from "../../shared/util/size.ts";
 import { CONTAINER_FILTER, DEVICE_FILTER } from "./device-filters.ts";

@@ -10,8 +10,8 @@ import {
   runsVersion,
   valuesOf,
 } from "../../shared/domain/feature-level.ts";
-import { FOLDERS_LEVEL, isFolderMode } from "../../shared/domain/packed-folders.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
+import { FOLDERS_LEVEL, isFolderMode } from "../../shared/domain/volumes/packed-folders.ts";
 import type { Shape } from "../../shared/util/document.ts";
 import type { Filter } from "./filters.ts";
 

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
-import { SICKNESSES } from "../../shared/domain/node-sickness.ts";
+import { SICKNESSES } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
 import { silentLogger } from "../../shared/util/logger.ts";

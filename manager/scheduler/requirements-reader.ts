@@ -1,7 +1,7 @@
 /** Reads a task's requirements from its specs and from the networks that they name. */
 
-import { apiAccessOf } from "../../shared/domain/api-access.ts";
-import { isEncrypted } from "../../shared/domain/encrypted.ts";
+import { apiAccessOf } from "../../shared/domain/labels/api-access.ts";
+import { isEncrypted } from "../../shared/domain/network/encrypted.ts";
 import { boundHostPorts } from "../../shared/domain/network/port-bindings.ts";
 import type { Network, Task } from "../../shared/domain/objects.ts";
 import type { NetworkSpec, ServiceSpec, TaskSpec } from "../../shared/domain/spec.ts";

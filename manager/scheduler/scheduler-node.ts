@@ -1,5 +1,5 @@
 /** A node's free resources. */
-import { sicknessOf } from "../../shared/domain/node-sickness.ts";
+import { sicknessOf } from "../../shared/domain/nodes/node-sickness.ts";
 import type { GenericResource, Node } from "../../shared/domain/objects.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { GenericStock } from "./generic-resources.ts";

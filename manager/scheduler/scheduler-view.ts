@@ -5,11 +5,11 @@
  * (uses its node's resources). New and ended tasks are not kept.
  */
 
-import { sicknessOf } from "../../shared/domain/node-sickness.ts";
+import { sicknessOf } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Network, Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { mayStartFirst } from "../../shared/domain/specs/update-order.ts";
 import { isTerminal, isWanted, TASK_STATES } from "../../shared/domain/task-state.ts";
-import { mayStartFirst } from "../../shared/domain/update-order.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";

@@ -2,7 +2,7 @@
  * Spread preferences: a tree with a level per label. At each level, a task takes the branch with
  * the fewest tasks of its service that has room.
  */
-import { spreadValue } from "../../shared/domain/constraint.ts";
+import { spreadValue } from "../../shared/domain/specs/constraint.ts";
 import { Candidates, type GroupLoad } from "./candidates.ts";
 import { Heap } from "./heap.ts";
 import type { Pool } from "./pool.ts";

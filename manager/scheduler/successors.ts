@@ -1,7 +1,7 @@
 /** Links the view's tasks to the successors that updates prepare for them. */
 import type { Task } from "../../shared/domain/objects.ts";
-import { predecessorIdOf, succeeds } from "../../shared/domain/successor.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import { predecessorIdOf, succeeds } from "../../shared/domain/tasks/successor.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { TaskRecord } from "./records.ts";
 

@@ -1,12 +1,12 @@
 /** Decides where a task with local volumes or folders may run, or what it waits for. */
 
-import { parseFolderName, shownName, titleOf } from "../../shared/domain/folders.ts";
-import { hostnameOf } from "../../shared/domain/hostname.ts";
-import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
-import { removalOf } from "../../shared/domain/node-removal.ts";
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
+import { removalOf } from "../../shared/domain/nodes/node-removal.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
-import { isPerNode } from "../../shared/domain/service-mode.ts";
+import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
+import { parseFolderName, shownName, titleOf } from "../../shared/domain/volumes/folders.ts";
+import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import { runOf } from "../../shared/features/run/label.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { recoveryAdvice } from "../volumes/advice.ts";

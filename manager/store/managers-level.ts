@@ -8,7 +8,7 @@ import {
   releasesWith,
   runsVersion,
 } from "../../shared/domain/feature-level.ts";
-import { hostnameOf } from "../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";

@@ -7,7 +7,7 @@ import {
   valuesOf,
 } from "../../shared/domain/feature-level.ts";
 import { FIELD_FEATURES } from "../../shared/domain/gen/levels.ts";
-import type { Label } from "../../shared/domain/service-labels.ts";
+import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import { isSame } from "../../shared/util/is-same.ts";
 import { KINDS, TABLE_NAMES } from "./schema.ts";
 import type { TableName } from "./types.ts";

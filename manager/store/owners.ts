@@ -1,5 +1,5 @@
 /** Finds the team that has an object, as the `owner` of its OwnedStack. Undefined means none. */
-import { parseFolderName } from "../../shared/domain/folders.ts";
+import { parseFolderName } from "../../shared/domain/volumes/folders.ts";
 import { placesOf } from "../../shared/features/sites/labels.ts";
 import { sitesIn } from "./sites.ts";
 import type { Change, ReadTx } from "./types.ts";

@@ -4,7 +4,6 @@
  */
 
 import type { skep } from "../../proto/messages.ts";
-import { certifiedRole } from "../../shared/domain/certified-role.ts";
 import {
   decodeAccess,
   decodeAuditRecord,
@@ -61,9 +60,8 @@ import {
 } from "../../shared/domain/gen/objects.ts";
 import { fixedAddressesOf } from "../../shared/domain/network/fixed-addresses.ts";
 import { parseWireguardKey } from "../../shared/domain/network/values.ts";
+import { certifiedRole } from "../../shared/domain/nodes/certified-role.ts";
 import type { Service } from "../../shared/domain/objects.ts";
-import { publishedPorts } from "../../shared/domain/published-ports.ts";
-import { servedSpec } from "../../shared/domain/served-spec.ts";
 import {
   NETWORK_SPEC,
   NODE_SPEC,
@@ -72,6 +70,8 @@ import {
   type ServiceSpec,
   SWARM_SPEC,
 } from "../../shared/domain/spec.ts";
+import { publishedPorts } from "../../shared/domain/specs/published-ports.ts";
+import { servedSpec } from "../../shared/domain/specs/served-spec.ts";
 import { hasRoutes, placesOf } from "../../shared/features/sites/labels.ts";
 import type { Shape } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";

@@ -1,6 +1,6 @@
 /** One manager's store: Raft's state machine, and the API to read, write and watch it. */
 
-import type { Label } from "../../shared/domain/service-labels.ts";
+import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { LogIndex, NodeId } from "../../shared/util/ids.ts";

@@ -1,8 +1,8 @@
 /** Counts the tasks that services ask for, and shares the limit when they ask for more. */
 
-import { nodeMeets } from "../../shared/domain/constraint.ts";
 import type { Service } from "../../shared/domain/objects.ts";
-import { rangeOf } from "../../shared/domain/replica-range.ts";
+import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
+import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import { isPerNode, modeOf, replicasOf } from "../orchestrator/policy.ts";

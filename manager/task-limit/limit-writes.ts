@@ -1,6 +1,7 @@
 /** Refuses writes that ask for more tasks than the limit, and sets the limit. */
-import { RANGE_LABEL, rangeOf } from "../../shared/domain/replica-range.ts";
+
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { RANGE_LABEL, rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { conform, integer, object, refuse } from "../../shared/util/document.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import { theCluster } from "../store/the-cluster.ts";

@@ -2,7 +2,7 @@
 import type { ChannelCredentials } from "@grpc/grpc-js";
 import { controlService } from "../../proto/gen/services.ts";
 import type { skep } from "../../proto/messages.ts";
-import { SERVER_NAMES } from "../../shared/domain/caller.ts";
+import { SERVER_NAMES } from "../../shared/domain/api/caller.ts";
 import { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import type { GrpcServer } from "../../shared/node/grpc/server.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";

@@ -1,7 +1,7 @@
 /** Finds the task that a user means by the name or the id of a container. */
 import type { Task } from "../../shared/domain/objects.ts";
-import { slotName, taskName } from "../../shared/domain/task-name.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
+import { slotName, taskName } from "../../shared/domain/tasks/task-name.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";

@@ -1,7 +1,7 @@
 /** Hands nodes' connections to skepd, so that their bytes never pass this process. */
 import { randomUUID } from "node:crypto";
 import type { Socket } from "node:net";
-import type { HandedStream, StreamClosed } from "../../shared/domain/manager-ipc.ts";
+import type { HandedStream, StreamClosed } from "../../shared/domain/nodes/manager-ipc.ts";
 import { otherEndClosed } from "../../shared/node/direct-streams/direct-stream.ts";
 import type { MessageStream } from "../../shared/node/grpc/stream.ts";
 

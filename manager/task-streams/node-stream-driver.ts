@@ -2,7 +2,7 @@
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { skep } from "../../proto/messages.ts";
-import type { StreamUse } from "../../shared/domain/manager-ipc.ts";
+import type { StreamUse } from "../../shared/domain/nodes/manager-ipc.ts";
 import { otherEndClosed } from "../../shared/node/direct-streams/direct-stream.ts";
 import { newStreamKey, shakeHands } from "../../shared/node/direct-streams/handshake.ts";
 import type { MessageStream } from "../../shared/node/grpc/stream.ts";

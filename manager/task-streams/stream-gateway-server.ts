@@ -9,7 +9,7 @@ import {
   FRAMED_HEADER,
   HANDED_OVER_HEADER,
   TASK_STREAM_PATH,
-} from "../../shared/domain/docker-api.ts";
+} from "../../shared/domain/api/docker-api.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import { DirectStream } from "../../shared/node/direct-streams/direct-stream.ts";
 import { joinStreams } from "../../shared/node/join-streams.ts";

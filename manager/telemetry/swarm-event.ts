@@ -1,7 +1,7 @@
 /** Derives Docker's events from the store's changes. As in Swarm, tasks have none. */
 
 import type { Node, Service } from "../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../shared/domain/replica-range.ts";
+import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { isSame } from "../../shared/util/is-same.ts";
 import type { SwarmEvent } from "../api/event.ts";

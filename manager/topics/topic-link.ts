@@ -1,6 +1,6 @@
 /** One session's part in all topics: the orders that it has not got yet, and what it has reported. */
 import type { skep } from "../../proto/messages.ts";
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import { inParts, type Rows, type WireRow } from "../../shared/domain/topic.ts";
 
 type TopicChanges = skep.v1.TopicChanges.$Properties;

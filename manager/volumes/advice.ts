@@ -5,9 +5,9 @@
  * INVARIANT: the first command line ends the task's wait, however many commands that takes.
  */
 
-import { parseFolderName, shownName } from "../../shared/domain/folders.ts";
-import { hostnameOf } from "../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type { VolumeCopy, VolumeHome } from "../../shared/domain/objects.ts";
+import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.ts";
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import { formatBytes } from "../../shared/util/size.ts";

@@ -3,9 +3,10 @@
  * No task is placed with one, whatever its service's policy, until a node that had it returns, a
  * restore gives it a new home, or the operator forgets it.
  */
-import { shownName, titleOf } from "../../shared/domain/folders.ts";
-import { localVolumesOf, withPlainVolumes } from "../../shared/domain/local-volumes.ts";
+
 import type { AwaitedVolume, Node, Task, VolumeMove } from "../../shared/domain/objects.ts";
+import { shownName, titleOf } from "../../shared/domain/volumes/folders.ts";
+import { localVolumesOf, withPlainVolumes } from "../../shared/domain/volumes/local-volumes.ts";
 import { shellWord } from "../../shared/util/plain-text.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { WriteTx } from "../store/types.ts";

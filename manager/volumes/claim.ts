@@ -1,11 +1,11 @@
 /** What a placement does to the homes of the task's volumes. Both are written in one entry. */
 
 import { levelOf } from "../../shared/domain/feature-level.ts";
-import { labelOf } from "../../shared/domain/label-values.ts";
-import { absenceOf } from "../../shared/domain/node-absence.ts";
+import { labelOf } from "../../shared/domain/labels/label-values.ts";
+import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
-import { succeeds } from "../../shared/domain/successor.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
+import { succeeds } from "../../shared/domain/tasks/successor.ts";
 import { runOf } from "../../shared/features/run/label.ts";
 import { ownerOfStep, STEP_LEVEL } from "../../shared/features/run/step.ts";
 import type { NodeId } from "../../shared/util/ids.ts";

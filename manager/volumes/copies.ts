@@ -9,7 +9,7 @@ import type {
   VolumeHome,
   VolumeMove,
 } from "../../shared/domain/objects.ts";
-import { isSameVolume, markedIdentity } from "../../shared/domain/volume-identity.ts";
+import { isSameVolume, markedIdentity } from "../../shared/domain/volumes/volume-identity.ts";
 import { migrationObstacle } from "../../shared/features/migration/swarm-volumes.ts";
 import { oldCopyName } from "../../shared/features/volume-copies/copy-names.ts";
 import type { NodeId } from "../../shared/util/ids.ts";

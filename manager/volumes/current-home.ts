@@ -2,11 +2,12 @@
  * Derives a volume's home from its record and from the managers' placements. The scheduler decides
  * on the result, and the duty stores it, so neither has to wait for the other.
  */
-import { parseFolderName, titleOf } from "../../shared/domain/folders.ts";
+
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
-import { slotName } from "../../shared/domain/task-name.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
-import { EXTERNAL } from "../../shared/domain/volume-identity.ts";
+import { slotName } from "../../shared/domain/tasks/task-name.ts";
+import { parseFolderName, titleOf } from "../../shared/domain/volumes/folders.ts";
+import { EXTERNAL } from "../../shared/domain/volumes/volume-identity.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { binds, formerHome, hasRun, homeAt, isAt, isReachable } from "./home.ts";
 import type { Use, VolumeView } from "./volume-view.ts";

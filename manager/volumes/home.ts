@@ -1,5 +1,5 @@
 /** The record of a volume's home, and the ways in which it changes. */
-import { hostnameOf } from "../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type {
   Node,
   Task,
@@ -8,7 +8,12 @@ import type {
   VolumePlace,
 } from "../../shared/domain/objects.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
-import { AS_AT_HOME, EXTERNAL, isSameVolume, SHARED } from "../../shared/domain/volume-identity.ts";
+import {
+  AS_AT_HOME,
+  EXTERNAL,
+  isSameVolume,
+  SHARED,
+} from "../../shared/domain/volumes/volume-identity.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { newMeta } from "../store/new-meta.ts";
 import type { WriteTx } from "../store/types.ts";

@@ -1,5 +1,5 @@
 /** The label that says how a service's tasks stay with their local volumes. See policy.ts. */
-import { type Label, oneOf } from "../../shared/domain/service-labels.ts";
+import { type Label, oneOf } from "../../shared/domain/labels/service-labels.ts";
 
 export const VOLUME_LABEL: Label<"home" | "anywhere" | "shared" | "follow"> = {
   name: "skep.volume",

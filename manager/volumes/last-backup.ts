@@ -1,6 +1,5 @@
 /** Says what a volume's backups offer, above all to a person whose volume or node is lost. */
 
-import { parseFolderName, shownName } from "../../shared/domain/folders.ts";
 import type {
   GoodBackup,
   MoveSnapshot,
@@ -8,6 +7,7 @@ import type {
   VolumeBackup,
   VolumeHome,
 } from "../../shared/domain/objects.ts";
+import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.ts";
 import type { BackupSummary } from "../../shared/features/volume-backups/backup-report.ts";
 import { shortSnapshotId } from "../../shared/features/volume-backups/backups-topic.ts";
 import { isBoundSeries } from "../../shared/features/volume-backups/repository.ts";

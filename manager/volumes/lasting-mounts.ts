@@ -1,4 +1,9 @@
 /** Carries a service's lasting mounts over to its next spec, whoever writes that. */
+
+import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
+import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
+import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
+import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
 import {
   covers,
   discardsImageVolumes,
@@ -10,11 +15,7 @@ import {
   LASTING_LABEL,
   type Origin,
   originOf,
-} from "../../shared/domain/image-volumes.ts";
-import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
-import { isPerNode } from "../../shared/domain/service-mode.ts";
-import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
-import { imageOf } from "../../shared/domain/spec-parts.ts";
+} from "../../shared/domain/volumes/image-volumes.ts";
 import {
   isKept,
   isUnnamed,

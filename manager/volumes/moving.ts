@@ -1,8 +1,8 @@
 /** What the moves of ../features/volume-moves and the copies of ../features/volume-copies mean for placements. */
 
-import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
-import { removalOf } from "../../shared/domain/node-removal.ts";
+import { removalOf } from "../../shared/domain/nodes/node-removal.ts";
 import type { Node, Task, VolumeMove } from "../../shared/domain/objects.ts";
+import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type NodeId, specRevisionId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";

@@ -15,18 +15,18 @@
  * A service with lasting mounts (../features/image-volumes) has the policy `home` whatever the cluster says.
  */
 
+import { labelOf } from "../../shared/domain/labels/label-values.ts";
+import type { Service } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { hasOneTask } from "../../shared/domain/specs/replica-range.ts";
+import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import {
   firstNameOf,
   hasLastingMounts,
   isLasting,
   isSingleReplica,
-} from "../../shared/domain/image-volumes.ts";
-import { labelOf } from "../../shared/domain/label-values.ts";
-import { type LocalVolume, localVolumesOf } from "../../shared/domain/local-volumes.ts";
-import type { Service } from "../../shared/domain/objects.ts";
-import { hasOneTask } from "../../shared/domain/replica-range.ts";
-import { isPerNode } from "../../shared/domain/service-mode.ts";
-import type { ServiceSpec } from "../../shared/domain/spec.ts";
+} from "../../shared/domain/volumes/image-volumes.ts";
+import { type LocalVolume, localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import { mountsOf } from "../../shared/features/migration/kept-mounts.ts";
 import type { ReadTx } from "../store/types.ts";
 import { VOLUME_LABEL } from "./labels.ts";

@@ -3,10 +3,8 @@
  * volumes together on one node. advice.ts puts that into words.
  */
 
-import { nodeMeets } from "../../shared/domain/constraint.ts";
-import { parseFolderName, shownName } from "../../shared/domain/folders.ts";
-import { hostnameOf } from "../../shared/domain/hostname.ts";
-import { labelOf } from "../../shared/domain/label-values.ts";
+import { labelOf } from "../../shared/domain/labels/label-values.ts";
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type {
   Node,
   Service,
@@ -14,7 +12,9 @@ import type {
   VolumeHome,
   VolumeMove,
 } from "../../shared/domain/objects.ts";
-import { isMarked, UNMARKED } from "../../shared/domain/volume-identity.ts";
+import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
+import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.ts";
+import { isMarked, UNMARKED } from "../../shared/domain/volumes/volume-identity.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import type { NodeId } from "../../shared/util/ids.ts";

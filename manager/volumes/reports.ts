@@ -4,7 +4,7 @@
  * INVARIANT: a report never makes or moves a home. It concerns only the volumes that the managers
  * gave the task, and only the home's node can describe a volume.
  */
-import { hostnameOf } from "../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type {
   FoundVolume,
   Node,
@@ -13,7 +13,12 @@ import type {
   VolumeHome,
 } from "../../shared/domain/objects.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
-import { EXTERNAL, faultOf, isSameVolume, SHARED } from "../../shared/domain/volume-identity.ts";
+import {
+  EXTERNAL,
+  faultOf,
+  isSameVolume,
+  SHARED,
+} from "../../shared/domain/volumes/volume-identity.ts";
 import { managersLevel } from "../store/managers-level.ts";
 import type { WriteTx } from "../store/types.ts";
 import { storesHomes } from "./claim.ts";

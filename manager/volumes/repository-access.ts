@@ -1,6 +1,6 @@
 /** Reads the secrets of a volume's repository from the store, always in their newest version. */
 
-import { utf8Text } from "../../shared/domain/json-bytes.ts";
+import { utf8Text } from "../../shared/domain/api/json-bytes.ts";
 import type { BackupSecrets } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import {

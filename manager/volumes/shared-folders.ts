@@ -1,9 +1,10 @@
 /** Finds the folders that services share: the same path, or one inside the other. */
-import { overlap, parseFolderName } from "../../shared/domain/folders.ts";
-import { localVolumesOf } from "../../shared/domain/local-volumes.ts";
+
+import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
-import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
-import { isPerNode } from "../../shared/domain/service-mode.ts";
+import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
+import { overlap, parseFolderName } from "../../shared/domain/volumes/folders.ts";
+import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import type { ReadTx } from "../store/types.ts";
 import { currentHome } from "./current-home.ts";
 import { binds, isOnEveryNode } from "./home.ts";

@@ -3,12 +3,7 @@
  * services cost it one lookup for each change. No I/O, no clock.
  */
 
-import {
-  type LocalVolume,
-  localVolumesOf,
-  mountsLocalVolume,
-  withPlainVolumes,
-} from "../../shared/domain/local-volumes.ts";
+import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import type {
   AwaitedVolume,
   Cluster,
@@ -21,10 +16,15 @@ import type {
   VolumeHome,
   VolumeMove,
 } from "../../shared/domain/objects.ts";
-import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
-import { isPerNode } from "../../shared/domain/service-mode.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
+import {
+  type LocalVolume,
+  localVolumesOf,
+  mountsLocalVolume,
+  withPlainVolumes,
+} from "../../shared/domain/volumes/local-volumes.ts";
 import { runOf } from "../../shared/features/run/label.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";

@@ -1,13 +1,13 @@
 /** What users should know about their volumes when they write a service or read `docker info`. */
 
-import { nodeMeets } from "../../shared/domain/constraint.ts";
-import { titleOf } from "../../shared/domain/folders.ts";
-import { hostnameOf } from "../../shared/domain/hostname.ts";
-import { type LocalVolume, localVolumesOf } from "../../shared/domain/local-volumes.ts";
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type { Service } from "../../shared/domain/objects.ts";
-import { isPerNode } from "../../shared/domain/service-mode.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { asksToStartFirst } from "../../shared/domain/update-order.ts";
+import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
+import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
+import { asksToStartFirst } from "../../shared/domain/specs/update-order.ts";
+import { titleOf } from "../../shared/domain/volumes/folders.ts";
+import { type LocalVolume, localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 import { binds } from "./home.ts";

@@ -1,7 +1,7 @@
 /** Merges SwarmSpecs. As in Swarm, missing fields keep their value, except for plain switches. */
 import { checkLabels, conform, refuse, show } from "../util/document.ts";
-import { checkLogLimit } from "./log-limit.ts";
 import { SWARM_SPEC, type SwarmSpec } from "./spec.ts";
+import { checkLogLimit } from "./specs/log-limit.ts";
 
 const HOUR_NS = 3_600_000_000_000;
 export const CLUSTER_NAME = "default";

@@ -8,7 +8,7 @@
 import { createPrivateKey } from "node:crypto";
 import { mkdir, rename } from "node:fs/promises";
 import { join } from "node:path";
-import { formatUnlockKey } from "../domain/join-token.ts";
+import { formatUnlockKey } from "../domain/nodes/join-token.ts";
 import { messageOf } from "../util/errors.ts";
 import { readFileIfAny, syncDirectory, writeFileAtomic } from "./atomic-file.ts";
 import { checkKeyPair } from "./pki.ts";

@@ -3,8 +3,8 @@
 import type { BigIntStats } from "node:fs";
 import { opendir, readFile, realpath, stat } from "node:fs/promises";
 import { dirname } from "node:path";
-import { isOnSharedFileSystem } from "../domain/mount-table.ts";
-import type { PathReport } from "../domain/path-report.ts";
+import { isOnSharedFileSystem } from "../domain/volumes/mount-table.ts";
+import type { PathReport } from "../domain/volumes/path-report.ts";
 import { followLinks } from "./host-root.ts";
 import { Slots } from "./slots.ts";
 import { untilAborted } from "./until-aborted.ts";

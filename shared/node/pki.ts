@@ -8,7 +8,12 @@ import {
 } from "node:crypto";
 // In Node 20, `toLegacyObject` breaks node:tls for the whole process unless that is loaded first.
 import "node:tls";
-import { type Caller, callerFromSubject, certificateNames, ROLE_UNITS } from "../domain/caller.ts";
+import {
+  type Caller,
+  callerFromSubject,
+  certificateNames,
+  ROLE_UNITS,
+} from "../domain/api/caller.ts";
 import type { NodeRole } from "../domain/objects.ts";
 import type { Instant } from "../util/clock.ts";
 import { refuse } from "../util/document.ts";

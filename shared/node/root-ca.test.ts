@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { connect, createServer, type TLSSocket } from "node:tls";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { needing } from "../../test/lib/later.ts";
-import { SERVER_NAMES } from "../domain/caller.ts";
+import { SERVER_NAMES } from "../domain/api/caller.ts";
 import type { ClusterId, NodeId } from "../util/ids.ts";
 import {
   checkKeyPair,

@@ -3,7 +3,7 @@
  * uses this file and not tls.ts, which loads grpc-js.
  */
 import type { PeerCertificate } from "node:tls";
-import { ANONYMOUS, type Caller, callerFromSubject } from "../domain/caller.ts";
+import { ANONYMOUS, type Caller, callerFromSubject } from "../domain/api/caller.ts";
 
 /** A certificate chain, leaf first, and the leaf's private key (PKCS #8), in PEM. */
 export interface KeyPair {

@@ -3,7 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import type { ChannelCredentials } from "@grpc/grpc-js";
 import { credentials, experimental } from "@grpc/grpc-js";
-import { ANONYMOUS, type Caller, callerFromSubject } from "../domain/caller.ts";
+import { ANONYMOUS, type Caller, callerFromSubject } from "../domain/api/caller.ts";
 import { TlsKeys } from "./tls-keys.ts";
 
 export type { KeyPair } from "./tls-keys.ts";

@@ -1,6 +1,6 @@
 /** Runs a benchmark with a release and with this checkout in turns, and compares their figures. */
 import { fileURLToPath } from "node:url";
-import { table } from "../../cli/output.ts";
+import { table } from "../../cli/base/output.ts";
 import { oneOf, optional, type Values, whole } from "../lib/options.ts";
 import { buildRelease, RELEASES } from "../lib/release.ts";
 import { median } from "./raft/quantile.ts";

@@ -25,7 +25,7 @@ import { RaftStore } from "../../manager/store/store.ts";
 import type { ReadTx } from "../../manager/store/types.ts";
 import { skep } from "../../proto/messages.ts";
 import { levelOfVersion } from "../../shared/domain/feature-level.ts";
-import { labelOf } from "../../shared/domain/label-values.ts";
+import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { backupChunks, verifyBackup } from "../../shared/node/backup-file.ts";
 import { systemClock as clock, systemRng } from "../../shared/node/clock.ts";
 import type { LogIndex, NodeId, Term } from "../../shared/util/ids.ts";

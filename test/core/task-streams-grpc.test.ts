@@ -10,7 +10,7 @@ import { accessRules } from "../../manager/ca/authorization.ts";
 import { NodeConnection } from "../../manager/task-streams/node-stream-driver.ts";
 import { TaskStreams } from "../../manager/task-streams/task-streams-server.ts";
 import { taskStreamsService } from "../../proto/gen/services.ts";
-import { SERVER_NAMES } from "../../shared/domain/caller.ts";
+import { SERVER_NAMES } from "../../shared/domain/api/caller.ts";
 import { systemClock, systemRng } from "../../shared/node/clock.ts";
 import { ByteStream } from "../../shared/node/grpc/byte-stream.ts";
 import { CALLER_LIMITS } from "../../shared/node/grpc/caller-limits.ts";

@@ -8,7 +8,7 @@ import type { ConnectionOptions } from "node:tls";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { parseConfig } from "../../agent/config/config.ts";
 import { listenAll } from "../../agent/daemon/host-driver.ts";
-import { ApiClient, targetFrom } from "../../cli/api-client.ts";
+import { ApiClient, targetFrom } from "../../cli/connection/api-client.ts";
 import { createRoot } from "../../shared/node/pki.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
 import { issued } from "../lib/certificates.ts";

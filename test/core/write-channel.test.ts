@@ -13,7 +13,7 @@ import { json } from "../../manager/api/route.ts";
 import { createRouter } from "../../manager/gateway/router.ts";
 import { gatewayForTest } from "../../manager/gateway/testing/gateway.ts";
 import { serveWrites } from "../../manager/gateway/write-channel-server.ts";
-import { CLIENT_HEADER } from "../../shared/domain/docker-api.ts";
+import { CLIENT_HEADER } from "../../shared/domain/api/docker-api.ts";
 
 let proxy: ProxyForTest;
 afterEach(() => proxy.close());

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { PlannedService, PlanReport } from "../../shared/domain/plan-report.ts";
+import type { PlannedService, PlanReport } from "../../shared/domain/api/plan-report.ts";
 import { TestCluster, type TestNode } from "../lib/cluster.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";

@@ -1,6 +1,6 @@
 /** Writes the reference of Compose's fields from the conversion's table. */
-import type { Field } from "../../cli/features/stacks/compose/table/field.ts";
-import { PROJECT } from "../../cli/features/stacks/compose/table/fields.ts";
+import type { Field } from "../../cli/project/table/field.ts";
+import { PROJECT } from "../../cli/project/table/fields.ts";
 
 interface Row {
   readonly name: string;
@@ -27,7 +27,7 @@ export function renderComposeReference(): string {
   const asWritten = "as the file says";
   return `# Compose's fields
 
-<!-- \`npm run generate\` writes this page from cli/features/stacks/compose/table/fields.ts. Do not edit it. -->
+<!-- \`npm run generate\` writes this page from cli/project/table/fields.ts. Do not edit it. -->
 
 What [\`skep up\`](../guides/compose.md) does with each field of the Compose specification.
 A field that is not listed counts as refused, and one that begins with \`x-\` passes.

@@ -1,6 +1,6 @@
 /** Writes what the CLI, the page and the manual need to know of the features' labels. */
 import { SERVICE_LABELS } from "../../manager/process/features.ts";
-import { LABEL_PREFIX } from "../../shared/domain/service-labels.ts";
+import { LABEL_PREFIX } from "../../shared/domain/labels/service-labels.ts";
 
 const LABELS = SERVICE_LABELS.toSorted((a, b) => (a.name < b.name ? -1 : 1));
 

@@ -1,8 +1,8 @@
 import type { Argument, Command, Option } from "commander";
-import type { CliContext } from "../../cli/context.ts";
-import { EXIT } from "../../cli/exit.ts";
+import { EXIT } from "../../cli/base/exit.ts";
+import type { CliContext } from "../../cli/context/context.ts";
 import { defaultFolder } from "../../cli/local/command.ts";
-import { programFor } from "../../cli/program.ts";
+import { programFor } from "../../cli/program/program.ts";
 import { code, prose, table } from "./markdown.ts";
 
 const EXIT_MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
@@ -50,7 +50,7 @@ export function renderSkepReference(): string {
   ]);
   return `# skep's commands
 
-<!-- \`npm run generate\` writes this page from the commands of cli/program.ts. Do not edit it. -->
+<!-- \`npm run generate\` writes this page from the commands of cli/program/program.ts. Do not edit it. -->
 
 \`skep\` is a client of skepd's Docker API. \`skep COMMAND --help\` prints a command's part of this page.
 

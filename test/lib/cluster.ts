@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { ApiClient, type CallOptions, targetFrom } from "../../cli/api-client.ts";
+import { ApiClient, type CallOptions, targetFrom } from "../../cli/connection/api-client.ts";
 import { CONTROL_PORT, type LocalNode, planLocal } from "../../cli/local/plan.ts";
 import { endProcesses, kill, type RunningNode, startNode } from "../../cli/local/processes.ts";
 import { endTasks } from "../../cli/local/take-down.ts";

@@ -4,7 +4,7 @@ import { RebalanceLoop } from "../../manager/features/rebalance/rebalance-loop.t
 import { changedService, newService } from "../../manager/orchestrator/next-spec.ts";
 import { OrchestratorLoop } from "../../manager/orchestrator/orchestrator-loop.ts";
 import { isLost } from "../../manager/orchestrator/policy.ts";
-import { isUnreachable } from "../../shared/domain/node-absence.ts";
+import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { NodeSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { TaskState } from "../../shared/domain/task-state.ts";

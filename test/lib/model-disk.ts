@@ -4,7 +4,7 @@
  */
 
 import type { Rows } from "../../shared/domain/topic.ts";
-import { markedIdentity } from "../../shared/domain/volume-identity.ts";
+import { markedIdentity } from "../../shared/domain/volumes/volume-identity.ts";
 import type {
   CopyOrder,
   CopyReportRow,

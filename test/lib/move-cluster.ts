@@ -11,7 +11,7 @@ import { VOLUME_MOVES } from "../../manager/features/volume-moves/feature.ts";
 import { FEATURES } from "../../manager/process/features.ts";
 import { newMeta } from "../../manager/store/new-meta.ts";
 import { DutyViews } from "../../manager/topics/duty-views.ts";
-import { jsonBytes, utf8Bytes } from "../../shared/domain/json-bytes.ts";
+import { jsonBytes, utf8Bytes } from "../../shared/domain/api/json-bytes.ts";
 import { TASK_NEEDS } from "../../shared/domain/needs-topic.ts";
 import type { MoveStep, VolumeMove } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";

@@ -1,6 +1,6 @@
 /** Options of the test programs. The key `noShrink` declares the option `--no-shrink`. */
 import { parseArgs } from "node:util";
-import { table } from "../../cli/output.ts";
+import { table } from "../../cli/base/output.ts";
 
 /** A wrong command line. The program prints the message, and exits with 2. */
 export class Refusal extends Error {}

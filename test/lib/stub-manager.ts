@@ -9,8 +9,12 @@ import { authorizationFacts, registerNodeCa } from "../../manager/ca/ca-server.t
 import { removeNode } from "../../manager/control/node-writes.ts";
 import { storeForTest } from "../../manager/store/testing.ts";
 import { controlService } from "../../proto/gen/services.ts";
-import { formatUnlockKey, parseUnlockKey } from "../../shared/domain/join-token.ts";
-import type { FromManager, ManagerStart, ToManager } from "../../shared/domain/manager-ipc.ts";
+import { formatUnlockKey, parseUnlockKey } from "../../shared/domain/nodes/join-token.ts";
+import type {
+  FromManager,
+  ManagerStart,
+  ToManager,
+} from "../../shared/domain/nodes/manager-ipc.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import { readCertificates, writeCertificates } from "../../shared/node/certificate-files.ts";
 import { systemClock, systemRng } from "../../shared/node/clock.ts";

@@ -2,7 +2,11 @@
 import type { Observed, RunnableTask, Runtime, RuntimeEvent } from "../../agent/runtime/runtime.ts";
 import { TaskRejected } from "../../agent/runtime/runtime.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
-import { CREATOR_LABEL, MISSING, markedIdentity } from "../../shared/domain/volume-identity.ts";
+import {
+  CREATOR_LABEL,
+  MISSING,
+  markedIdentity,
+} from "../../shared/domain/volumes/volume-identity.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import type { TaskId } from "../../shared/util/ids.ts";

@@ -1,5 +1,5 @@
 /** `npm run check` runs what a change should pass before it lands. See README.md. */
-import { table } from "../../cli/output.ts";
+import { table } from "../../cli/base/output.ts";
 import { flag, oneOf, optional, Refusal, randomSeed, readOptions, words } from "../lib/options.ts";
 import { WITH_SIMULATIONS } from "../runner/batches.ts";
 import { hasFailure, withoutFiles } from "../runner/report.ts";

@@ -1,7 +1,7 @@
 /** `npm run scenario -- NAME [options]` and `npm run bench -- NAME [options]`. See README.md. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { table } from "../../cli/output.ts";
+import { table } from "../../cli/base/output.ts";
 import { runInside } from "../lib/hosts/inside.ts";
 import { flag, readOptions } from "../lib/options.ts";
 import { CATALOG, type Kind, load } from "./catalog.ts";

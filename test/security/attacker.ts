@@ -5,7 +5,7 @@ import { RAFT_PORT } from "../../cli/local/plan.ts";
 import type { Identity } from "../../manager/raft/log/stored-state.ts";
 import { dialPeer } from "../../manager/raft/peers/adapters/peer-dialer.ts";
 import type { PeerStream } from "../../manager/raft/peers/adapters/peer-stream.ts";
-import { SERVER_NAMES, type ServerName } from "../../shared/domain/caller.ts";
+import { SERVER_NAMES, type ServerName } from "../../shared/domain/api/caller.ts";
 import { PROTOCOL_VERSION } from "../../shared/domain/version.ts";
 import { readCertificates } from "../../shared/node/certificate-files.ts";
 import { GrpcChannel } from "../../shared/node/grpc/channel.ts";

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import * as services from "../../proto/gen/services.ts";
 import type { skep } from "../../proto/messages.ts";
 import type { Method } from "../../proto/method.ts";
-import { SERVER_NAMES } from "../../shared/domain/caller.ts";
+import { SERVER_NAMES } from "../../shared/domain/api/caller.ts";
 import { PROTOCOL_VERSION } from "../../shared/domain/version.ts";
 import type { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";

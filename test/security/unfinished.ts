@@ -2,7 +2,7 @@
 import { type ClientHttp2Session, connect as connectHttp2 } from "node:http2";
 import { connect } from "node:tls";
 import { dispatcherService, nodeCaService } from "../../proto/gen/services.ts";
-import { SERVER_NAMES } from "../../shared/domain/caller.ts";
+import { SERVER_NAMES } from "../../shared/domain/api/caller.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
 import type { TestNode } from "../lib/cluster.ts";
 

@@ -3,8 +3,8 @@
  * leaders and agents die. The count must follow each curve, and must not flap.
  */
 import { expect } from "vitest";
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
-import { wantedReplicas } from "../../shared/domain/replica-range.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
+import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import { testSeeds } from "./seeds.ts";
 import { type Simulation, simulate } from "./simulation.ts";

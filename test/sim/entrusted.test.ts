@@ -5,7 +5,7 @@
  */
 import { expect } from "vitest";
 import { updateRequest } from "../../manager/api/requests.ts";
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { AgentHost } from "./agents.ts";

@@ -6,7 +6,7 @@ import { networkFor } from "../../manager/allocator/testing.ts";
 import { updateRequest } from "../../manager/api/requests.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { holdsAddresses } from "../../shared/domain/task-networks.ts";
+import { holdsAddresses } from "../../shared/domain/tasks/task-networks.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
 import { expected, objectsIn, ordered } from "../lib/network-world.ts";
 import { NetworkMachine } from "./agent-networks.ts";

@@ -3,7 +3,7 @@
 import { updateRequest } from "../../manager/api/requests.ts";
 import type { Control } from "../../manager/control/control-server.ts";
 import type { Store } from "../../manager/store/types.ts";
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { Simulation } from "./simulation.ts";
 

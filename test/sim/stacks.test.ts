@@ -1,7 +1,7 @@
 /** Deploys and rolls back a stack amid all faults: no entry holds a part of a version. */
 import { expect } from "vitest";
 import type { Change } from "../../manager/store/types.ts";
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import { testSeeds } from "./seeds.ts";
 import { type Simulation, simulate } from "./simulation.ts";
 

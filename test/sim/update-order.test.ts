@@ -5,7 +5,7 @@
 import { expect } from "vitest";
 import { NO_BYTES, updateRequest } from "../../manager/api/requests.ts";
 import type { Change } from "../../manager/store/types.ts";
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { testSeeds } from "./seeds.ts";
 import { type Simulation, simulate } from "./simulation.ts";

@@ -1,6 +1,6 @@
 /** Services of all shapes get faults that last for minutes, most of which no check of the managers knows. */
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
-import { STACK_LABEL } from "../../shared/domain/service-labels.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
+import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { HANGS } from "./engine.ts";
 import { askLeader, cutOff, setAvailability } from "./scenario.ts";

@@ -1,6 +1,6 @@
 /** What the two plays of the verdict share: a cluster whose managers have agents too, and an operator's calls. */
 import { NO_BYTES, updateRequest } from "../../manager/api/requests.ts";
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import type { ContainerSpec, ServiceSpec, TaskSpec } from "../../shared/domain/spec.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { AgentHost } from "./agents.ts";

@@ -6,7 +6,7 @@
 import { expect } from "vitest";
 import { followNeeds } from "../../agent/task-needs/needs-loop.ts";
 import { EDGES } from "../../manager/features/volume-moves/steps.ts";
-import { jsonBytes } from "../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import type { MoveStep, VolumeMove } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { COPIES } from "../../shared/features/volume-copies/copies-topic.ts";

@@ -1,6 +1,6 @@
 /** `/schedules` lists the scheduled jobs with their next run and the results of their last runs. */
 import type { JSX } from "preact";
-import type { Schedule, ScheduledRun } from "../../shared/domain/service-report.ts";
+import type { Schedule, ScheduledRun } from "../../shared/domain/api/service-report.ts";
 import { compareNames } from "../../shared/util/compare-names.ts";
 import { link } from "../address-client.ts";
 import { services } from "../cluster.ts";

@@ -1,6 +1,6 @@
 /** `/stacks` lists all stacks, `/stacks/NAME` shows one. */
 import type { JSX } from "preact";
-import type { StackSummary } from "../../shared/domain/stack.ts";
+import type { StackSummary } from "../../shared/domain/api/stack.ts";
 import { link, moment } from "../address-client.ts";
 import { connection } from "../cluster.ts";
 import { formatCount } from "../format.ts";

@@ -1,8 +1,8 @@
 /** Tells the manager's audit of the calls that skepd answers without the manager. */
 
 import type { IncomingMessage } from "node:http";
-import { callerHeaders } from "../../../shared/domain/api-caller.ts";
-import { AGENT_HEADER } from "../../../shared/domain/docker-api.ts";
+import { callerHeaders } from "../../../shared/domain/api/api-caller.ts";
+import { AGENT_HEADER } from "../../../shared/domain/api/docker-api.ts";
 import { type AgentNote, AUDIT_NOTE_PATH } from "../../../shared/features/audit/api.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import { containerCallOf } from "../../engine/container-calls.ts";

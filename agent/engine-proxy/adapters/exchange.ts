@@ -2,12 +2,16 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
-import { type ApiCaller, callerHeaders, UNIX_SOCKET } from "../../../shared/domain/api-caller.ts";
+import {
+  type ApiCaller,
+  callerHeaders,
+  UNIX_SOCKET,
+} from "../../../shared/domain/api/api-caller.ts";
 import {
   formatApiVersion,
   MAX_API_VERSION,
   type VersionedPath,
-} from "../../../shared/domain/docker-api.ts";
+} from "../../../shared/domain/api/docker-api.ts";
 import type { RouteFacts } from "../../../shared/domain/routes/route-facts.ts";
 import type { ProxyAddress } from "../../../shared/node/docker-client/connections.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";

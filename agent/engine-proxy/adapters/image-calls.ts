@@ -1,7 +1,7 @@
 /** Answers calls about images, and gives each service that is written its image. */
 
-import { type ApiCaller, SKEPD } from "../../../shared/domain/api-caller.ts";
-import { IMAGE_PROGRESS_PATH } from "../../../shared/domain/image-progress.ts";
+import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
+import { IMAGE_PROGRESS_PATH } from "../../../shared/domain/images/image-progress.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";

@@ -1,9 +1,13 @@
 /** Answers calls that need both the engine and the manager, or several steps. */
 
 import type { IncomingMessage } from "node:http";
-import { callerHeaders } from "../../../shared/domain/api-caller.ts";
-import { type ApiVersion, isBefore, MAX_API_VERSION } from "../../../shared/domain/docker-api.ts";
-import { eventFormatOf } from "../../../shared/domain/event-stream.ts";
+import { callerHeaders } from "../../../shared/domain/api/api-caller.ts";
+import {
+  type ApiVersion,
+  isBefore,
+  MAX_API_VERSION,
+} from "../../../shared/domain/api/docker-api.ts";
+import { eventFormatOf } from "../../../shared/domain/api/event-stream.ts";
 import { parseNodeLocalEngineName } from "../../../shared/domain/network/node-local.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import { endToEnd, forward } from "../../http/forward-driver.ts";

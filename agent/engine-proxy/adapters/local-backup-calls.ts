@@ -1,7 +1,7 @@
 /** Lists and exports this machine's local backups. skepd does it, because the manager may not start any more. */
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { parseUnlockKey } from "../../../shared/domain/join-token.ts";
+import { parseUnlockKey } from "../../../shared/domain/nodes/join-token.ts";
 import { BACKUP_CONTENT_TYPE, verifyBackup } from "../../../shared/node/backup-file.ts";
 import { LocalBackupFiles } from "../../../shared/node/local-backups.ts";
 import { conform, object, string } from "../../../shared/util/document.ts";

@@ -1,5 +1,5 @@
 /** Asks this node's manager, and passes its refusals on with their status. */
-import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { ClusterError, type ErrorCode } from "../../../shared/util/errors.ts";
 import type { ProxyParts } from "./exchange.ts";

@@ -1,6 +1,6 @@
 /** Finds out whether the engine or the swarm owns a network. */
-import { callerHeaders } from "../../../shared/domain/api-caller.ts";
-import { isBefore } from "../../../shared/domain/docker-api.ts";
+import { callerHeaders } from "../../../shared/domain/api/api-caller.ts";
+import { isBefore } from "../../../shared/domain/api/docker-api.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { Upstream } from "../../http/upstream-driver.ts";

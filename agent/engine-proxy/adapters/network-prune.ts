@@ -1,6 +1,6 @@
 /** Runs `docker network prune` on the engine and in the swarm. */
 
-import { callerHeaders } from "../../../shared/domain/api-caller.ts";
+import { callerHeaders } from "../../../shared/domain/api/api-caller.ts";
 import { parseNodeLocalEngineName } from "../../../shared/domain/network/node-local.ts";
 import { type Filters, givenFiltersOf } from "../../../shared/node/docker-query.ts";
 import { NETWORK_PRUNE_FILTERS, untilOf } from "../../../shared/node/prune-filter.ts";

@@ -1,5 +1,5 @@
 /** Answers `/_ping`, `/version` and `/info`, which tell about both the engine and the swarm. */
-import { AS_SKEPD } from "../../../shared/domain/api-caller.ts";
+import { AS_SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import {
   type ApiVersion,
   compareApiVersions,
@@ -8,7 +8,7 @@ import {
   MAX_API_VERSION,
   MIN_API_VERSION,
   parseApiVersion,
-} from "../../../shared/domain/docker-api.ts";
+} from "../../../shared/domain/api/docker-api.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { sendJson } from "../../http/messages-driver.ts";

@@ -1,10 +1,10 @@
 /** Declares and answers the routes that skepd serves by itself. */
 
-import type { PathReport } from "../../../shared/domain/path-report.ts";
 import {
   createRouteFinder,
   withoutTrailingSlashes,
 } from "../../../shared/domain/routes/route-finder.ts";
+import type { PathReport } from "../../../shared/domain/volumes/path-report.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import { UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
 import { refuse, show } from "../../../shared/util/document.ts";

@@ -5,8 +5,8 @@
 
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { UNIX_SOCKET } from "../../../shared/domain/api-caller.ts";
-import type { ApiVersion } from "../../../shared/domain/docker-api.ts";
+import { UNIX_SOCKET } from "../../../shared/domain/api/api-caller.ts";
+import type { ApiVersion } from "../../../shared/domain/api/docker-api.ts";
 import {
   type ContainerCall,
   containerCallOf,

@@ -1,15 +1,18 @@
 /** Does for each object of a stack's deploy what skepd does on that object's own route. */
 
-import { type ApiCaller, callerHeaders, SKEPD } from "../../../shared/domain/api-caller.ts";
-import { discardsImageVolumes, isSingleReplica } from "../../../shared/domain/image-volumes.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { imageOf } from "../../../shared/domain/spec-parts.ts";
+import { type ApiCaller, callerHeaders, SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import {
   refusalText,
   type SeenVolumes,
   type StackRemark,
   type StackResult,
-} from "../../../shared/domain/stack.ts";
+} from "../../../shared/domain/api/stack.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
+import {
+  discardsImageVolumes,
+  isSingleReplica,
+} from "../../../shared/domain/volumes/image-volumes.ts";
 import { Slots } from "../../../shared/node/slots.ts";
 import {
   anything,

@@ -1,5 +1,5 @@
 /** Limits a manager's connection to one container, whatever its requests name. */
-import { splitTarget } from "../../../shared/domain/docker-api.ts";
+import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { containerCallOf, pathAtEngine } from "../../engine/container-calls.ts";
 import { type ChooseApi, engineOf, type ProxyParts } from "./exchange.ts";

@@ -1,8 +1,8 @@
 /** Warns a client of the data in an image's `VOLUME` that end with their task. */
 
-import { type ApiCaller, callerHeaders } from "../../../shared/domain/api-caller.ts";
-import { unkeptWarnings } from "../../../shared/domain/image-volumes.ts";
+import { type ApiCaller, callerHeaders } from "../../../shared/domain/api/api-caller.ts";
 import { SERVICE_SPEC, type ServiceSpec } from "../../../shared/domain/spec.ts";
+import { unkeptWarnings } from "../../../shared/domain/volumes/image-volumes.ts";
 import { conform } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ProxyParts } from "./exchange.ts";

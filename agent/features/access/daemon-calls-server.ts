@@ -3,7 +3,7 @@ import {
   formatApiVersion,
   MAX_API_VERSION,
   MIN_API_VERSION,
-} from "../../../shared/domain/docker-api.ts";
+} from "../../../shared/domain/api/docker-api.ts";
 import type { SelfReport } from "../../../shared/features/access/api.ts";
 import { announce, type Exchange, type ProxyParts } from "../../engine-proxy/adapters/exchange.ts";
 import { goArchitecture, ping } from "../../engine-proxy/adapters/node-calls.ts";

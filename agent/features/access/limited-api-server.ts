@@ -2,7 +2,7 @@
  * The API of a login below admin. It answers only what the table of routes allows to the login's
  * role, and the calls of task-calls-server.ts. No request falls through to the engine.
  */
-import { isSwarmNetwork } from "../../../shared/domain/docker-api.ts";
+import { isSwarmNetwork } from "../../../shared/domain/api/docker-api.ts";
 import type { Answerer } from "../../../shared/domain/routes/route-facts.ts";
 import { routeOf } from "../../../shared/domain/routes/route-of.ts";
 import { hasRole, type SelfReport } from "../../../shared/features/access/api.ts";

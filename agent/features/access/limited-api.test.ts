@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
-import { CALLER_HEADER, parseApiCaller } from "../../../shared/domain/api-caller.ts";
+import { CALLER_HEADER, parseApiCaller } from "../../../shared/domain/api/api-caller.ts";
 import { exchange, MANAGER, proxyForTest } from "../../engine-proxy/testing/fakes.ts";
 import { apiOf } from "./login-driver.ts";
 import { Standing } from "./standing.ts";

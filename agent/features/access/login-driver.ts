@@ -4,7 +4,7 @@ import {
   AS_SKEPD,
   CALLER_HEADER,
   parseApiCaller,
-} from "../../../shared/domain/api-caller.ts";
+} from "../../../shared/domain/api/api-caller.ts";
 import { type CheckedLogin, LOGINS_PATH } from "../../../shared/features/access/api.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Api, ChooseApi, ProxyParts } from "../../engine-proxy/adapters/exchange.ts";

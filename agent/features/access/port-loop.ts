@@ -1,7 +1,7 @@
 /** Keeps the port for logins as this node's manager orders it, with a certificate that is valid. */
 
 import { networkInterfaces } from "node:os";
-import { AS_SKEPD } from "../../../shared/domain/api-caller.ts";
+import { AS_SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { PORT_PATH, type PortOrder } from "../../../shared/features/access/api.ts";
 import type { PortReport } from "../../../shared/features/access/port-topic.ts";
 import { TlsListener } from "../../../shared/node/listener/tls-listener.ts";

@@ -2,7 +2,7 @@
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { callerHeaders } from "../../../shared/domain/api-caller.ts";
+import { callerHeaders } from "../../../shared/domain/api/api-caller.ts";
 import { OIDC_PATH } from "../../../shared/features/access/api.ts";
 import { originOf } from "../../../shared/node/listener/peer-address.ts";
 import type { TlsConnection } from "../../../shared/node/listener/tls-listener.ts";

@@ -5,9 +5,9 @@
  */
 
 import type { IncomingMessage } from "node:http";
-import { callerHeaders } from "../../../shared/domain/api-caller.ts";
-import type { VersionedPath } from "../../../shared/domain/docker-api.ts";
-import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { callerHeaders } from "../../../shared/domain/api/api-caller.ts";
+import type { VersionedPath } from "../../../shared/domain/api/docker-api.ts";
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { TASKS_PATH } from "../../../shared/features/access/api.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { execIdOf } from "../../engine/container-calls.ts";

@@ -1,7 +1,7 @@
 /** Passes the requests of tasks with `skep.api=read` to a manager that answers. */
 import { Readable } from "node:stream";
 import { readApiService } from "../../../proto/gen/services.ts";
-import { SERVER_NAMES } from "../../../shared/domain/caller.ts";
+import { SERVER_NAMES } from "../../../shared/domain/api/caller.ts";
 import { GrpcChannel } from "../../../shared/node/grpc/channel.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { TlsIdentity } from "../../../shared/node/tls.ts";

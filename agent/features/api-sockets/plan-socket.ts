@@ -9,7 +9,7 @@ import {
   plainPath,
   SKEPD_SOCKET,
   USUAL_SOCKETS,
-} from "../../../shared/domain/api-access.ts";
+} from "../../../shared/domain/labels/api-access.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import { TaskRejected } from "../../runtime/runtime.ts";
 

@@ -5,14 +5,14 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { arch } from "node:os";
 import { pipeline } from "node:stream/promises";
-import { readRefusal } from "../../../shared/domain/api-access.ts";
 import {
   formatApiVersion,
   MAX_API_VERSION,
   MIN_API_VERSION,
   requireSupported,
   splitTarget,
-} from "../../../shared/domain/docker-api.ts";
+} from "../../../shared/domain/api/docker-api.ts";
+import { readRefusal } from "../../../shared/domain/labels/api-access.ts";
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import { asClusterError } from "../../../shared/util/errors.ts";
 import { HTTP_LIMITS, sendJson, sendRefusal, sendText } from "../../http/messages-driver.ts";

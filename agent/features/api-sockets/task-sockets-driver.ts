@@ -2,7 +2,7 @@
 import { statSync } from "node:fs";
 import type { Server } from "node:http";
 import { join } from "node:path";
-import { apiAccessOf } from "../../../shared/domain/api-access.ts";
+import { apiAccessOf } from "../../../shared/domain/labels/api-access.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock } from "../../../shared/util/clock.ts";

@@ -1,6 +1,6 @@
 /** Carries out the autoscaler's orders. Without orders it has no timer and no connection. */
 
-import { isHostImage } from "../../../shared/domain/host-image.ts";
+import { isHostImage } from "../../../shared/domain/images/host-image.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
 import {
   MAX_MEASURED_TASKS,

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { parseDigest } from "../../../shared/domain/image-manifest.ts";
+import { parseDigest } from "../../../shared/domain/images/image-manifest.ts";
 import type { ClusterBackupOrder } from "../../../shared/features/cluster-backups/backups-topic.ts";
 import {
   IMAGES_FOLDER,

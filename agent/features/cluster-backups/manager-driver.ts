@@ -1,7 +1,7 @@
 /** Reads what a backup needs from this node's manager, also through an election or its restart. */
 
 import type { IncomingMessage } from "node:http";
-import { AS_SKEPD } from "../../../shared/domain/api-caller.ts";
+import { AS_SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { verifiedBytes } from "../../../shared/node/backup-file.ts";
 import { isRefusal, readRefusal, readText } from "../../../shared/node/docker-client/answers.ts";

@@ -1,6 +1,7 @@
 /** Carries out one order for a backup: the command, the passes, the pause and the pruning. */
-import { folderName } from "../../../shared/domain/folders.ts";
+
 import type { SizeDrop } from "../../../shared/domain/objects.ts";
+import { folderName } from "../../../shared/domain/volumes/folders.ts";
 import type {
   BackupOrder,
   BackupReport,

@@ -1,14 +1,20 @@
 /** Decides whether a backup may use a repository, which tasks it pauses, and whether it may remove old snapshots. */
-import { folderName, overlap, parseFolderName, titleOf } from "../../../shared/domain/folders.ts";
-import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
+import type { SizeDrop, Task } from "../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { MAX_REPORT_BYTES } from "../../../shared/domain/topic.ts";
+import {
+  folderName,
+  overlap,
+  parseFolderName,
+  titleOf,
+} from "../../../shared/domain/volumes/folders.ts";
 import {
   boundFolderOf,
   localVolumesOf,
   withPlainVolumes,
-} from "../../../shared/domain/local-volumes.ts";
-import type { SizeDrop, Task } from "../../../shared/domain/objects.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { MAX_REPORT_BYTES } from "../../../shared/domain/topic.ts";
+} from "../../../shared/domain/volumes/local-volumes.ts";
 import {
   backupCommand,
   backupTitle,

@@ -1,5 +1,5 @@
 /** Names the data that a task keeps in a `VOLUME` of its image, which no manager knows of. */
-import { plainPath } from "../../../shared/domain/api-access.ts";
+import { plainPath } from "../../../shared/domain/labels/api-access.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
 import { reach } from "../../paths/look-driver.ts";

@@ -1,5 +1,5 @@
 /** Adds to the reports of an order why it makes no progress. It never ends the work. */
-import { parseFolderName } from "../../../shared/domain/folders.ts";
+import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import type {
   BackupOrder,
   BackupReport,

@@ -1,8 +1,8 @@
 /** The steps of one volume's backup in its repository. */
 import { basename, dirname, join } from "node:path";
-import { isAtOrIn, parseFolderName, titleOf } from "../../../shared/domain/folders.ts";
 import type { SizeDrop } from "../../../shared/domain/objects.ts";
-import { EXTERNAL, isSameVolume, MISSING } from "../../../shared/domain/volume-identity.ts";
+import { isAtOrIn, parseFolderName, titleOf } from "../../../shared/domain/volumes/folders.ts";
+import { EXTERNAL, isSameVolume, MISSING } from "../../../shared/domain/volumes/volume-identity.ts";
 import type {
   How,
   KeepRule,

@@ -1,7 +1,7 @@
 /** Lists, measures and deletes the copies of volumes on this node. */
 
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
-import { EXTERNAL, isSameVolume } from "../../../shared/domain/volume-identity.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
+import { EXTERNAL, isSameVolume } from "../../../shared/domain/volumes/volume-identity.ts";
 import type {
   CopyAddress,
   CopyAnswer,

@@ -1,8 +1,8 @@
 /** Tells the leader which copies of volumes this node holds, and carries out its orders on them. */
 
-import { isEngineName } from "../../../shared/domain/image-volumes.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
-import { isMarked, MISSING } from "../../../shared/domain/volume-identity.ts";
+import { isEngineName } from "../../../shared/domain/volumes/image-volumes.ts";
+import { isMarked, MISSING } from "../../../shared/domain/volumes/volume-identity.ts";
 import {
   COPIES,
   type CopyAnswer,

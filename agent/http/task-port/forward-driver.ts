@@ -3,7 +3,7 @@ import { readlink } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { splitTarget } from "../../../shared/domain/docker-api.ts";
+import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
 import { parsePort } from "../../../shared/domain/network/values.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import { refuse, show } from "../../../shared/util/document.ts";

@@ -1,5 +1,5 @@
 /** Parses the configuration of an uploaded image, and writes the image's manifest. */
-import { parseDigest } from "../../../shared/domain/image-manifest.ts";
+import { parseDigest } from "../../../shared/domain/images/image-manifest.ts";
 import { parseJson, refuse, show } from "../../../shared/util/document.ts";
 import type { Digest } from "../../../shared/util/ids.ts";
 

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import type { Readable } from "node:stream";
 import { finished } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
-import { parseManifest } from "../../../shared/domain/image-manifest.ts";
+import { parseManifest } from "../../../shared/domain/images/image-manifest.ts";
 import type { StackUploads } from "../../../shared/features/access/uploads.ts";
 import type { ContentStore, Upload } from "../../../shared/node/images/content-store.ts";
 import type { Clock, Instant } from "../../../shared/util/clock.ts";

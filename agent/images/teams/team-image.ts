@@ -1,6 +1,6 @@
 /** Decides which stack a service of a team has and which upload a name means, and words the refusals. */
-import { taggedImage } from "../../../shared/domain/image-name.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import { taggedImage } from "../../../shared/domain/images/image-name.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type {
   StackUploads,
   StoredUpload,

@@ -2,10 +2,10 @@
  * Gives the services of a team's stack their images, and decides which images a limited caller may
  * run. All else goes to service-images-driver.ts.
  */
-import { type ApiCaller, SKEPD } from "../../../shared/domain/api-caller.ts";
-import { isHostImage } from "../../../shared/domain/host-image.ts";
-import { parseDigest } from "../../../shared/domain/image-manifest.ts";
-import { taggedImage } from "../../../shared/domain/image-name.ts";
+import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
+import { isHostImage } from "../../../shared/domain/images/host-image.ts";
+import { parseDigest } from "../../../shared/domain/images/image-manifest.ts";
+import { taggedImage } from "../../../shared/domain/images/image-name.ts";
 import {
   pinOfUpload,
   type StackUploads,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { SKEPD } from "../../../shared/domain/api-caller.ts";
+import { SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { wordOf } from "../resolution.ts";
 import { isOwnRegistry } from "./team-image.ts";
 import { digestOf, JANE, KIM, MAX, teamsForTest } from "./testing.ts";

@@ -10,7 +10,7 @@ import { createGateway } from "../../../manager/gateway/gateway-server.ts";
 import { createRouter } from "../../../manager/gateway/router.ts";
 import { gatewayForTest, NODE_ID } from "../../../manager/gateway/testing/gateway.ts";
 import { newMeta } from "../../../manager/store/new-meta.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { listenOnSocket } from "../../../shared/node/unix-socket.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";

@@ -1,8 +1,8 @@
 /** Makes an image of a team's stack from uploaded layers, and gives it to the other managers. */
 import type { Readable } from "node:stream";
-import { type ApiCaller, callerHeaders } from "../../../shared/domain/api-caller.ts";
-import { AGENT_HEADER } from "../../../shared/domain/docker-api.ts";
-import { parseDigest } from "../../../shared/domain/image-manifest.ts";
+import { type ApiCaller, callerHeaders } from "../../../shared/domain/api/api-caller.ts";
+import { AGENT_HEADER } from "../../../shared/domain/api/docker-api.ts";
+import { parseDigest } from "../../../shared/domain/images/image-manifest.ts";
 import {
   notTeamsText,
   parseUploadName,

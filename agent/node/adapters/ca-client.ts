@@ -2,9 +2,9 @@
 import type { ChannelCredentials } from "@grpc/grpc-js";
 import { controlService, nodeCaService } from "../../../proto/gen/services.ts";
 import type { skep } from "../../../proto/messages.ts";
-import { SERVER_NAMES } from "../../../shared/domain/caller.ts";
-import type { JoinToken } from "../../../shared/domain/join-token.ts";
+import { SERVER_NAMES } from "../../../shared/domain/api/caller.ts";
 import type { DataPath } from "../../../shared/domain/network/beside-swarm.ts";
+import type { JoinToken } from "../../../shared/domain/nodes/join-token.ts";
 import type { NodeRole } from "../../../shared/domain/objects.ts";
 import type { NodeCertificates } from "../../../shared/node/certificate-files.ts";
 import { GrpcChannel } from "../../../shared/node/grpc/channel.ts";

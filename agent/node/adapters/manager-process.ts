@@ -1,6 +1,10 @@
 /** Runs the skep-manager child process, and talks to it over IPC. */
 import type { Socket } from "node:net";
-import type { FromManager, ManagerStart, ToManager } from "../../../shared/domain/manager-ipc.ts";
+import type {
+  FromManager,
+  ManagerStart,
+  ToManager,
+} from "../../../shared/domain/nodes/manager-ipc.ts";
 import type { HandedStreams } from "../../../shared/node/direct-streams/handed-streams.ts";
 import { processMemory } from "../../../shared/node/process-memory.ts";
 import { ClusterError, isErrorCode } from "../../../shared/util/errors.ts";

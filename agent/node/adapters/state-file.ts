@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { Successor } from "../../../shared/domain/manager-ipc.ts";
+import type { Successor } from "../../../shared/domain/nodes/manager-ipc.ts";
 import { readFileIfAny, syncDirectory, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { localBackupsIn } from "../../../shared/node/local-backups.ts";
 import { type SealedFile, writeSealed } from "../../../shared/node/sealed-file.ts";

@@ -2,7 +2,7 @@
 
 import type { Dirent } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
-import { plainPath } from "../../../shared/domain/api-access.ts";
+import { plainPath } from "../../../shared/domain/labels/api-access.ts";
 import type { NodeDevices } from "../../../shared/domain/objects.ts";
 import { isDevicePath } from "../../../shared/features/devices/device-names.ts";
 import { MAX_REPORTED } from "../../../shared/features/devices/node-devices.ts";

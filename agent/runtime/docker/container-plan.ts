@@ -12,7 +12,7 @@ import {
   type ResourceRequirements,
   type TaskSpec,
 } from "../../../shared/domain/spec.ts";
-import { taskName } from "../../../shared/domain/task-name.ts";
+import { taskName } from "../../../shared/domain/tasks/task-name.ts";
 import { speaks } from "../../engine/address.ts";
 import { type NodeLocalNetwork, type RunnableTask, TaskRejected } from "../runtime.ts";
 import { type PlacedFile, withFileMounts } from "./file-mounts.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { DEFAULT_LOG_LIMIT } from "../../../shared/domain/log-limit.ts";
+import { DEFAULT_LOG_LIMIT } from "../../../shared/domain/specs/log-limit.ts";
 import { EngineError } from "../../engine/client-driver.ts";
 import { PartRemoved } from "../runtime.ts";
 import { LogOptions } from "./log-options-driver.ts";

@@ -1,6 +1,7 @@
 /** Decides which log options a container gets, so that its log can't fill the disk. */
-import type { LogLimit } from "../../../shared/domain/log-limit.ts";
+
 import type { Driver } from "../../../shared/domain/spec.ts";
+import type { LogLimit } from "../../../shared/domain/specs/log-limit.ts";
 
 /** `HostConfig.LogConfig` of a container that asked for nothing. Only Podman has `Size`. */
 export interface EngineLogConfig {

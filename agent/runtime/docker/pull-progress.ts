@@ -1,6 +1,6 @@
 /** Sums up how much of an image has been transferred, from the lines of the engine's answer. */
 
-import { PULLING, UNPACKING } from "../../../shared/domain/successor.ts";
+import { PULLING, UNPACKING } from "../../../shared/domain/tasks/successor.ts";
 import { megabytesOf } from "../../../shared/util/size.ts";
 import type { EnginePullLine } from "../../engine/engine-types.ts";
 

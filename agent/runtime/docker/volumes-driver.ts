@@ -1,11 +1,11 @@
 /** Finds, makes and removes the engine's named volumes. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { plainPath } from "../../../shared/domain/api-access.ts";
-import { parseFolderName } from "../../../shared/domain/folders.ts";
-import { boundFolderOf, isLocalDriver } from "../../../shared/domain/local-volumes.ts";
+import { plainPath } from "../../../shared/domain/labels/api-access.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
-import { predecessorIdOf } from "../../../shared/domain/successor.ts";
+import { predecessorIdOf } from "../../../shared/domain/tasks/successor.ts";
+import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
+import { boundFolderOf, isLocalDriver } from "../../../shared/domain/volumes/local-volumes.ts";
 import {
   CREATOR_LABEL,
   createdIdentity,
@@ -13,7 +13,7 @@ import {
   MISSING,
   markedIdentity,
   UNMARKED,
-} from "../../../shared/domain/volume-identity.ts";
+} from "../../../shared/domain/volumes/volume-identity.ts";
 import { parseCopyName } from "../../../shared/features/volume-copies/copy-names.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import { backoffMs } from "../../../shared/util/backoff.ts";

@@ -2,7 +2,7 @@
 import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, statSync } from "node:fs";
 import { access, constants, mkdir, readFile, realpath } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { isBind } from "../../../shared/domain/api-access.ts";
+import { isBind } from "../../../shared/domain/labels/api-access.ts";
 import type { ContainerSpec } from "../../../shared/domain/spec.ts";
 import { pathJob } from "../../paths/jobs-driver.ts";
 import { taskTemplate } from "../docker/container-plan.ts";

@@ -2,7 +2,11 @@
 import { existsSync, lstatSync, statSync } from "node:fs";
 import { mkdir, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { createdIdentity, MISSING, UNMARKED } from "../../../shared/domain/volume-identity.ts";
+import {
+  createdIdentity,
+  MISSING,
+  UNMARKED,
+} from "../../../shared/domain/volumes/volume-identity.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { outputOf } from "../../programs/run-driver.ts";
 import {

@@ -2,7 +2,7 @@
 import { DEFAULT_ACCESS_PORT, type PortStatus } from "../../../shared/features/access/api.ts";
 import { formatPeer, type PeerAddress } from "../../../shared/node/listener/peer-address.ts";
 import { parseIp } from "../../../shared/util/ip.ts";
-import { usageError } from "../../units.ts";
+import { usageError } from "../../base/units.ts";
 
 const ADDRESS = /^(?:(?:tcp|https):\/\/)?(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d+))?\/?$/i;
 

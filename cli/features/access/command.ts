@@ -6,8 +6,13 @@ import {
   SELF_PATH,
   type SelfReport,
 } from "../../../shared/features/access/api.ts";
-import { type CliContext, withOutput } from "../../context.ts";
-import { type OutputOptions, type OutputRow, renderObjects, renderRows } from "../../output.ts";
+import {
+  type OutputOptions,
+  type OutputRow,
+  renderObjects,
+  renderRows,
+} from "../../base/output.ts";
+import { type CliContext, withOutput } from "../../context/context.ts";
 import { registerCreate, registerUpdate } from "./create.ts";
 import { registerHandOver } from "./hand-over.ts";
 import { registerListen } from "./listen.ts";

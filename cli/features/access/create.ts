@@ -10,9 +10,9 @@ import {
 } from "../../../shared/features/access/api.ts";
 import { createSigningRequest } from "../../../shared/node/pki.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
-import { type CliContext, gather, warn } from "../../context.ts";
-import { reasonOf } from "../../errors/system-errors.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { reasonOf } from "../../base/system-errors.ts";
+import { type CliContext, gather, warn } from "../../context/context.ts";
 import { addressWarnings, hostOf, parseAddress, usualAddress } from "./address.ts";
 import { contextNameOf, packLogin } from "./login-file.ts";
 import {

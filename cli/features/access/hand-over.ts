@@ -6,7 +6,7 @@ import {
   type HandOverReport,
   type HandOverRequest,
 } from "../../../shared/features/access/hand-over.ts";
-import type { CliContext } from "../../context.ts";
+import type { CliContext } from "../../context/context.ts";
 
 export function registerHandOver(access: Command, context: CliContext): void {
   access

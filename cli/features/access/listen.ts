@@ -9,9 +9,9 @@ import {
 import { systemClock } from "../../../shared/node/clock.ts";
 import { formatPeer } from "../../../shared/node/listener/peer-address.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
-import { type CliContext, gather, parsed } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { factLines, renderRows } from "../../output.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { factLines, renderRows } from "../../base/output.ts";
+import { type CliContext, gather, parsed } from "../../context/context.ts";
 
 interface ListenOptions {
   readonly port?: number;

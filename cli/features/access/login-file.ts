@@ -1,8 +1,8 @@
 /** A login in a file, as `docker context export` writes it and `docker context import` reads it. */
 import { packTar, unpackTar } from "modern-tar";
 import { messageOf } from "../../../shared/util/errors.ts";
-import { contextMeta, type TlsFiles } from "../../docker-context.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { contextMeta, type TlsFiles } from "../../connection/docker-context.ts";
 import { hostOf, parseAddress } from "./address.ts";
 
 export interface LoginContext {

@@ -1,13 +1,18 @@
 /** `skep login` makes a docker context from an admin's file, or from a CI job's token. */
 import { existsSync, readFileSync } from "node:fs";
 import type { Command } from "commander";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { reasonOf } from "../../base/system-errors.ts";
+import { usageError } from "../../base/units.ts";
 import { warnIfOverridden } from "../../commands/context.ts";
-import type { CliContext } from "../../context.ts";
-import { DOCKERS_DEFAULT, hasContext, readContext, writeContext } from "../../docker-context.ts";
-import { reasonOf } from "../../errors/system-errors.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { updateKnownClusters } from "../../known-clusters.ts";
-import { usageError } from "../../units.ts";
+import {
+  DOCKERS_DEFAULT,
+  hasContext,
+  readContext,
+  writeContext,
+} from "../../connection/docker-context.ts";
+import { updateKnownClusters } from "../../connection/known-clusters.ts";
+import type { CliContext } from "../../context/context.ts";
 import { type JobOptions, logInJob } from "./job-driver.ts";
 import { type LoginContext, unpackLogin } from "./login-file.ts";
 

@@ -1,6 +1,6 @@
 /** Translates the options of `skep access trust` into an issuer and the claims of its tokens. */
-import { CliError, EXIT } from "../../exit.ts";
-import { usageError } from "../../units.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { usageError } from "../../base/units.ts";
 
 export const PROVIDERS = ["github", "gitlab", "oidc"] as const;
 export type Provider = (typeof PROVIDERS)[number];

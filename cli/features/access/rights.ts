@@ -4,9 +4,9 @@ import { ACCESS_ROLES } from "../../../shared/domain/objects.ts";
 import { LOGINS_PATH, type SelfReport } from "../../../shared/features/access/api.ts";
 import { GRANT_KINDS } from "../../../shared/features/access/grants.ts";
 import { formatAge, parseDuration, respellDuration } from "../../../shared/util/duration.ts";
-import { gather } from "../../context.ts";
-import { type Fact, factLines } from "../../output.ts";
-import { usageError } from "../../units.ts";
+import { type Fact, factLines } from "../../base/output.ts";
+import { usageError } from "../../base/units.ts";
+import { gather } from "../../context/context.ts";
 
 export interface RightsOptions {
   readonly role?: string;

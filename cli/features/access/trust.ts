@@ -11,9 +11,9 @@ import {
 import { fingerprintOfCa } from "../../../shared/node/access-ca.ts";
 import { formatPeer } from "../../../shared/node/listener/peer-address.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
-import { type CliContext, gather, warn } from "../../context.ts";
-import { reasonOf } from "../../errors/system-errors.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { reasonOf } from "../../base/system-errors.ts";
+import { type CliContext, gather, warn } from "../../context/context.ts";
 import { addressWarnings, usualAddress } from "./address.ts";
 import { PROVIDERS, type Provider, type ProviderOptions, trustedBy } from "./providers.ts";
 import { parseSeconds, type RightsOptions, rightsIn, rightsLines, withRights } from "./rights.ts";

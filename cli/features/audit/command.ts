@@ -7,10 +7,10 @@ import {
 } from "../../../shared/features/audit/api.ts";
 import { detailsOf, headlineOf } from "../../../shared/features/audit/words.ts";
 import { formatDuration, parseDurationWithDays } from "../../../shared/util/duration.ts";
-import { type CliContext, parsed, withOutput } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { type OutputOptions, type OutputRow, renderRows } from "../../output.ts";
-import { parseCount, parseInstant, usageError } from "../../units.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { type OutputOptions, type OutputRow, renderRows } from "../../base/output.ts";
+import { parseCount, parseInstant, usageError } from "../../base/units.ts";
+import { type CliContext, parsed, withOutput } from "../../context/context.ts";
 
 interface AuditOptions extends OutputOptions {
   readonly stack?: string;

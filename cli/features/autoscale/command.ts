@@ -3,10 +3,10 @@
 import type { Command } from "commander";
 import type { ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
+import { type OutputOptions, type OutputRow, renderRows } from "../../base/output.ts";
+import { parseCount } from "../../base/units.ts";
 import { act, type WaitOptions, withWait } from "../../commands/service.ts";
-import { type CliContext, withOutput } from "../../context.ts";
-import { type OutputOptions, type OutputRow, renderRows } from "../../output.ts";
-import { parseCount } from "../../units.ts";
+import { type CliContext, withOutput } from "../../context/context.ts";
 
 const COLUMNS = {
   Name: "NAME",

@@ -4,9 +4,9 @@ import { type FileHandle, open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { syncDirectory } from "../../../shared/node/atomic-file.ts";
 import { type BackupFacts, verifyBackup } from "../../../shared/node/backup-file.ts";
-import type { CliContext } from "../../context.ts";
-import { reasonOf } from "../../errors/system-errors.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { reasonOf } from "../../base/system-errors.ts";
+import type { CliContext } from "../../context/context.ts";
 
 export type OpenBackup = () => Promise<AsyncIterable<Uint8Array>>;
 

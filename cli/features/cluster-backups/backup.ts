@@ -6,9 +6,9 @@ import {
   type BackupFacts,
   verifyBackup,
 } from "../../../shared/node/backup-file.ts";
-import type { CliContext } from "../../context.ts";
-import { reasonOf } from "../../errors/system-errors.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { reasonOf } from "../../base/system-errors.ts";
+import type { CliContext } from "../../context/context.ts";
 import { createFile, describe, UNLOCK_KEY_NOTE } from "./backup-file.ts";
 import { registerDrill } from "./drill/command.ts";
 import { type BackupToRestore, leaveForRestore, registerLocalBackups } from "./local.ts";

@@ -5,20 +5,20 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { Command } from "commander";
-import { parseUnlockKey } from "../../../shared/domain/join-token.ts";
+import { parseUnlockKey } from "../../../shared/domain/nodes/join-token.ts";
 import type { LocalBackup } from "../../../shared/features/cluster-backups/local-backup.ts";
 import { type BackupFacts, verifyBackup } from "../../../shared/node/backup-file.ts";
 import { LocalBackupFiles } from "../../../shared/node/local-backups.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import type { RaftStatus } from "../../commands/raft-status.ts";
-import { confirm } from "../../confirm-driver.ts";
-import { type CliContext, warn, withOutput } from "../../context.ts";
-import { reasonOf } from "../../errors/system-errors.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { type OutputOptions, renderRows } from "../../output.ts";
-import { formatAgo } from "../../units.ts";
+import type { RaftStatus } from "../../api/raft-status.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { type OutputOptions, renderRows } from "../../base/output.ts";
+import { reasonOf } from "../../base/system-errors.ts";
+import { formatAgo } from "../../base/units.ts";
+import { confirm } from "../../context/confirm-driver.ts";
+import { type CliContext, warn, withOutput } from "../../context/context.ts";
 import { createFile, type OpenBackup } from "./backup-file.ts";
 
 interface SourceOptions {

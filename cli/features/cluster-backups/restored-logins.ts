@@ -1,7 +1,7 @@
 /** A backup knows nothing of later removals, so a restore names the logins that it has brought back. */
 import { LOGINS_PATH, type LoginReport } from "../../../shared/features/access/api.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import { type CliContext, warn } from "../../context.ts";
+import { type CliContext, warn } from "../../context/context.ts";
 
 const NEXT_STEP =
   "Check them with `skep access ls`, then repeat each later `skep access rm` and " +

@@ -12,10 +12,10 @@ import { CLUSTER_REPOSITORY } from "../../../shared/features/volume-backups/repo
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import { type CliContext, warn } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { escapedTexts, factLines, renderObject } from "../../output.ts";
-import { formatAgo } from "../../units.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { escapedTexts, factLines, renderObject } from "../../base/output.ts";
+import { formatAgo } from "../../base/units.ts";
+import { type CliContext, warn } from "../../context/context.ts";
 import { followBackup } from "../volume-backups/follow-backup.ts";
 import { sheetText } from "./sheet.ts";
 

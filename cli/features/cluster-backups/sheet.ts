@@ -2,7 +2,7 @@
 import type { Sheet } from "../../../shared/features/cluster-backups/schedule-report.ts";
 import type { SecretRole } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { plainLine, shellWord } from "../../../shared/util/plain-text.ts";
-import { joinLines } from "../../output.ts";
+import { joinLines } from "../../base/output.ts";
 
 interface Item {
   readonly role: Exclude<SecretRole, "repository">;

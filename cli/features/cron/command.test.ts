@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Schedule } from "../../../shared/domain/service-report.ts";
+import type { Schedule } from "../../../shared/domain/api/service-report.ts";
 import { scheduleRow } from "./command.ts";
 
 const NOW = Date.parse("2026-01-01T12:00:00Z");

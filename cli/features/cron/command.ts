@@ -2,14 +2,14 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
-import type { Schedule, ScheduledRun } from "../../../shared/domain/service-report.ts";
+import type { Schedule, ScheduledRun } from "../../../shared/domain/api/service-report.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { type OutputOptions, type OutputRow, renderRows } from "../../base/output.ts";
+import { formatAgo } from "../../base/units.ts";
 import { act } from "../../commands/service.ts";
-import { type CliContext, withOutput } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { type OutputOptions, type OutputRow, renderRows } from "../../output.ts";
-import { formatAgo } from "../../units.ts";
+import { type CliContext, withOutput } from "../../context/context.ts";
 
 const COLUMNS = { Name: "NAME", Schedule: "SCHEDULE", NextRun: "NEXT RUN", LastRun: "LAST RUN" };
 const RUN_COLUMNS = { Due: "DUE", Started: "STARTED", Took: "TOOK", Result: "RESULT" };

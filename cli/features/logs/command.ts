@@ -4,12 +4,12 @@ import { StringDecoder } from "node:string_decoder";
 import { type Command, Option } from "commander";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import type { ApiService } from "../../commands/api-types.ts";
-import { namedServices } from "../../commands/named-services.ts";
-import { type CliContext, parsed, warn } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { framesOf, isMultiplexed } from "../../frames.ts";
-import { folderProject } from "../stacks/names/read-project-driver.ts";
+import type { ApiService } from "../../api/api-types.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { framesOf, isMultiplexed } from "../../base/frames.ts";
+import { type CliContext, parsed, warn } from "../../context/context.ts";
+import { namedServices } from "../../project/names/named-services.ts";
+import { folderProject } from "../../project/names/read-project-driver.ts";
 import {
   asLines,
   type LogLine,

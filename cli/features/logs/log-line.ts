@@ -1,7 +1,7 @@
 /** Parses the lines of a service's log, and shows them with the name of their task. */
 import { plainText } from "../../../shared/util/plain-text.ts";
-import { COLOUR_CODE } from "../../colour.ts";
-import type { Screen } from "../../context.ts";
+import { COLOUR_CODE } from "../../base/colour.ts";
+import type { Screen } from "../../context/context.ts";
 
 export interface LogsOptions {
   readonly follow?: boolean;

@@ -9,12 +9,12 @@ import {
   type PlacedTask,
   SHORT_ID_LENGTH,
 } from "../../../shared/features/logs/search.ts";
-import type { ApiService } from "../../commands/api-types.ts";
-import { projectServiceName } from "../../commands/named-services.ts";
-import { type CliContext, warn } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { folderProject } from "../stacks/names/read-project-driver.ts";
-import { listMembers } from "../stacks/stack-api.ts";
+import type { ApiService } from "../../api/api-types.ts";
+import { listMembers } from "../../api/stack-api.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { type CliContext, warn } from "../../context/context.ts";
+import { projectServiceName } from "../../project/names/named-services.ts";
+import { folderProject } from "../../project/names/read-project-driver.ts";
 import { type LogsOptions, shownLine } from "./log-line.ts";
 import { Prefixes } from "./task-names.ts";
 

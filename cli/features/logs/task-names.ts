@@ -1,7 +1,8 @@
 /** Names the tasks in a log as `SERVICE.SLOT@HOST`, in a colour for each. */
-import { type Colour, paint } from "../../colour.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
-import { type CliContext, filtersQuery, type Screen } from "../../context.ts";
+
+import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
+import { type Colour, paint } from "../../base/colour.ts";
+import { type CliContext, filtersQuery, type Screen } from "../../context/context.ts";
 import type { LogLine } from "./log-line.ts";
 
 const COLOURS: readonly Colour[] = ["cyan", "yellow", "green", "magenta", "blue"];

@@ -1,6 +1,6 @@
 /** `skep migrate`: moves a running Docker Swarm's services to Skep, on the same machines. */
 import type { Command } from "commander";
-import type { CliContext } from "../../context.ts";
+import type { CliContext } from "../../context/context.ts";
 import { registerCheck } from "./check/command.ts";
 import { registerImport } from "./import/command.ts";
 import { registerMoves } from "./move/command.ts";

@@ -1,7 +1,7 @@
 /** The option that names the engine of the Swarm's manager. */
 import type { Command } from "commander";
-import { ApiClient, targetFrom } from "../../api-client.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { ApiClient, targetFrom } from "../../connection/api-client.ts";
 import type { Engine } from "./swarm/swarm-driver.ts";
 
 export interface EngineOption {

@@ -3,9 +3,9 @@ import type { IncomingMessage } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
 import { NODE_CALLS, NODES_PATH } from "../../../shared/features/migration/api.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import type { ApiClient } from "../../api-client.ts";
-import type { ApiNode } from "../../commands/api-types.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import type { ApiNode } from "../../api/api-types.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import type { ApiClient } from "../../connection/api-client.ts";
 import { hostnameOf } from "./swarm/snapshot.ts";
 import type { Engine } from "./swarm/swarm-driver.ts";
 

@@ -12,10 +12,10 @@ import {
 import { SEVERITIES, type Severity } from "../../../shared/features/problems/problem.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { type CliContext, withOutput } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { factLines, type OutputOptions, type OutputRow, renderRows } from "../../output.ts";
-import { formatAgo } from "../../units.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { factLines, type OutputOptions, type OutputRow, renderRows } from "../../base/output.ts";
+import { formatAgo } from "../../base/units.ts";
+import { type CliContext, withOutput } from "../../context/context.ts";
 
 interface AddOptions {
   readonly urlFile?: string;

@@ -1,6 +1,6 @@
 /** Which clients a plan can run, and with which environment. */
 import { basename } from "node:path";
-import { CliError, EXIT } from "../../exit.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
 
 /** Of docker and skep, before the subcommand. */
 const OWN_SERVER = /^(?:-D?[Hc]|--host|--context)/;

@@ -1,14 +1,14 @@
 /** `skep plan`, `skep diff` and `skep why`. */
 import type { Command } from "commander";
-import type { PlanReport, WhyReport } from "../../../shared/domain/plan-report.ts";
-import { fullTaskName } from "../../commands/find-task.ts";
-import type { CliContext } from "../../context.ts";
-import { CliError, EXIT, WouldChange } from "../../exit.ts";
+import type { PlanReport, WhyReport } from "../../../shared/domain/api/plan-report.ts";
+import { CliError, EXIT, WouldChange } from "../../base/exit.ts";
+import type { CliContext } from "../../context/context.ts";
+import { fullTaskName } from "../../project/names/find-task.ts";
 import { planOfCommand } from "../plan/plan-driver.ts";
 import { withSizes } from "../plan/sizes-driver.ts";
 import { diffText, isService, planText, whyText } from "../plan/words.ts";
 import { withProjectOptions } from "../stacks/command.ts";
-import { type DiffOptions, diffOf } from "../stacks/compose/diff-driver.ts";
+import { type DiffOptions, diffOf } from "./diff-driver.ts";
 
 interface PlanOptions {
   readonly json?: boolean;

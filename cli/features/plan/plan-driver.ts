@@ -2,10 +2,10 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { buffer } from "node:stream/consumers";
-import type { PlanReport } from "../../../shared/domain/plan-report.ts";
-import type { CliContext } from "../../context.ts";
-import { reasonOf } from "../../errors/system-errors.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { reasonOf } from "../../base/system-errors.ts";
+import type { CliContext } from "../../context/context.ts";
 import { environmentFor, refuseOwnServer } from "./client-command.ts";
 import { openPlanSocket, type PlanSocket } from "./plan-socket-server.ts";
 

@@ -4,7 +4,7 @@ import { createServer, request } from "node:http";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { ApiClient, targetFrom } from "../../api-client.ts";
+import { ApiClient, targetFrom } from "../../connection/api-client.ts";
 import { openPlanSocket } from "./plan-socket-server.ts";
 
 test("closing the socket ends requests that wait for skepd, and leaves no folder", async () => {

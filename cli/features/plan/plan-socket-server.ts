@@ -6,11 +6,11 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
-import { isSwarmNetwork, splitTarget } from "../../../shared/domain/docker-api.ts";
+import { isSwarmNetwork, splitTarget } from "../../../shared/domain/api/docker-api.ts";
 import { listenOnSocket } from "../../../shared/node/unix-socket.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import type { ApiClient } from "../../api-client.ts";
-import { makeSocketFolder } from "../../ssh-tunnel.ts";
+import type { ApiClient } from "../../connection/api-client.ts";
+import { makeSocketFolder } from "../../connection/ssh-tunnel.ts";
 import { destinationOf } from "./destination.ts";
 
 export interface PlanSocket {

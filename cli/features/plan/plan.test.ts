@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { PlannedService, PlanReport } from "../../../shared/domain/plan-report.ts";
+import type { PlannedService, PlanReport } from "../../../shared/domain/api/plan-report.ts";
 import { environmentFor, refuseOwnServer } from "./client-command.ts";
 import { destinationOf } from "./destination.ts";
 import { planText } from "./words.ts";

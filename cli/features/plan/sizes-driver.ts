@@ -1,8 +1,8 @@
 /** Adds to a plan how many bytes its moves would copy. Only the volumes' real homes know that. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { PlannedMove, PlanReport } from "../../../shared/domain/plan-report.ts";
+import type { PlannedMove, PlanReport } from "../../../shared/domain/api/plan-report.ts";
 import type { SizeReport } from "../../../shared/features/volume-moves/move-report.ts";
-import { type CliContext, warn } from "../../context.ts";
+import { type CliContext, warn } from "../../context/context.ts";
 import { isService } from "./words.ts";
 
 const POLL_MS = 250;

@@ -9,15 +9,15 @@ import type {
   PlanReport,
   WaitingTasks,
   WhyReport,
-} from "../../../shared/domain/plan-report.ts";
-import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
+} from "../../../shared/domain/api/plan-report.ts";
+import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
 import { stoppedText } from "../../../shared/features/stop/stopped.ts";
 import { formatGoDuration } from "../../../shared/util/duration.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import { capital, escapedTexts, table } from "../../output.ts";
-import { formatAgo } from "../../units.ts";
-import { backupWarnings, lastBackupText } from "./backup-words.ts";
+import { capital, escapedTexts, table } from "../../base/output.ts";
+import { formatAgo } from "../../base/units.ts";
+import { backupWarnings, lastBackupText } from "../volume-backups/backup-words.ts";
 
 const MARKS = { create: "+", update: "~", remove: "-", none: " " } as const;
 const MAX_NAMES = 8;

@@ -3,7 +3,7 @@
 import type { Problem } from "../../../shared/features/problems/problem.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { problemLines, type Style } from "./problem-text.ts";
+import { problemLines, type Style } from "../../waiting/problem-text.ts";
 import type { ClusterStatus } from "./read-driver.ts";
 import { serviceLines, unexplained, verdictLine } from "./status-text.ts";
 

@@ -2,9 +2,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "commander";
 import { SEVERITIES, type Severity } from "../../../shared/features/problems/problem.ts";
-import type { CliContext } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { joinLines, renderObject } from "../../output.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { joinLines, renderObject } from "../../base/output.ts";
+import type { CliContext } from "../../context/context.ts";
 import { type ClusterStatus, isUndecided, readStatus } from "./read-driver.ts";
 import { statusLines } from "./status-text.ts";
 import { styleOf, watchStatus } from "./watch-driver.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { CliError, EXIT } from "../../exit.ts";
-import { crashed, node, service, task } from "../stacks/waiting/testing.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { crashed, node, service, task } from "../../waiting/testing.ts";
 import { readStatus } from "./read-driver.ts";
 
 const CLEAR = { cluster: "prod", atMs: 0, problems: [] };

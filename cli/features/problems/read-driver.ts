@@ -1,12 +1,12 @@
 /** Asks a manager how its cluster is. */
 import type { ProblemList } from "../../../shared/features/problems/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import { verdictsOf } from "../../api-verdict.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
-import type { RaftStatus } from "../../commands/raft-status.ts";
-import type { CliContext } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { isKnownLimited } from "../access/is-limited.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
+import { verdictsOf } from "../../api/api-verdict.ts";
+import { isKnownLimited } from "../../api/is-limited.ts";
+import type { RaftStatus } from "../../api/raft-status.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import type { CliContext } from "../../context/context.ts";
 
 export interface ClusterStatus {
   readonly list: ProblemList;

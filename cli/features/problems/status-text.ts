@@ -1,5 +1,5 @@
 /** Words a cluster's status: the headline, the services that are not well, and the problems or a summary. */
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import {
   describeVerdict,
   headlineOf,
@@ -11,8 +11,8 @@ import {
 import { coverageText } from "../../../shared/features/cluster-backups/coverage.ts";
 import { type ProblemList, SEVERITIES } from "../../../shared/features/problems/problem.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { isJob } from "../../api-verdict.ts";
-import type { ApiNode, ApiService } from "../../commands/api-types.ts";
+import type { ApiNode, ApiService } from "../../api/api-types.ts";
+import { isJob } from "../../api/api-verdict.ts";
 import {
   labelled,
   painted,
@@ -20,7 +20,7 @@ import {
   SEVERITY_COLOURS,
   type Style,
   wrapped,
-} from "./problem-text.ts";
+} from "../../waiting/problem-text.ts";
 import { type ClusterStatus, isUndecided } from "./read-driver.ts";
 
 const MAX_SERVICES = 10;

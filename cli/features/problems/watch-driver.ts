@@ -1,10 +1,10 @@
 /** Follows a cluster's status until Ctrl-C: redraws a terminal, or prints what has changed. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { CliContext } from "../../context.ts";
-import { asCliError, CliError, EXIT } from "../../exit.ts";
-import { joinLines } from "../../output.ts";
+import { asCliError, CliError, EXIT } from "../../base/exit.ts";
+import { joinLines } from "../../base/output.ts";
+import type { CliContext } from "../../context/context.ts";
+import { painted, type Style, timeText } from "../../waiting/problem-text.ts";
 import { changesBetween, type Look, noticesBetween } from "./changes.ts";
-import { painted, type Style, timeText } from "./problem-text.ts";
 import { readStatus } from "./read-driver.ts";
 import { statusLines } from "./status-text.ts";
 

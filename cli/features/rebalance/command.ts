@@ -2,9 +2,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import type { CliContext } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { table } from "../../output.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { table } from "../../base/output.ts";
+import type { CliContext } from "../../context/context.ts";
 
 interface Plan {
   readonly Moves: readonly {

@@ -13,10 +13,10 @@ import {
 } from "../../../shared/features/run/api.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { type CliContext, warn } from "../../context.ts";
-import { asCliError, CliError, EXIT, isBrokenOff } from "../../exit.ts";
-import { framesOf } from "../../frames.ts";
-import { hasRedirectedInput, useTerminal } from "../../terminal.ts";
+import { asCliError, CliError, EXIT, isBrokenOff } from "../../base/exit.ts";
+import { framesOf } from "../../base/frames.ts";
+import { type CliContext, warn } from "../../context/context.ts";
+import { hasRedirectedInput, useTerminal } from "../../context/terminal.ts";
 import { RunWatch } from "./watch-driver.ts";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;

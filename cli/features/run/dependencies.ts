@@ -1,10 +1,11 @@
 /** Says which services a run needs, and compares its project with the cluster. */
+
+import type { StartCondition } from "../../../shared/domain/labels/start-condition.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import type { StartCondition } from "../../../shared/domain/start-condition.ts";
-import type { ApiService, ApiTask } from "../../commands/api-types.ts";
-import { IMAGE_LABEL } from "../stacks/compose/convert/convert.ts";
-import { conditionOf } from "../stacks/compose/convert/lifecycle.ts";
-import type { Project, Service } from "../stacks/compose/project/model.ts";
+import type { ApiService, ApiTask } from "../../api/api-types.ts";
+import { IMAGE_LABEL } from "../../project/convert/convert.ts";
+import { conditionOf } from "../../project/convert/lifecycle.ts";
+import type { Project, Service } from "../../project/read/model.ts";
 
 export interface Dependency {
   /** The cluster's name. */

@@ -1,27 +1,28 @@
 /** Does for a run what needs its project: starts its dependencies, and takes a service from the file. */
-import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
-import { RESOLVE_IMAGE } from "../../../shared/domain/docker-api.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
-import type { StackChange, StackDeploy, StackResult } from "../../../shared/domain/stack.ts";
+
+import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
+import type { StackChange, StackDeploy, StackResult } from "../../../shared/domain/api/stack.ts";
+import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type {
   CreatedRun,
   FileRunRequest,
   FileRunResult,
   RunRequest,
 } from "../../../shared/features/run/api.ts";
-import type { ApiService, ApiTask } from "../../commands/api-types.ts";
-import type { CliContext } from "../../context.ts";
-import { filtersQuery } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { awaitStack } from "../stacks/await-stack.ts";
-import { DEFAULT_TIMEOUT_MS } from "../stacks/compose/convert/lifecycle.ts";
+import type { ApiService, ApiTask } from "../../api/api-types.ts";
+import { listMembers, NEW_IMAGE_TIMEOUT_MS, stackFilter, stackPath } from "../../api/stack-api.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import type { CliContext } from "../../context/context.ts";
+import { filtersQuery } from "../../context/context.ts";
+import { DEFAULT_TIMEOUT_MS } from "../../project/convert/lifecycle.ts";
+import type { NamedService } from "../../project/names/meanings.ts";
+import type { ProjectChoice } from "../../project/names/read-project-driver.ts";
+import type { Project } from "../../project/read/model.ts";
+import { type Config, resolveProject } from "../../project/read/project-driver.ts";
+import { awaitStack } from "../../waiting/await-stack.ts";
 import { changeLine, deployProject } from "../stacks/compose/deploy-driver.ts";
-import type { Project } from "../stacks/compose/project/model.ts";
-import { type Config, resolveProject } from "../stacks/compose/project/project-driver.ts";
-import type { NamedService } from "../stacks/names/meanings.ts";
-import type { ProjectChoice } from "../stacks/names/read-project-driver.ts";
 import { sendStack } from "../stacks/send-stack.ts";
-import { listMembers, NEW_IMAGE_TIMEOUT_MS, stackFilter, stackPath } from "../stacks/stack-api.ts";
 import { keepBeforeStart } from "../stop/anonymous-volumes.ts";
 import { changeServices } from "../stop/stop-driver.ts";
 import { type Dependency, dependenciesIn, isMet, partOf } from "./dependencies.ts";

@@ -1,14 +1,14 @@
 /** Turns the flags of `skep run`, which are those of `docker compose run`, into its request. */
 import type { Mount } from "../../../shared/domain/spec.ts";
 import type { RunRequest } from "../../../shared/features/run/api.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { parsePairs, usageError } from "../../base/units.ts";
 import { capabilityName } from "../../flags/capabilities.ts";
 import { type Environment, withValue } from "../../flags/environment.ts";
 import { parseWords } from "../../flags/shell-words.ts";
-import { parsePairs, usageError } from "../../units.ts";
-import type { Project } from "../stacks/compose/project/model.ts";
-import { volumeCalled } from "../stacks/names/project-names.ts";
-import type { ProjectChoice } from "../stacks/names/read-project-driver.ts";
+import { volumeCalled } from "../../project/names/project-names.ts";
+import type { ProjectChoice } from "../../project/names/read-project-driver.ts";
+import type { Project } from "../../project/read/model.ts";
 
 export interface RunOptions extends ProjectChoice {
   readonly detach?: boolean;

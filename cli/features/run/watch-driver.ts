@@ -3,8 +3,8 @@ import { EventEmitter, once } from "node:events";
 import { compareTaskStates } from "../../../shared/domain/task-state.ts";
 import { type CreatedRun, RUNS_PATH, type RunStatus } from "../../../shared/features/run/api.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import type { CliContext } from "../../context.ts";
-import { asCliError, CliError, EXIT } from "../../exit.ts";
+import { asCliError, CliError, EXIT } from "../../base/exit.ts";
+import type { CliContext } from "../../context/context.ts";
 
 /** A script must not wait for ever for a node that never comes. */
 const PLACEMENT_TIMEOUT_MS = 30_000;

@@ -1,9 +1,9 @@
 /** Carries a plan out, with a progress line for each machine. */
 import { SerialQueue } from "../../../shared/node/slots.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import type { ApiClient } from "../../api-client.ts";
-import { type CliContext, warn } from "../../context.ts";
-import { asCliError, CliError, EXIT } from "../../exit.ts";
+import { asCliError, CliError, EXIT } from "../../base/exit.ts";
+import type { ApiClient } from "../../connection/api-client.ts";
+import { type CliContext, warn } from "../../context/context.ts";
 import { askDoctor, awaitNode, foundCluster, joinCluster } from "./join-driver.ts";
 import { type Machine, MachineError } from "./machines/machine.ts";
 import { MachineProgress } from "./machines/progress.ts";

@@ -1,10 +1,10 @@
 /** `skep setup` makes a cluster of machines that ssh reaches, and `skep node add` extends it. */
 import { type Command, Option } from "commander";
 import { type IpNetwork, parseCidr } from "../../../shared/util/ip.ts";
-import { type CliContext, parsed, warn } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { readKnownClusters } from "../../known-clusters.ts";
-import { usageError } from "../../units.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { usageError } from "../../base/units.ts";
+import { readKnownClusters } from "../../connection/known-clusters.ts";
+import { type CliContext, parsed, warn } from "../../context/context.ts";
 import { localContextOf } from "./context-driver.ts";
 import { type MachineAddress, parseMachineAddress } from "./machines/address.ts";
 import { type LoginOptions, withLoginOptions, withMachines } from "./machines/login-driver.ts";

@@ -1,12 +1,12 @@
 /** Writes the docker context of a cluster on this computer, and makes it skep's default. */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { ApiClient, targetFrom } from "../../api-client.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
 import { warnIfOverridden } from "../../commands/context.ts";
-import { type CliContext, warn } from "../../context.ts";
-import { contextHosts, writeContext } from "../../docker-context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { readKnownClusters, updateKnownClusters } from "../../known-clusters.ts";
+import { ApiClient, targetFrom } from "../../connection/api-client.ts";
+import { contextHosts, writeContext } from "../../connection/docker-context.ts";
+import { readKnownClusters, updateKnownClusters } from "../../connection/known-clusters.ts";
+import { type CliContext, warn } from "../../context/context.ts";
 import { chooseContext } from "./plan/context-name.ts";
 import type { MachinePlan, Plan } from "./plan/plan.ts";
 

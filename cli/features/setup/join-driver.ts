@@ -3,11 +3,11 @@
  */
 import { systemClock } from "../../../shared/node/clock.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
-import type { ApiClient } from "../../api-client.ts";
-import type { ApiNode } from "../../commands/api-types.ts";
+import type { ApiNode } from "../../api/api-types.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
 import type { Finding } from "../../commands/network.ts";
-import type { CliContext } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import type { ApiClient } from "../../connection/api-client.ts";
+import type { CliContext } from "../../context/context.ts";
 import { CONTROL_PORT } from "../../local/plan.ts";
 import { type Machine, MachineError } from "./machines/machine.ts";
 import type { MachinePlan, Plan } from "./plan/plan.ts";

@@ -1,6 +1,7 @@
 /** Installs what a machine lacks, and starts its skepd. */
-import type { CliContext } from "../../context.ts";
-import { SKEPD_SOCKET } from "../../docker-context.ts";
+
+import { SKEPD_SOCKET } from "../../connection/docker-context.ts";
+import type { CliContext } from "../../context/context.ts";
 import { installPackages, sendPackage } from "./machines/install-driver.ts";
 import { type Machine, outputOf } from "./machines/machine.ts";
 import { INSTALLED } from "./packages/layout.ts";

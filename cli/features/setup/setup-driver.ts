@@ -1,9 +1,9 @@
 /** The course that `skep setup` and `skep node add` share: survey, plan, ask, apply. */
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
-import { confirm } from "../../confirm-driver.ts";
-import { type CliContext, warn } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { updateKnownClusters } from "../../known-clusters.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { updateKnownClusters } from "../../connection/known-clusters.ts";
+import { confirm } from "../../context/confirm-driver.ts";
+import { type CliContext, warn } from "../../context/context.ts";
 import { applyPlan, type Job } from "./apply-driver.ts";
 import type { LocalContext } from "./context-driver.ts";
 import { architectureOf } from "./packages/layout.ts";

@@ -7,10 +7,10 @@ import type {
   AcmeStatus,
   LocalCaReport,
 } from "../../../shared/features/sites/certificate-report.ts";
-import { type CliContext, warn, withOutput } from "../../context.ts";
-import { reasonOf } from "../../errors/system-errors.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { factLines, type OutputOptions, renderObject } from "../../output.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { factLines, type OutputOptions, renderObject } from "../../base/output.ts";
+import { reasonOf } from "../../base/system-errors.ts";
+import { type CliContext, warn, withOutput } from "../../context/context.ts";
 
 interface AcmeOptions extends OutputOptions {
   readonly email?: string;

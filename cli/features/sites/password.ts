@@ -3,8 +3,8 @@ import { createHash, randomBytes } from "node:crypto";
 import type { Command } from "commander";
 import { isUserName, SHA_PREFIX } from "../../../shared/features/sites/users.ts";
 import { show } from "../../../shared/util/document.ts";
-import type { CliContext } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import type { CliContext } from "../../context/context.ts";
 
 /** Nobody can guess 128 random bits, so a hash that is quick to check is safe for them. */
 const PASSWORD_BYTES = 16;

@@ -3,8 +3,8 @@ import type { Command } from "commander";
 import type { HttpReport } from "../../../shared/features/sites/http-report.ts";
 import { readNetworks } from "../../../shared/features/sites/network-list.ts";
 import { ADDRESS_HEADERS } from "../../../shared/features/sites/trust.ts";
-import { type CliContext, warn } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { type CliContext, warn } from "../../context/context.ts";
 
 interface TrustOptions {
   readonly header?: string;

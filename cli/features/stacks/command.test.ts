@@ -3,7 +3,7 @@ import { delimiter, join } from "node:path";
 import { Command } from "commander";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { tempFolder } from "../../../test/lib/temp-folder.ts";
-import type { CliContext } from "../../context.ts";
+import type { CliContext } from "../../context/context.ts";
 import { registerStack } from "./command.ts";
 
 let folder: string;

@@ -1,15 +1,15 @@
 /** `skep up` and `skep stack deploy`, which deploy Compose files, and `skep stack`. */
 import { type Command, Option } from "commander";
-import { type CliContext, gather, parsed } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { type GuardOptions, withGuards } from "../../guard-driver.ts";
-import { usageError } from "../../units.ts";
-import { awaitStack } from "./await-stack.ts";
+import { type GuardOptions, withGuards } from "../../api/guard-driver.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { usageError } from "../../base/units.ts";
+import { type CliContext, gather, parsed } from "../../context/context.ts";
+import { DEFAULT_TIMEOUT_MS } from "../../project/convert/lifecycle.ts";
+import { type ProjectOptions, resolveProject } from "../../project/read/project-driver.ts";
+import { awaitStack } from "../../waiting/await-stack.ts";
 import { registerStackCommands } from "./commands.ts";
-import { DEFAULT_TIMEOUT_MS } from "./compose/convert/lifecycle.ts";
 import { changeLine, deployProject, printStackFile } from "./compose/deploy-driver.ts";
 import { type ImageOptions, RESOLVE_CHOICES } from "./compose/images/images-driver.ts";
-import { type ProjectOptions, resolveProject } from "./compose/project/project-driver.ts";
 
 interface CommandOptions extends ProjectOptions, ImageOptions, GuardOptions {
   readonly dryRun?: boolean;

@@ -1,29 +1,29 @@
 /** `skep stack ls`, `ps`, `history`, `rollback` and `rm`, for stacks of any client. */
 import type { Command } from "commander";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type {
   StackRollback,
   StackSummary,
   StackVersionReport,
-} from "../../../shared/domain/stack.ts";
+} from "../../../shared/domain/api/stack.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import type { ApiService } from "../../commands/api-types.ts";
-import { addTasks } from "../../commands/task-rows.ts";
-import { type CliContext, filtersQuery, parsed, warn, withOutput } from "../../context.ts";
-import { CliError, EXIT, RefusalError } from "../../exit.ts";
-import { type GuardOptions, guarded, requireGuards, withGuards } from "../../guard-driver.ts";
-import { capital, type OutputOptions, renderObject, renderRows } from "../../output.ts";
-import { formatAgo, parseCount } from "../../units.ts";
-import { awaitStack } from "./await-stack.ts";
-import { removeStack } from "./remove-stack.ts";
+import type { ApiService } from "../../api/api-types.ts";
+import { type GuardOptions, guarded, requireGuards, withGuards } from "../../api/guard-driver.ts";
 import {
   isFromOlderManager,
   listMembers,
   postToStack,
   stackFilter,
   stackPath,
-} from "./stack-api.ts";
+} from "../../api/stack-api.ts";
+import { addTasks } from "../../api/task-rows.ts";
+import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
+import { capital, type OutputOptions, renderObject, renderRows } from "../../base/output.ts";
+import { formatAgo, parseCount } from "../../base/units.ts";
+import { type CliContext, filtersQuery, parsed, warn, withOutput } from "../../context/context.ts";
+import { awaitStack } from "../../waiting/await-stack.ts";
+import { removeStack } from "./remove-stack.ts";
 
 const STACK_COLUMNS = {
   Name: "NAME",

@@ -3,11 +3,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
-import type { CliContext } from "../../context.ts";
-import { CliError, EXIT, RefusalError } from "../../exit.ts";
-import { runsOfStack } from "../run/stack-runs.ts";
-import { listMembers } from "./stack-api.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
+import { listMembers } from "../../api/stack-api.ts";
+import { runsOfStack } from "../../api/stack-runs.ts";
+import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
+import type { CliContext } from "../../context/context.ts";
 
 const POLL_MS = 400;
 /** A task in one of these states may have a container that runs. */

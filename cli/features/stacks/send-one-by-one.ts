@@ -1,15 +1,5 @@
 /** Deploys a stack through Docker's routes, for managers of Skep 0.2.0. */
 
-import { keepUnchanged } from "../../../shared/domain/same-spec.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
-import type { Labels, SecretSpec, ServiceSpec } from "../../../shared/domain/spec.ts";
-import {
-  asUpdateOf,
-  filesOf,
-  networksOf,
-  withFileIds,
-  withNetworks,
-} from "../../../shared/domain/spec-parts.ts";
 import {
   refusalText,
   type StackChange,
@@ -17,12 +7,22 @@ import {
   type StackObjectKind,
   type StackRemark,
   type StackResult,
-} from "../../../shared/domain/stack.ts";
-import type { CallOptions } from "../../api-client.ts";
-import { type CliContext, filtersQuery } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { PREDEFINED } from "./compose/convert/networks.ts";
-import { NEW_IMAGE_TIMEOUT_MS } from "./stack-api.ts";
+} from "../../../shared/domain/api/stack.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
+import type { Labels, SecretSpec, ServiceSpec } from "../../../shared/domain/spec.ts";
+import { keepUnchanged } from "../../../shared/domain/specs/same-spec.ts";
+import {
+  asUpdateOf,
+  filesOf,
+  networksOf,
+  withFileIds,
+  withNetworks,
+} from "../../../shared/domain/specs/spec-parts.ts";
+import { NEW_IMAGE_TIMEOUT_MS } from "../../api/stack-api.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import type { CallOptions } from "../../connection/api-client.ts";
+import { type CliContext, filtersQuery } from "../../context/context.ts";
+import { PREDEFINED } from "../../project/convert/networks.ts";
 
 interface Found {
   readonly ID: string;

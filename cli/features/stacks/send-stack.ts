@@ -1,12 +1,12 @@
 /** Sends a whole stack to the managers, which commit it at once or refuse it. */
-import { RESOLVE_IMAGE } from "../../../shared/domain/docker-api.ts";
-import type { StackDeploy, StackResult } from "../../../shared/domain/stack.ts";
-import { withImageProgress } from "../../commands/image-progress.ts";
-import type { CliContext } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { type GuardOptions, guarded } from "../../guard-driver.ts";
+import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
+import type { StackDeploy, StackResult } from "../../../shared/domain/api/stack.ts";
+import { type GuardOptions, guarded } from "../../api/guard-driver.ts";
+import { withImageProgress } from "../../api/image-progress.ts";
+import { isFromOlderManager, postToStack } from "../../api/stack-api.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import type { CliContext } from "../../context/context.ts";
 import { sendOneByOne } from "./send-one-by-one.ts";
-import { isFromOlderManager, postToStack } from "./stack-api.ts";
 
 /** The API takes no larger body. */
 const MAX_BYTES = 4 * 1024 * 1024;

@@ -1,7 +1,7 @@
 /** The anonymous volumes of a service whose node did not answer at its stop. */
 import { Command } from "commander";
 import { expect, test, vi } from "vitest";
-import { CliError, EXIT, RefusalError } from "../../exit.ts";
+import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
 import { findUnkept, keepBeforeStart } from "./anonymous-volumes.ts";
 import { registerStop } from "./command.ts";
 import { whileStopped } from "./stop-driver.ts";

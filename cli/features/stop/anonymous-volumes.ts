@@ -3,8 +3,12 @@
  * a volume a name, so a service of `docker stack deploy` or of an earlier release may still have one.
  */
 import { Option } from "commander";
-import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
-import { isHostImage } from "../../../shared/domain/host-image.ts";
+import type { SeenContainer } from "../../../shared/domain/api/stack.ts";
+import { isHostImage } from "../../../shared/domain/images/host-image.ts";
+import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
+import { KILLED } from "../../../shared/domain/tasks/interrupted.ts";
 import {
   covers,
   discardsImageVolumes,
@@ -13,18 +17,14 @@ import {
   isEngineName,
   isSingleReplica,
   parseVolumePaths,
-} from "../../../shared/domain/image-volumes.ts";
-import { KILLED } from "../../../shared/domain/interrupted.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { imageOf } from "../../../shared/domain/spec-parts.ts";
-import type { SeenContainer } from "../../../shared/domain/stack.ts";
+} from "../../../shared/domain/volumes/image-volumes.ts";
 import { isUnnamed, mountsOf } from "../../../shared/features/migration/kept-mounts.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { isJob, managersLevel, nodesAmong } from "../../api-verdict.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
-import { type CliContext, filtersQuery } from "../../context.ts";
-import { CliError, EXIT, RefusalError } from "../../exit.ts";
-import { type GuardOptions, guard } from "../../guard-driver.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
+import { isJob, managersLevel, nodesAmong } from "../../api/api-verdict.ts";
+import { type GuardOptions, guard } from "../../api/guard-driver.ts";
+import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
+import { type CliContext, filtersQuery } from "../../context/context.ts";
 
 export interface DiscardOption {
   readonly discardAnonVolumes?: boolean;

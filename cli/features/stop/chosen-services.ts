@@ -1,22 +1,22 @@
 /** Finds the services that the arguments of `skep stop`, `start` and `restart` mean. */
-import { isInStack } from "../../../shared/domain/service-labels.ts";
+import { isInStack } from "../../../shared/domain/labels/service-labels.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import type { ApiService } from "../../commands/api-types.ts";
-import type { CliContext } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import type { Project } from "../stacks/compose/project/model.ts";
+import type { ApiService } from "../../api/api-types.ts";
+import { listMembers } from "../../api/stack-api.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import type { CliContext } from "../../context/context.ts";
 import {
   meaningText,
   serviceMeanings,
   twoMeanings,
   unknownName,
-} from "../stacks/names/meanings.ts";
+} from "../../project/names/meanings.ts";
 import {
   chosenStack,
   type ProjectChoice,
   projectForNames,
-} from "../stacks/names/read-project-driver.ts";
-import { listMembers } from "../stacks/stack-api.ts";
+} from "../../project/names/read-project-driver.ts";
+import type { Project } from "../../project/read/model.ts";
 
 export interface Chosen {
   readonly services: readonly ApiService[];

@@ -1,9 +1,9 @@
 /** `skep stop`, `start` and `restart`. manager/features/stop/README.md says what they keep. */
 import type { Command } from "commander";
-import { type CliContext, parsed } from "../../context.ts";
-import { carefulOption, type GuardOptions } from "../../guard-driver.ts";
-import { DEFAULT_TIMEOUT_MS } from "../stacks/compose/convert/lifecycle.ts";
-import { type ProjectChoice, withProjectChoice } from "../stacks/names/read-project-driver.ts";
+import { carefulOption, type GuardOptions } from "../../api/guard-driver.ts";
+import { type CliContext, parsed } from "../../context/context.ts";
+import { DEFAULT_TIMEOUT_MS } from "../../project/convert/lifecycle.ts";
+import { type ProjectChoice, withProjectChoice } from "../../project/names/read-project-driver.ts";
 import {
   type DiscardOption,
   discardOption,

@@ -1,5 +1,5 @@
 /** Orders services as Compose stops them: a service ends before those that it depends on. */
-import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
+import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 
 /** Returns groups of services that may stop together, in their order. A circle stops at once. */

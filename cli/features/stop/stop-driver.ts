@@ -7,17 +7,17 @@ import type {
   StopResult,
 } from "../../../shared/features/stop/stopped.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { nodesAmong } from "../../api-verdict.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../commands/api-types.ts";
-import { askPatiently } from "../../commands/follow-progress.ts";
-import { type CliContext, filtersQuery, warn } from "../../context.ts";
-import { waitUntilConverged } from "../../converge.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { isWanted } from "../../rollout.ts";
-import { runsOfStack } from "../run/stack-runs.ts";
-import { awaitStack } from "../stacks/await-stack.ts";
-import { DEFAULT_TIMEOUT_MS } from "../stacks/compose/convert/lifecycle.ts";
-import { isFromOlderManager } from "../stacks/stack-api.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
+import { nodesAmong } from "../../api/api-verdict.ts";
+import { isFromOlderManager } from "../../api/stack-api.ts";
+import { runsOfStack } from "../../api/stack-runs.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { type CliContext, filtersQuery, warn } from "../../context/context.ts";
+import { askPatiently } from "../../context/follow-progress.ts";
+import { DEFAULT_TIMEOUT_MS } from "../../project/convert/lifecycle.ts";
+import { awaitStack } from "../../waiting/await-stack.ts";
+import { waitUntilConverged } from "../../waiting/converge.ts";
+import { isWanted } from "../../waiting/rollout.ts";
 import { findUnkept, keepVolumes } from "./anonymous-volumes.ts";
 import { stopOrder } from "./order.ts";
 

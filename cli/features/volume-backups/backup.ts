@@ -4,9 +4,9 @@ import type { BackupStart } from "../../../shared/features/volume-backups/backup
 import { shortSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import { type CliContext, warn } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { fullVolumeName } from "../stacks/names/volume-names.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { type CliContext, warn } from "../../context/context.ts";
+import { fullVolumeName } from "../../project/names/volume-names.ts";
 import { followBackup } from "./follow-backup.ts";
 import { backedUpStack, checkSubject, type StackOption, stackOption } from "./stack-volumes.ts";
 

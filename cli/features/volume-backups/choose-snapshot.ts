@@ -13,8 +13,8 @@ import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { parseDurationWithDays } from "../../../shared/util/duration.ts";
 import { escapedLine, shellWord } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { formatAgo, usageError } from "../../units.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { formatAgo, usageError } from "../../base/units.ts";
 
 const DATE = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|[+-]\d\d:?\d\d)?)?$/;
 

@@ -24,7 +24,7 @@ import type { ExtractHead } from "../../../shared/features/volume-backups/extrac
 import { show } from "../../../shared/util/document.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
 
 const MAX_HEAD_BYTES = 64 << 10;
 

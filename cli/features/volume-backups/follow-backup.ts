@@ -5,9 +5,9 @@ import type { BackupStep } from "../../../shared/features/volume-backups/backups
 import { CLUSTER_REPOSITORY } from "../../../shared/features/volume-backups/repository.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import { askPatiently, progressPrinter } from "../../commands/follow-progress.ts";
-import type { CliContext } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import type { CliContext } from "../../context/context.ts";
+import { askPatiently, progressPrinter } from "../../context/follow-progress.ts";
 
 const STEPS: Readonly<Record<BackupStep, string>> = {
   queued: "Waiting for the node",

@@ -1,8 +1,8 @@
 /** `skep volume snapshots`, `restore` and `extract`. */
 import type { Command } from "commander";
+import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import { releasesWith } from "../../../shared/domain/feature-level.ts";
 import type { BackupSecrets } from "../../../shared/domain/objects.ts";
-import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
 import type {
   SnapshotList,
   SnapshotReport,
@@ -23,15 +23,15 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import type { ApiNode } from "../../commands/api-types.ts";
-import { askPatiently } from "../../commands/follow-progress.ts";
-import { type CliContext, gather, parsed, warn, withOutput } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { carefulOption, type GuardOptions, guard } from "../../guard-driver.ts";
-import { type OutputOptions, renderRows } from "../../output.ts";
-import { formatAgo } from "../../units.ts";
-import { managersHave } from "../stacks/compose/paths/cluster-facts.ts";
-import { fullVolumeNames } from "../stacks/names/volume-names.ts";
+import type { ApiNode } from "../../api/api-types.ts";
+import { carefulOption, type GuardOptions, guard } from "../../api/guard-driver.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { type OutputOptions, renderRows } from "../../base/output.ts";
+import { formatAgo } from "../../base/units.ts";
+import { type CliContext, gather, parsed, warn, withOutput } from "../../context/context.ts";
+import { askPatiently } from "../../context/follow-progress.ts";
+import { fullVolumeNames } from "../../project/names/volume-names.ts";
+import { managersHave } from "../../project/paths/cluster-facts.ts";
 import { whileStopped } from "../stop/stop-driver.ts";
 import { followMove, successText } from "../volume-moves/follow-move.ts";
 import { chooseSnapshot, doubtOf, listUntil, parseAt } from "./choose-snapshot.ts";

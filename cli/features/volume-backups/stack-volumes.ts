@@ -1,19 +1,19 @@
 /** Finds the volumes that `--stack` means to `skep volume backup` and `restore`. */
 import { Option } from "commander";
-import { isSystemPath, shownName } from "../../../shared/domain/folders.ts";
-import { firstNameOf } from "../../../shared/domain/image-volumes.ts";
-import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { Mount } from "../../../shared/domain/spec.ts";
-import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
+import { isSystemPath, shownName } from "../../../shared/domain/volumes/folders.ts";
+import { firstNameOf } from "../../../shared/domain/volumes/image-volumes.ts";
+import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import { mountsOf } from "../../../shared/features/migration/kept-mounts.ts";
 import { BACKUP_LABEL_NAME } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { ownSourceText } from "../../../shared/features/volume-backups/backup-words.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import type { ApiService } from "../../commands/api-types.ts";
-import { type CliContext, warn } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { chosenStack } from "../stacks/names/read-project-driver.ts";
-import { listMembers } from "../stacks/stack-api.ts";
+import type { ApiService } from "../../api/api-types.ts";
+import { listMembers } from "../../api/stack-api.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { type CliContext, warn } from "../../context/context.ts";
+import { chosenStack } from "../../project/names/read-project-driver.ts";
 
 export interface StackOption {
   /** True for the stack of this folder's Compose file. */

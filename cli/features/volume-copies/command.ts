@@ -10,14 +10,14 @@ import type {
 import { formatAge } from "../../../shared/util/duration.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import { askPatiently } from "../../commands/follow-progress.ts";
-import { confirm } from "../../confirm-driver.ts";
-import { type CliContext, gather, warn } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { formatAgo } from "../../units.ts";
-import { fullVolumeName, fullVolumeNames } from "../stacks/names/volume-names.ts";
+import { COPIES, surveyCopies } from "../../api/survey.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { formatAgo } from "../../base/units.ts";
+import { confirm } from "../../context/confirm-driver.ts";
+import { type CliContext, gather, warn } from "../../context/context.ts";
+import { askPatiently } from "../../context/follow-progress.ts";
+import { fullVolumeName, fullVolumeNames } from "../../project/names/volume-names.ts";
 import { followMove, successText } from "../volume-moves/follow-move.ts";
-import { COPIES, surveyCopies } from "./survey.ts";
 
 const VOLUMES = "/skep/v1/volumes";
 /** Before a question, because only a measurement finds late writes in an old copy. */

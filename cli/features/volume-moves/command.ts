@@ -1,15 +1,15 @@
 /** `skep volume move` and `moves`. */
 
 import type { Command } from "commander";
-import type { OldCopyReport } from "../../../shared/domain/volume-report.ts";
+import type { OldCopyReport } from "../../../shared/domain/api/volume-report.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import { type CliContext, withOutput } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { type OutputOptions, renderRows } from "../../output.ts";
-import { formatAgo } from "../../units.ts";
-import { fullVolumeName } from "../stacks/names/volume-names.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { type OutputOptions, renderRows } from "../../base/output.ts";
+import { formatAgo } from "../../base/units.ts";
+import { type CliContext, withOutput } from "../../context/context.ts";
+import { fullVolumeName } from "../../project/names/volume-names.ts";
 import { cancelMove, followMove, MOVES_PATH, successText } from "./follow-move.ts";
 import { MoveProgress, volumesText } from "./move-progress.ts";
 

@@ -3,10 +3,10 @@
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import { askPatiently, progressPrinter } from "../../commands/follow-progress.ts";
-import type { CliContext } from "../../context.ts";
-import { CliError, EXIT } from "../../exit.ts";
-import { escapedTexts } from "../../output.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
+import { escapedTexts } from "../../base/output.ts";
+import type { CliContext } from "../../context/context.ts";
+import { askPatiently, progressPrinter } from "../../context/follow-progress.ts";
 import { MoveProgress, volumesText } from "./move-progress.ts";
 
 export const MOVES_PATH = "/skep/v1/volume-moves";

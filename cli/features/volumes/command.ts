@@ -1,17 +1,17 @@
 /** `skep volume` shows on which node each local volume lies, and lets tasks start without it. */
 
 import { Argument, type Command } from "commander";
-import type { VolumePolicy, VolumeReport } from "../../../shared/domain/volume-report.ts";
-import { type CliContext, warn, withOutput } from "../../context.ts";
-import { CliError } from "../../exit.ts";
-import { type OutputOptions, renderRows } from "../../output.ts";
-import { lastBackupText } from "../plan/backup-words.ts";
+import type { VolumePolicy, VolumeReport } from "../../../shared/domain/api/volume-report.ts";
+import { surveyCopies } from "../../api/survey.ts";
+import { CliError } from "../../base/exit.ts";
+import { type OutputOptions, renderRows } from "../../base/output.ts";
+import { type CliContext, warn, withOutput } from "../../context/context.ts";
+import { fullVolumeNames } from "../../project/names/volume-names.ts";
 import { volumeWarnings } from "../plan/words.ts";
-import { fullVolumeNames } from "../stacks/names/volume-names.ts";
 import { registerBackup } from "../volume-backups/backup.ts";
+import { lastBackupText } from "../volume-backups/backup-words.ts";
 import { registerRestore } from "../volume-backups/restore.ts";
 import { copyText, registerCopies } from "../volume-copies/command.ts";
-import { surveyCopies } from "../volume-copies/survey.ts";
 import { oldCopiesText, registerMoves } from "../volume-moves/command.ts";
 import { registerImport } from "./import-driver.ts";
 

@@ -1,6 +1,6 @@
 /** A follower's gRPC client for the leader's Control. */
 import type { ChannelCredentials } from "@grpc/grpc-js";
-import { SERVER_NAMES } from "../../../shared/domain/caller.ts";
+import { SERVER_NAMES } from "../../../shared/domain/api/caller.ts";
 import { GrpcChannel } from "../../../shared/node/grpc/channel.ts";
 import { neverBegan } from "../../../shared/node/grpc/status.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";

@@ -1,6 +1,6 @@
 /** Finds what a caller may do, from its record in the cluster's state. */
 
-import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
+import type { ApiCaller } from "../../../shared/domain/api/api-caller.ts";
 import type { AccessRole } from "../../../shared/domain/objects.ts";
 import { hasRole } from "../../../shared/features/access/api.ts";
 import type { Instant } from "../../../shared/util/clock.ts";

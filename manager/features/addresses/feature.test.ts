@@ -1,6 +1,6 @@
 /** Sends the two labels through the leader's checks, as a client's request does. */
 import { beforeEach, describe, expect, test } from "vitest";
-import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { node, task } from "../../../test/lib/objects.ts";

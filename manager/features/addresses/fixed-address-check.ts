@@ -1,17 +1,17 @@
 /** Checks the label `skep.address` against the cluster's networks and the holders of addresses. */
 
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
 import {
   FIXED_ADDRESS_LABEL,
   fixedAddressesOf,
 } from "../../../shared/domain/network/fixed-addresses.ts";
 import { isWithin, segmentHolding, segmentsOf } from "../../../shared/domain/network/segments.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Network, NetworkAttachment, Service } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { taskName } from "../../../shared/domain/task-name.ts";
-import { holdsAddresses } from "../../../shared/domain/task-networks.ts";
+import { asksToStartFirst } from "../../../shared/domain/specs/update-order.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
-import { asksToStartFirst } from "../../../shared/domain/update-order.ts";
+import { taskName } from "../../../shared/domain/tasks/task-name.ts";
+import { holdsAddresses } from "../../../shared/domain/tasks/task-networks.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import type { NetworkId } from "../../../shared/util/ids.ts";
 import { formatIp, type IpAddress, parseCidr, parseIpAddress } from "../../../shared/util/ip.ts";

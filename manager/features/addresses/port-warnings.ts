@@ -1,8 +1,7 @@
 /** Warns where a published port answers at more or at fewer places than its user may expect. */
 
 import { levelOf, runsVersion } from "../../../shared/domain/feature-level.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import { labelOf } from "../../../shared/domain/label-values.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { type BindAddress, isWildcard } from "../../../shared/domain/network/bind-address.ts";
 import { ADDRESS_LABEL } from "../../../shared/domain/network/labels.ts";
 import {
@@ -11,9 +10,10 @@ import {
   mappingOf,
 } from "../../../shared/domain/network/port-bindings.ts";
 import { isWithin } from "../../../shared/domain/network/segments.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
-import type { PortConfig } from "../../../shared/domain/published-ports.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { PortConfig } from "../../../shared/domain/specs/published-ports.ts";
 import { isLoopback } from "../../../shared/util/ip.ts";
 import type { ReadTx } from "../../store/types.ts";
 

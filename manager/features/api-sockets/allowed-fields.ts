@@ -7,7 +7,7 @@
  */
 
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
-import { HOOK_LABEL_NAMES } from "../../../shared/domain/service-labels.ts";
+import { HOOK_LABEL_NAMES } from "../../../shared/domain/labels/service-labels.ts";
 
 /** These labels stand for hidden fields: commands, variables, mounts and devices. */
 export const HIDDEN_LABELS: readonly string[] = [

@@ -5,8 +5,8 @@
  * and see from the answer whether it is right.
  */
 
-import { readRefusal } from "../../../shared/domain/api-access.ts";
-import { formatApiVersion, splitTarget } from "../../../shared/domain/docker-api.ts";
+import { formatApiVersion, splitTarget } from "../../../shared/domain/api/docker-api.ts";
+import { readRefusal } from "../../../shared/domain/labels/api-access.ts";
 import { filtersOf } from "../../../shared/node/docker-query.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import {

@@ -1,5 +1,5 @@
 /** Lets a service choose which Docker API its tasks get. read-api-server.ts answers their reads. */
-import { API_LABEL } from "../../../shared/domain/api-access.ts";
+import { API_LABEL } from "../../../shared/domain/labels/api-access.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { checkApiAccess } from "./service-check.ts";
 

@@ -1,5 +1,5 @@
 /** Decides which nodes may read the cluster for their tasks. */
-import { apiAccessOf } from "../../../shared/domain/api-access.ts";
+import { apiAccessOf } from "../../../shared/domain/labels/api-access.ts";
 import { isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
 import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
 import type { Change, ReadTx } from "../../store/types.ts";

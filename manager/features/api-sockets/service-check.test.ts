@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { API_LABEL } from "../../../shared/domain/api-access.ts";
+import { API_LABEL } from "../../../shared/domain/labels/api-access.ts";
 import type { ContainerSpec, Labels, ServiceSpec } from "../../../shared/domain/spec.ts";
 import { checkServiceLabels } from "../../control/label-rules.ts";
 import { checkApiAccess } from "./service-check.ts";

@@ -6,7 +6,7 @@ import {
   hostPathOf,
   isInFolder,
   USUAL_SOCKETS,
-} from "../../../shared/domain/api-access.ts";
+} from "../../../shared/domain/labels/api-access.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { refuse } from "../../../shared/util/document.ts";
 

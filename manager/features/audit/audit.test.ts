@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { CALLER_HEADER, formatApiCaller } from "../../../shared/domain/api-caller.ts";
-import { AGENT_HEADER } from "../../../shared/domain/docker-api.ts";
+import { CALLER_HEADER, formatApiCaller } from "../../../shared/domain/api/api-caller.ts";
+import { AGENT_HEADER } from "../../../shared/domain/api/docker-api.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import { seededRng } from "../../../shared/util/rng.ts";

@@ -1,6 +1,7 @@
 /** Finds the stacks that a record concerns, and so who may read it. */
+
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { AuditRecord, Service } from "../../../shared/domain/objects.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import { stackOrRunsStack } from "../../../shared/features/run/label.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import type { Change, ReadTx } from "../../store/types.ts";

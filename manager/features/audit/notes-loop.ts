@@ -2,7 +2,7 @@
  * On every manager: sends the leader the records that belong to no write, such as an exec or a
  * refusal. Nobody waits for that, so an admin can still enter a task without a quorum.
  */
-import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";

@@ -1,5 +1,5 @@
 /** On the leader: stores the audit's records, and its setting. */
-import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
+import type { ApiCaller } from "../../../shared/domain/api/api-caller.ts";
 import type { AuditRecord } from "../../../shared/domain/objects.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { conform, integer, object, refuse } from "../../../shared/util/document.ts";

@@ -1,7 +1,7 @@
 /** The routes of `skep audit`, and the one for skepd's notes. */
-import { AGENT_HEADER } from "../../../shared/domain/docker-api.ts";
+import { AGENT_HEADER } from "../../../shared/domain/api/docker-api.ts";
 import type { AuditRecord } from "../../../shared/domain/objects.ts";
-import { taskName } from "../../../shared/domain/task-name.ts";
+import { taskName } from "../../../shared/domain/tasks/task-name.ts";
 import {
   AUDIT_NOTE_PATH,
   AUDIT_PATH,

@@ -5,7 +5,7 @@ import {
   type Range,
   type SignalName,
   wantedReplicas,
-} from "../../../shared/domain/replica-range.ts";
+} from "../../../shared/domain/specs/replica-range.ts";
 import type { ScaleReport, SignalState } from "../../../shared/features/autoscale/scale-report.ts";
 import { isStopped, stoppedText } from "../../../shared/features/stop/stopped.ts";
 import { formatMebibytes } from "../../../shared/util/size.ts";

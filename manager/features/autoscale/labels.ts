@@ -1,12 +1,13 @@
-/** The labels that name a service's signals. shared/domain/replica-range.ts has `skep.scale` itself. */
-import { RANGE_LABEL } from "../../../shared/domain/replica-range.ts";
+/** The labels that name a service's signals. shared/domain/specs/replica-range.ts has `skep.scale` itself. */
+
 import {
   DURATION,
   type Label,
   type LabelValues,
   lacks,
-} from "../../../shared/domain/service-labels.ts";
+} from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { RANGE_LABEL } from "../../../shared/domain/specs/replica-range.ts";
 import { PROMQL_SECRET, REDIS_SECRET } from "../../../shared/features/autoscale/secret-labels.ts";
 import { type ServerUrl, serverUrls } from "../../../shared/features/autoscale/server-url.ts";
 import { HTTP_LABEL } from "../../../shared/features/sites/labels.ts";

@@ -1,5 +1,5 @@
 /** Exports each scaled service's range, signals and steps. Only the leader has samples. */
-import { rangeOf, wantedReplicas } from "../../../shared/domain/replica-range.ts";
+import { rangeOf, wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";

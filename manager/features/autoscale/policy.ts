@@ -1,9 +1,9 @@
 /** Gathers what a service's labels say about its scaling. */
 
-import { labelOf } from "../../../shared/domain/label-values.ts";
-import { type Range, rangeOf, wakes } from "../../../shared/domain/replica-range.ts";
-import type { Label } from "../../../shared/domain/service-labels.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
+import type { Label } from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { type Range, rangeOf, wakes } from "../../../shared/domain/specs/replica-range.ts";
 import type { Question } from "../../../shared/features/autoscale/signals-topic.ts";
 import { HTTP_LABEL } from "../../../shared/features/sites/labels.ts";
 import { cached } from "../../../shared/util/cached.ts";

@@ -1,7 +1,7 @@
 /** Chooses who asks a signal's server: the node that runs the server, or else the leader. */
 
+import { fullNamesOf, isInStack } from "../../../shared/domain/labels/service-labels.ts";
 import type { Secret, Service, Task } from "../../../shared/domain/objects.ts";
-import { fullNamesOf, isInStack } from "../../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import type { Question } from "../../../shared/features/autoscale/signals-topic.ts";

@@ -1,7 +1,7 @@
 /** Answers how services scale. Only the leader knows their load, so any manager asks it. */
 
-import type { WhyReport } from "../../../shared/domain/plan-report.ts";
-import { rangeOf } from "../../../shared/domain/replica-range.ts";
+import type { WhyReport } from "../../../shared/domain/api/plan-report.ts";
+import { rangeOf } from "../../../shared/domain/specs/replica-range.ts";
 import type { ScaleDetails, ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
 import type { ClusterAction } from "../../api/action.ts";
 import { askLeader } from "../../api/ask-leader.ts";

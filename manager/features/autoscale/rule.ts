@@ -2,7 +2,11 @@
  * Decides how many replicas a service gets. The rule is that of Kubernetes' Horizontal Pod
  * Autoscaler: the largest wish of all signals wins, upwards soon and downwards after a window.
  */
-import { type Range, type SignalName, withinRange } from "../../../shared/domain/replica-range.ts";
+import {
+  type Range,
+  type SignalName,
+  withinRange,
+} from "../../../shared/domain/specs/replica-range.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 
 /** A load within this part of its target changes nothing. */

@@ -1,7 +1,7 @@
 /** What the leader remembers of one service with `skep.scale`. It reads no clock and no socket. */
 
 import type { Service, Task } from "../../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
+import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { compareTaskStates, isWanted } from "../../../shared/domain/task-state.ts";
 import type { ScalePoint } from "../../../shared/features/autoscale/scale-report.ts";
 import type { Answer, TaskUsage } from "../../../shared/features/autoscale/signals-topic.ts";

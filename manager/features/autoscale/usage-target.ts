@@ -1,5 +1,9 @@
 /** Reads how much CPU or memory each task should use, as an amount or as a part of its resources. */
-import { type Label, type LabelValues, SIZE } from "../../../shared/domain/service-labels.ts";
+import {
+  type Label,
+  type LabelValues,
+  SIZE,
+} from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { parseSize } from "../../../shared/util/size.ts";
 import type { Unclear } from "../../../shared/util/typed-text.ts";

@@ -1,11 +1,11 @@
 /** What clients may do to a service with `skep.scale`, through the leader's writes. */
 import { describe, expect, test } from "vitest";
-import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
+import type { StackResult } from "../../../shared/domain/api/stack.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import type { StackResult } from "../../../shared/domain/stack.ts";
+import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { updateRequest } from "../../api/requests.ts";
 import { renderService } from "../../gateway/render-service.ts";
 import { gatewayForTest } from "../../gateway/testing/gateway.ts";

@@ -1,10 +1,9 @@
 /** What requests may do to a service with `skep.scale`: its checks, `pin` and `unpin`. */
 
-import { titleOf } from "../../../shared/domain/folders.ts";
-import { labelOf } from "../../../shared/domain/label-values.ts";
-import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { hasFixedAddress } from "../../../shared/domain/network/fixed-addresses.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import {
   RANGE_LABEL,
   type Range,
@@ -13,8 +12,9 @@ import {
   wantedReplicas,
   withinRange,
   writtenReplicas,
-} from "../../../shared/domain/replica-range.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+} from "../../../shared/domain/specs/replica-range.ts";
+import { titleOf } from "../../../shared/domain/volumes/folders.ts";
+import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import { withReplicas } from "../../../shared/features/autoscale/count.ts";
 import { integer, object, refuse, show } from "../../../shared/util/document.ts";
 import { type ActionContext, type ServiceAction, serviceAction } from "../../api/action.ts";

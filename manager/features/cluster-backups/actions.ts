@@ -1,5 +1,5 @@
 /** What the leader does for `skep backup now` and `skep backup sheet`. */
-import { formatUnlockKey } from "../../../shared/domain/join-token.ts";
+import { formatUnlockKey } from "../../../shared/domain/nodes/join-token.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { Sheet } from "../../../shared/features/cluster-backups/schedule-report.ts";
 import type {

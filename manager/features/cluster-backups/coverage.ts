@@ -1,6 +1,7 @@
 /** Finds the volumes without a backup, and whether the cluster has one off its machines. Pure. */
-import { shownName } from "../../../shared/domain/folders.ts";
+
 import type { BackupSecrets } from "../../../shared/domain/objects.ts";
+import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import type { BackupCoverage } from "../../../shared/features/cluster-backups/coverage.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { Change, ReadTx } from "../../store/types.ts";

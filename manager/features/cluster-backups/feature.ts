@@ -1,5 +1,5 @@
 /** Backs up the cluster's state and built images with restic, by a schedule (README.md). */
-import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { asking, askLeader } from "../../api/ask-leader.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { type Handler, json, type Route, read } from "../../api/route.ts";

@@ -3,7 +3,7 @@
  * of the old managers. Pure.
  */
 
-import { DOWN_BECAUSE } from "../../../shared/domain/node-absence.ts";
+import { DOWN_BECAUSE } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Cluster, Node } from "../../../shared/domain/objects.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";

@@ -1,6 +1,6 @@
 /** The leader's side of the cluster's backups, on virtual time. The tests answer in the nodes' place. */
 import { beforeEach, expect, test } from "vitest";
-import { utf8Bytes } from "../../../shared/domain/json-bytes.ts";
+import { utf8Bytes } from "../../../shared/domain/api/json-bytes.ts";
 import { isSeries } from "../../../shared/features/volume-backups/backups-topic.ts";
 import {
   act,

@@ -1,7 +1,8 @@
 /** Sets, shows and removes the schedule of the cluster's backups. */
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+
+import type { Label } from "../../../shared/domain/labels/service-labels.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { BackupSecrets, ClusterBackup } from "../../../shared/domain/objects.ts";
-import type { Label } from "../../../shared/domain/service-labels.ts";
 import type { ScheduleReport } from "../../../shared/features/cluster-backups/schedule-report.ts";
 import { SECRET_ROLES } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import type { Instant } from "../../../shared/util/clock.ts";

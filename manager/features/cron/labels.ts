@@ -1,12 +1,12 @@
 /** The labels that give a job a schedule. */
-import { labelOf } from "../../../shared/domain/label-values.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import {
   DURATION,
   type Label,
   lacks,
   oneOf,
   withSynonyms,
-} from "../../../shared/domain/service-labels.ts";
+} from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { isTimezone, parseCron } from "./cron-times.ts";
 import { respellCron, zoneIn } from "./respell-cron.ts";

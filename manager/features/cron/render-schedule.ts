@@ -1,7 +1,7 @@
 /** Renders a job's schedule. */
 
+import type { Schedule, ScheduledRun } from "../../../shared/domain/api/service-report.ts";
 import type { JobRun, JobSchedule, Service } from "../../../shared/domain/objects.ts";
-import type { Schedule, ScheduledRun } from "../../../shared/domain/service-report.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import type { Instant } from "../../../shared/util/clock.ts";

@@ -1,7 +1,7 @@
 /** Tells whoever sets a schedule how Skep reads it. Both CLIs print these lines as warnings. */
 
+import { NEXT_RUNS } from "../../../shared/domain/api/service-report.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
-import { NEXT_RUNS } from "../../../shared/domain/service-report.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { show } from "../../../shared/util/document.ts";

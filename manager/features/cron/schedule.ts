@@ -3,7 +3,7 @@
  * in one transaction with the next tick, so every tick is decided once, even across failovers.
  */
 
-import { labelOf } from "../../../shared/domain/label-values.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import type { JobRun, JobSchedule, Service } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { Instant } from "../../../shared/util/clock.ts";

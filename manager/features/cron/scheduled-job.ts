@@ -3,10 +3,10 @@
  * plan for the job, so that a run that has just ended never makes the next tick be skipped.
  */
 
-import { INTERRUPTED } from "../../../shared/domain/interrupted.ts";
-import { isUnreachable, mustStop } from "../../../shared/domain/node-absence.ts";
+import { isUnreachable, mustStop } from "../../../shared/domain/nodes/node-absence.ts";
 import type { JobRun, JobSchedule, Service, Task } from "../../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
+import { INTERRUPTED } from "../../../shared/domain/tasks/interrupted.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { Plan } from "../../orchestrator/context.ts";
 import type { Slot } from "../../orchestrator/service-view.ts";

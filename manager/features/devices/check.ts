@@ -1,8 +1,8 @@
 /** Refuses options that no engine would take together, and warns where a label does less or more. */
 
-import { apiAccessOf } from "../../../shared/domain/api-access.ts";
-import { isHostImage } from "../../../shared/domain/host-image.ts";
-import type { Label } from "../../../shared/domain/service-labels.ts";
+import { isHostImage } from "../../../shared/domain/images/host-image.ts";
+import { apiAccessOf } from "../../../shared/domain/labels/api-access.ts";
+import type { Label } from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { parseDevicePath } from "../../../shared/features/devices/device-names.ts";
 import { engineOptionsOf } from "../../../shared/features/devices/engine-options.ts";

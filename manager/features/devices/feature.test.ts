@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from "vitest";
-import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import type { Labels, ServiceSpec, TaskSpec } from "../../../shared/domain/spec.ts";
 import { NO_BYTES, updateRequest } from "../../api/requests.ts";

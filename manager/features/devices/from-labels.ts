@@ -4,8 +4,8 @@
  * meaning that it had, and a label that an earlier release stored makes no container privileged.
  */
 
-import { labelOf } from "../../../shared/domain/label-values.ts";
-import type { Label } from "../../../shared/domain/service-labels.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
+import type { Label } from "../../../shared/domain/labels/service-labels.ts";
 import type { FromLabels, ServiceSpec } from "../../../shared/domain/spec.ts";
 import { POST_START_LABEL, PRE_STOP_LABEL } from "./hook-labels.ts";
 import {

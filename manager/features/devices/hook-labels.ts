@@ -4,7 +4,7 @@ import {
   HOOK_LABEL_NAMES,
   type Label,
   type LabelValues,
-} from "../../../shared/domain/service-labels.ts";
+} from "../../../shared/domain/labels/service-labels.ts";
 import { CONTAINER_HOOK, type ContainerHook } from "../../../shared/domain/spec.ts";
 import { conform, list } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";

@@ -1,6 +1,6 @@
 /** The labels for what a container may have and a Swarm's spec can't say. */
 
-import { type Label, SIZE, SWITCH } from "../../../shared/domain/service-labels.ts";
+import { type Label, SIZE, SWITCH } from "../../../shared/domain/labels/service-labels.ts";
 import {
   devicePathText,
   parseCdiName,

@@ -4,11 +4,11 @@
  * make. So nothing restarts, and homes, moves and backups see the volumes like any others.
  */
 
-import { covers, isEngineName } from "../../../shared/domain/image-volumes.ts";
+import type { SeenContainer } from "../../../shared/domain/api/stack.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { withReplicasOf } from "../../../shared/domain/spec-parts.ts";
-import type { SeenContainer } from "../../../shared/domain/stack.ts";
+import { withReplicasOf } from "../../../shared/domain/specs/spec-parts.ts";
+import { covers, isEngineName } from "../../../shared/domain/volumes/image-volumes.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { specRevisionId, type TaskId } from "../../../shared/util/ids.ts";
 import { changeSince } from "../../orchestrator/dirty.ts";

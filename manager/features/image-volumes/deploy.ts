@@ -1,7 +1,12 @@
 /** Gives a service of `skep up` or `skep stack deploy` its lasting mounts. */
 
+import type { SeenVolumes } from "../../../shared/domain/api/stack.ts";
 import { levelOf } from "../../../shared/domain/feature-level.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import type { Service } from "../../../shared/domain/objects.ts";
+import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
+import { isSameSpec, keepUnchanged } from "../../../shared/domain/specs/same-spec.ts";
+import { isWanted } from "../../../shared/domain/task-state.ts";
 import {
   covers,
   DISCARD_ADVICE,
@@ -13,12 +18,7 @@ import {
   isSingleReplica,
   keepsImageVolumes,
   originOf,
-} from "../../../shared/domain/image-volumes.ts";
-import type { Service } from "../../../shared/domain/objects.ts";
-import { isSameSpec, keepUnchanged } from "../../../shared/domain/same-spec.ts";
-import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
-import type { SeenVolumes } from "../../../shared/domain/stack.ts";
-import { isWanted } from "../../../shared/domain/task-state.ts";
+} from "../../../shared/domain/volumes/image-volumes.ts";
 import {
   isUnnamed,
   mountsOf,

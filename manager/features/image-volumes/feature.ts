@@ -1,6 +1,6 @@
 /** Keeps the data in an image's `VOLUME`, and in a file's anonymous volume, across deploys. */
 
-import { IMAGE_VOLUMES_LABEL } from "../../../shared/domain/image-volumes.ts";
+import { IMAGE_VOLUMES_LABEL } from "../../../shared/domain/volumes/image-volumes.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { withLastingMounts } from "../../volumes/lasting-mounts.ts";
 import { keepAnonymousVolumes } from "./keep.ts";

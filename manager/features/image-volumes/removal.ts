@@ -1,7 +1,11 @@
 /** Notes the volumes of a removed service, so that a new service of its name finds them. */
 
-import { firstNameOf, isLasting, keepsImageVolumes } from "../../../shared/domain/image-volumes.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import {
+  firstNameOf,
+  isLasting,
+  keepsImageVolumes,
+} from "../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf, targetOf } from "../../../shared/features/migration/kept-mounts.ts";
 import { runOf } from "../../../shared/features/run/label.ts";
 import { managersLevel } from "../../store/managers-level.ts";

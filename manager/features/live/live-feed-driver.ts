@@ -3,7 +3,7 @@
  * some patches together a message.
  */
 
-import type { Label } from "../../../shared/domain/service-labels.ts";
+import type { Label } from "../../../shared/domain/labels/service-labels.ts";
 import type { LiveChanges } from "../../../shared/features/live/protocol.ts";
 import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
 import { asClusterError, ClusterError, messageOf } from "../../../shared/util/errors.ts";

@@ -1,5 +1,5 @@
 /** The live thread's copy of the logins, from which it finds what each reader may see. */
-import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
+import type { ApiCaller } from "../../../shared/domain/api/api-caller.ts";
 import type { Access, OwnedStack } from "../../../shared/domain/objects.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";

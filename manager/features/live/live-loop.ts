@@ -3,7 +3,7 @@
  * gives the lines to readers and to the history.
  */
 
-import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
+import type { ApiCaller } from "../../../shared/domain/api/api-caller.ts";
 import { applyChanges, emptyMaps } from "../../../shared/features/live/live-tables.ts";
 import type {
   LiveChanges,

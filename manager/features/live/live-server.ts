@@ -6,8 +6,8 @@ import {
   type ApiCaller,
   CALLER_HEADER,
   parseApiCaller,
-} from "../../../shared/domain/api-caller.ts";
-import { splitTarget } from "../../../shared/domain/docker-api.ts";
+} from "../../../shared/domain/api/api-caller.ts";
+import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
 import type { RouteFacts } from "../../../shared/domain/routes/route-facts.ts";
 import type { ChartRange } from "../../../shared/features/live/usage-lines.ts";
 import type { PageFiles } from "../../../shared/node/page-server/page-files.ts";

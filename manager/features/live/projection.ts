@@ -3,12 +3,16 @@
  * commands, no environment variables, no secrets.
  */
 
-import { labelProblems } from "../../../shared/domain/label-values.ts";
+import { labelProblems } from "../../../shared/domain/labels/label-values.ts";
+import {
+  type Label,
+  STACK_LABEL,
+  withoutHooks,
+} from "../../../shared/domain/labels/service-labels.ts";
 import { servicePortTexts } from "../../../shared/domain/network/port-bindings.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
-import { publishedSpec } from "../../../shared/domain/served-spec.ts";
-import { type Label, STACK_LABEL, withoutHooks } from "../../../shared/domain/service-labels.ts";
 import type { Labels } from "../../../shared/domain/spec.ts";
+import { publishedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import type {
   LiveChanges,
   LiveNode,

@@ -1,7 +1,7 @@
 /** Runs a search on one node. A node that fails costs its own lines, and says so in a remark. */
 import type { Duplex } from "node:stream";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type { TimedLog } from "../../../shared/features/logs/merge.ts";
 import {
   type FoundLine,

@@ -1,6 +1,7 @@
 /** Turns a client's query into the search that nodes get, and chooses the nodes. */
+
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import {
   KEPT_LOGS_LIFE_MS,
   type LogSearch,

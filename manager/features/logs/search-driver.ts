@@ -1,5 +1,5 @@
 /** Sends a search to all nodes, and merges their answers by time. Any manager does this. */
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { mergeLogs, type TimedLog } from "../../../shared/features/logs/merge.ts";
 import {
   encodeEntries,

@@ -1,6 +1,6 @@
 /** What the beginning of a service's way asks of its volumes, and does to their homes. */
 
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../shared/domain/objects.ts";
 import type { FoundHome, SeenHome } from "../../../shared/features/migration/api.ts";
 import { volumesOfSlots } from "../../../shared/features/migration/swarm-volumes.ts";

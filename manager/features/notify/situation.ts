@@ -1,5 +1,5 @@
 /** Chooses what a receiver may know of the cluster's problems and deploys. */
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Deploy, Outbox, Receiver, SpecRevision } from "../../../shared/domain/objects.ts";
 import type { Problem } from "../../../shared/features/problems/problem.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";

@@ -1,6 +1,6 @@
 /** Sends the message of `skep notify test`. It needs no quorum, and counts for no rate limit. */
 import { randomUUID } from "node:crypto";
-import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import type { News } from "../../../shared/features/notify/message.ts";
 import type { TestReport } from "../../../shared/features/notify/receiver-report.ts";
 import { systemClock } from "../../../shared/node/clock.ts";

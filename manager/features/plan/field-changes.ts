@@ -1,5 +1,5 @@
 /** Compares two documents of the API, field by field. */
-import type { FieldChange } from "../../../shared/domain/plan-report.ts";
+import type { FieldChange } from "../../../shared/domain/api/plan-report.ts";
 import { type Change, changesBetween } from "../../../shared/util/changes.ts";
 
 type Value = string | number | boolean;

@@ -1,6 +1,6 @@
 /** Agents of a plan: every task that they get is at once what it should be. */
 
-import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
+import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
 import {
   compareTaskStates,
@@ -8,7 +8,7 @@ import {
   isWanted,
   type TaskState,
 } from "../../../shared/domain/task-state.ts";
-import { faultText } from "../../../shared/domain/volume-identity.ts";
+import { faultText } from "../../../shared/domain/volumes/volume-identity.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import type { Clock, Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";

@@ -4,8 +4,8 @@
  */
 
 import { setMaxListeners } from "node:events";
-import { CALLER_HEADER, formatApiCaller } from "../../../shared/domain/api-caller.ts";
-import { splitTarget } from "../../../shared/domain/docker-api.ts";
+import { CALLER_HEADER, formatApiCaller } from "../../../shared/domain/api/api-caller.ts";
+import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
 import type { Access, Service, UpdateStatus } from "../../../shared/domain/objects.ts";
 import { systemRng } from "../../../shared/node/clock.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";

@@ -1,6 +1,10 @@
 import { describe, expect, test } from "vitest";
+import type {
+  PlannedService,
+  PlanReport,
+  WhyReport,
+} from "../../../shared/domain/api/plan-report.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
-import type { PlannedService, PlanReport, WhyReport } from "../../../shared/domain/plan-report.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { node, revision, service, task } from "../../../test/lib/objects.ts";
 import type { PlanQuestion } from "../../api/ports.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { PlannedService, PlanReport } from "../../../shared/domain/plan-report.ts";
+import type { PlannedService, PlanReport } from "../../../shared/domain/api/plan-report.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { on, withDb } from "../../../test/lib/volume-cases.ts";
 import { mounting, VolumeCluster } from "../../../test/lib/volume-cluster.ts";

@@ -4,7 +4,7 @@
  */
 
 import { Worker } from "node:worker_threads";
-import type { ApiCaller } from "../../../shared/domain/api-caller.ts";
+import type { ApiCaller } from "../../../shared/domain/api/api-caller.ts";
 import { hostNetworks } from "../../../shared/node/host-networks.ts";
 import { IS_BUILT, packageFile } from "../../../shared/node/package-file.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";

@@ -1,7 +1,11 @@
 /** Tells what a plan changed. */
 
+import type {
+  FieldChange,
+  PlannedObject,
+  PlanReport,
+} from "../../../shared/domain/api/plan-report.ts";
 import type { Config, Secret } from "../../../shared/domain/objects.ts";
-import type { FieldChange, PlannedObject, PlanReport } from "../../../shared/domain/plan-report.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NetworkId, NodeId } from "../../../shared/util/ids.ts";
 import { renderSwarmSpec } from "../../gateway/render-swarm.ts";

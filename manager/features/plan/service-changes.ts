@@ -1,17 +1,17 @@
 /** Tells what a plan did to services and their tasks. */
 
-import { updateDependenciesOf } from "../../../shared/domain/after-labels.ts";
-import { titleOf } from "../../../shared/domain/folders.ts";
-import type { Service, Task } from "../../../shared/domain/objects.ts";
 import type {
   FieldChange,
   PlannedService,
   PlannedTask,
-} from "../../../shared/domain/plan-report.ts";
-import { rangeOf, wantedReplicas } from "../../../shared/domain/replica-range.ts";
-import { isHeld } from "../../../shared/domain/served-spec.ts";
+} from "../../../shared/domain/api/plan-report.ts";
+import { updateDependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
+import type { Service, Task } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { rangeOf, wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
+import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { shownSpec } from "../../../shared/features/autoscale/count.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";

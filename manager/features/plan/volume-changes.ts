@@ -1,7 +1,8 @@
 /** Tells which volumes a plan moved, and which could not follow their services. */
-import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+
+import type { PlannedMove } from "../../../shared/domain/api/plan-report.ts";
 import type { Service, VolumeHome } from "../../../shared/domain/objects.ts";
-import type { PlannedMove } from "../../../shared/domain/plan-report.ts";
+import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import type { ChangeLog } from "./change-log.ts";

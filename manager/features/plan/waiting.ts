@@ -1,8 +1,8 @@
 /** Groups the tasks that are not running yet by their reason, and explains it node by node. */
 
+import type { NodeAnswer, WaitingTasks } from "../../../shared/domain/api/plan-report.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
-import type { NodeAnswer, WaitingTasks } from "../../../shared/domain/plan-report.ts";
-import { isHeld } from "../../../shared/domain/served-spec.ts";
+import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import { compareTaskStates, isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
 import { HELD_REASON, isHeldForMigration } from "../../../shared/features/migration/stage.ts";
 import type { Instant } from "../../../shared/util/clock.ts";

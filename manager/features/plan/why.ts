@@ -1,10 +1,10 @@
 /** Answers `skep why`: what does a service wait for, and why is a task where it is? */
 
+import type { PastTask, WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
-import type { PastTask, WhyReport } from "../../../shared/domain/plan-report.ts";
-import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
-import { slotName } from "../../../shared/domain/task-name.ts";
+import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
+import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";

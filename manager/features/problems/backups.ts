@@ -1,8 +1,8 @@
 /** Finds the backups of volumes and of the cluster that fail, hang, don't run or have shrunk. */
 
-import { parseFolderName } from "../../../shared/domain/folders.ts";
+import { silentPathIn } from "../../../shared/domain/nodes/silent-path.ts";
 import type { VolumeBackup } from "../../../shared/domain/objects.ts";
-import { silentPathIn } from "../../../shared/domain/silent-path.ts";
+import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import {
   acceptCommand,
   backupCommand,

@@ -1,6 +1,6 @@
 /** Finds certificates of sites, of nodes and of the cluster that are missing or about to expire. */
 
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";

@@ -1,9 +1,9 @@
 /** Finds replicas whose last task has ended, and that get no other for now. */
 
-import { KILLED } from "../../../shared/domain/interrupted.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
-import { rangeOf } from "../../../shared/domain/replica-range.ts";
+import { rangeOf } from "../../../shared/domain/specs/replica-range.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
+import { KILLED } from "../../../shared/domain/tasks/interrupted.ts";
 import { isConnectedTo } from "../../../shared/domain/verdict/facts.ts";
 import { describeGap, type Gap } from "../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";

@@ -1,6 +1,6 @@
 /** What the checks look at, and what they find. */
 
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../shared/domain/objects.ts";
 import type { Problem, ProblemKind, Subject } from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";

@@ -1,6 +1,6 @@
 /** Finds disks that are full, or almost. */
 
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import {
   fullnessOf,

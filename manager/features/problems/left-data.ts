@@ -1,6 +1,6 @@
 /** Finds the services that run on new data, while their earlier data are elsewhere. */
 import type { Service } from "../../../shared/domain/objects.ts";
-import { slotName } from "../../../shared/domain/task-name.ts";
+import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { NO_LISTS, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { storesMounts } from "../../volumes/mounts/records.ts";
 import { leftDataOf, splitsOf } from "../../volumes/mounts/separated.ts";

@@ -1,10 +1,10 @@
 /** Finds nodes that are down. Those that went down together are one finding, with what they cause. */
 
 import { levelOf } from "../../../shared/domain/feature-level.ts";
-import { titleOf } from "../../../shared/domain/folders.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import { absenceOf } from "../../../shared/domain/node-absence.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import { absenceOf } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
+import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import type { Consequence, NextStep } from "../../../shared/features/problems/problem.ts";
 import { lifeOf } from "../../../shared/node/pki.ts";
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";

@@ -1,6 +1,6 @@
 /** Finds silent engines, broken edges and mixed versions. */
 
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
 import { EDGE_LABEL } from "../../../shared/features/sites/edge-nodes.ts";

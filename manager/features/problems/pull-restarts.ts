@@ -1,7 +1,7 @@
 /** Notices a pull that starts over again and again. Its status keeps changing, but it gets nowhere. */
 
 import type { Task } from "../../../shared/domain/objects.ts";
-import { PULLING } from "../../../shared/domain/successor.ts";
+import { PULLING } from "../../../shared/domain/tasks/successor.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 

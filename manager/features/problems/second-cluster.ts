@@ -1,8 +1,8 @@
 /** Finds a second cluster with this one's id, and former managers that could form one. */
 
 import { levelOf } from "../../../shared/domain/feature-level.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import { madeBy } from "../../../shared/domain/manager-ipc.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import { madeBy } from "../../../shared/domain/nodes/manager-ipc.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";

@@ -4,8 +4,8 @@
  */
 
 import type { Task } from "../../../shared/domain/objects.ts";
-import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { isOnNode, isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { awaitedBy } from "../../../shared/domain/verdict/facts.ts";
 import { cached } from "../../../shared/util/cached.ts";

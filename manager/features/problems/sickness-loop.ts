@@ -1,5 +1,9 @@
 /** Stores on the leader which nodes are sick, for the scheduler and the orchestrator. */
-import { type Sickness, sicknessOf, withSickness } from "../../../shared/domain/node-sickness.ts";
+import {
+  type Sickness,
+  sicknessOf,
+  withSickness,
+} from "../../../shared/domain/nodes/node-sickness.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { type DutyOptions, runDuty } from "../../store/duty.ts";

@@ -1,6 +1,6 @@
-/** Decides from a node's reports whether it is sick (shared/domain/node-sickness.ts). */
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import { type Sickness, sicknessOf } from "../../../shared/domain/node-sickness.ts";
+/** Decides from a node's reports whether it is sick (shared/domain/nodes/node-sickness.ts). */
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import { type Sickness, sicknessOf } from "../../../shared/domain/nodes/node-sickness.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import {
   fullnessOf,

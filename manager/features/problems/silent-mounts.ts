@@ -1,8 +1,8 @@
 /** Finds the mounts of running tasks that do not answer. Tasks that wait for one share its problem. */
 
-import { isAtOrIn } from "../../../shared/domain/folders.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
+import { isAtOrIn } from "../../../shared/domain/volumes/folders.ts";
 import type { SilentMount } from "../../../shared/features/problems/mounts-topic.ts";
 import type { NextStep } from "../../../shared/features/problems/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";

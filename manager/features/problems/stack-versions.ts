@@ -2,7 +2,7 @@
 
 import type { SpecRevision, StackVersion } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { withReplicasOf } from "../../../shared/domain/spec-parts.ts";
+import { withReplicasOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { rollbackOf } from "../../orchestrator/next-spec.ts";
 import { nameOf, stackOf } from "../stacks/members.ts";
 import { versionBefore } from "../stacks/rollback-target.ts";

@@ -1,6 +1,6 @@
 /** Shortfalls that no other check explains, with the real loops on virtual time. */
 import { describe, expect, test } from "vitest";
-import { silentPathText } from "../../../shared/domain/silent-path.ts";
+import { silentPathText } from "../../../shared/domain/nodes/silent-path.ts";
 import { headlineOf } from "../../../shared/domain/verdict/verdict.ts";
 import { on, ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
 import { mounting } from "../../../test/lib/volume-cluster.ts";

@@ -1,12 +1,12 @@
 /** Finds every start that does not advance, whatever its cause. */
 
-import { INTERRUPTED, KILLED } from "../../../shared/domain/interrupted.ts";
-import { labelOf } from "../../../shared/domain/label-values.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
+import { START_TIMEOUT_LABEL, startPeriodIn } from "../../../shared/domain/labels/start-timeout.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../../shared/domain/spec.ts";
-import { START_TIMEOUT_LABEL, startPeriodIn } from "../../../shared/domain/start-timeout.ts";
-import { PULLING, UNPACKING } from "../../../shared/domain/successor.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
+import { INTERRUPTED, KILLED } from "../../../shared/domain/tasks/interrupted.ts";
+import { PULLING, UNPACKING } from "../../../shared/domain/tasks/successor.ts";
 import { describeGap, type Gap } from "../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";
 import type { NextStep } from "../../../shared/features/problems/problem.ts";

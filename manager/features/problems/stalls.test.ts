@@ -1,6 +1,6 @@
 /** Problems of backups and moves that make no progress, on virtual time. */
 import { expect, onTestFinished, test } from "vitest";
-import { silentPathText } from "../../../shared/domain/silent-path.ts";
+import { silentPathText } from "../../../shared/domain/nodes/silent-path.ts";
 import { ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
 import { META } from "../../../test/lib/objects.ts";
 import { BACKUPS_VIEW } from "../volume-backups/listings.ts";

@@ -1,6 +1,6 @@
 /** Explains the errors of tasks that never began to run. */
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import { foundPortTaken } from "../../../shared/domain/taken-port.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import { foundPortTaken } from "../../../shared/domain/tasks/taken-port.ts";
 import { plainLine, shellWord } from "../../../shared/util/plain-text.ts";
 import type { Failure } from "./streak.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";

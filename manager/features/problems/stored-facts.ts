@@ -1,8 +1,8 @@
 /** Turns the store's objects into what a verdict needs to know. */
 
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
-import { isHeld, servedSpec } from "../../../shared/domain/served-spec.ts";
+import { isHeld, servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import {
   type NodeFacts,
   roleOf,

@@ -1,10 +1,10 @@
 /** Counts a slot's failures in a row, and says when they are a loop and when that is over. */
 
-import { isOwnFailure } from "../../../shared/domain/interrupted.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
-import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import type { TaskState } from "../../../shared/domain/task-state.ts";
+import { isOwnFailure } from "../../../shared/domain/tasks/interrupted.ts";
 import { SHORT_DELAY_MS } from "../../../shared/domain/verdict/facts.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";

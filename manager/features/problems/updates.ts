@@ -1,6 +1,6 @@
 /** Finds updates that a failure has stopped or undone, and the deploy before a trouble. */
 
-import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
+import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Service, StackVersion } from "../../../shared/domain/objects.ts";
 import {
   type NextStep,

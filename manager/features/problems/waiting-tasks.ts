@@ -1,13 +1,13 @@
 /** Finds services whose tasks say that they wait for something that may not come. */
 
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+import { NOT_HEALTHY_YET } from "../../../shared/domain/labels/start-timeout.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import { silentPathIn } from "../../../shared/domain/nodes/silent-path.ts";
 import type { Task, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
-import { servedSpec } from "../../../shared/domain/served-spec.ts";
-import { silentPathIn } from "../../../shared/domain/silent-path.ts";
-import { NOT_HEALTHY_YET } from "../../../shared/domain/start-timeout.ts";
+import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
-import { isFaultText } from "../../../shared/domain/volume-identity.ts";
+import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
+import { isFaultText } from "../../../shared/domain/volumes/volume-identity.ts";
 import type { NextStep } from "../../../shared/features/problems/problem.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";

@@ -1,7 +1,7 @@
 /** Rebalances a task with `skep.volume=follow`, which changes its node by a move of its volumes. */
 
-import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
+import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { type NodeId, newId } from "../../../shared/util/ids.ts";
 import type { Rng } from "../../../shared/util/rng.ts";

@@ -1,5 +1,5 @@
 /** The label that lets a service's tasks move by themselves. */
-import { type Label, switchOf } from "../../../shared/domain/service-labels.ts";
+import { type Label, switchOf } from "../../../shared/domain/labels/service-labels.ts";
 
 export const REBALANCE_LABEL: Label<"auto" | "off"> = {
   name: "skep.rebalance",

@@ -1,12 +1,12 @@
 /** Decides which running replicas move, and says why some stay. */
 
-import { labelOf } from "../../../shared/domain/label-values.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { hasFixedAddress } from "../../../shared/domain/network/fixed-addresses.ts";
-import { isUnreachable } from "../../../shared/domain/node-absence.ts";
-import { sicknessOf } from "../../../shared/domain/node-sickness.ts";
+import { isUnreachable } from "../../../shared/domain/nodes/node-absence.ts";
+import { sicknessOf } from "../../../shared/domain/nodes/node-sickness.ts";
 import type { ChosenMove, Node, Rebalance, Service, Task } from "../../../shared/domain/objects.ts";
-import { succeeds, takesPlaceOf } from "../../../shared/domain/successor.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
+import { succeeds, takesPlaceOf } from "../../../shared/domain/tasks/successor.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import type { Rng } from "../../../shared/util/rng.ts";

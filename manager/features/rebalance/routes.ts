@@ -1,6 +1,6 @@
 /** Answers which tasks a rebalance would move, and how far the last rebalances got. */
 import type { Service } from "../../../shared/domain/objects.ts";
-import { slotName } from "../../../shared/domain/task-name.ts";
+import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { timestamp } from "../../api/json.ts";
 import { lookUp } from "../../api/lookup.ts";

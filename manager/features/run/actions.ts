@@ -1,9 +1,9 @@
 /** The leader's writes for runs. */
 
-import { isHostImage } from "../../../shared/domain/host-image.ts";
-import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+import { isHostImage } from "../../../shared/domain/images/host-image.ts";
 import { MOUNT_SPEC } from "../../../shared/domain/spec.ts";
-import { imageOf } from "../../../shared/domain/spec-parts.ts";
+import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
+import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import { isHeldForMigration } from "../../../shared/features/migration/stage.ts";
 import type { CreatedRun, RunRequest } from "../../../shared/features/run/api.ts";
 import { RUN_ENDS, RUN_ID_LENGTH, RUN_LABEL, runOf } from "../../../shared/features/run/label.ts";

@@ -1,18 +1,18 @@
 /** Decides which copy of its service's data a run gets, and whether it may write that. */
-import { isBind } from "../../../shared/domain/api-access.ts";
+import { isBind } from "../../../shared/domain/labels/api-access.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
+import type { Task } from "../../../shared/domain/objects.ts";
+import type { Mount } from "../../../shared/domain/spec.ts";
+import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
+import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
+import { isOnNode, isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import {
   isSystemPath,
   PATHS_LABEL,
   type PathNotes,
   parseFolderName,
-} from "../../../shared/domain/folders.ts";
-import { labelOf } from "../../../shared/domain/label-values.ts";
-import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
-import type { Task } from "../../../shared/domain/objects.ts";
-import { hasOneTask } from "../../../shared/domain/replica-range.ts";
-import { isPerNode } from "../../../shared/domain/service-mode.ts";
-import type { Mount } from "../../../shared/domain/spec.ts";
-import { isOnNode, isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
+} from "../../../shared/domain/volumes/folders.ts";
+import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import { mountsOf, targetOf } from "../../../shared/features/migration/kept-mounts.ts";
 import type { RunRequest } from "../../../shared/features/run/api.ts";
 import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";

@@ -1,7 +1,8 @@
 /** Finds runs in the store, and says how far they are. */
-import { INTERRUPTED } from "../../../shared/domain/interrupted.ts";
+
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { compareTaskStates, isWanted } from "../../../shared/domain/task-state.ts";
+import { INTERRUPTED } from "../../../shared/domain/tasks/interrupted.ts";
 import type { RunStatus } from "../../../shared/features/run/api.ts";
 import { type Run, runOf } from "../../../shared/features/run/label.ts";
 import { refuse } from "../../../shared/util/document.ts";

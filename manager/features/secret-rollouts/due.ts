@@ -1,7 +1,7 @@
 /** Decides when each service takes the newest version of a file that has changed. */
 
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Config, Secret, Service } from "../../../shared/domain/objects.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";

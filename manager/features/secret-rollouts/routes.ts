@@ -1,8 +1,8 @@
 /** Lists the versions of a secret or a config. */
 
 import type { Task } from "../../../shared/domain/objects.ts";
-import { slotName } from "../../../shared/domain/task-name.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
+import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import { renderMeta } from "../../api/json.ts";
 import { lookUp } from "../../api/lookup.ts";

@@ -1,5 +1,5 @@
 /** Lists the settings that differ between two specs. */
-import type { Setting, SettingChange } from "../../../shared/domain/settings-report.ts";
+import type { Setting, SettingChange } from "../../../shared/domain/api/settings-report.ts";
 import { type Change, changesBetween } from "../../../shared/util/changes.ts";
 import { byGroup, keyOf } from "./rows.ts";
 

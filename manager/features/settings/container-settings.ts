@@ -1,6 +1,7 @@
 /** Words the fields of a container's spec. */
-import { taggedImage } from "../../../shared/domain/image-name.ts";
-import type { Setting } from "../../../shared/domain/settings-report.ts";
+
+import type { Setting } from "../../../shared/domain/api/settings-report.ts";
+import { taggedImage } from "../../../shared/domain/images/image-name.ts";
 import {
   type ContainerHook,
   type ContainerSpec,

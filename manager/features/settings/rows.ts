@@ -4,7 +4,7 @@ import {
   SETTING_GROUPS,
   type Setting,
   type SettingGroup,
-} from "../../../shared/domain/settings-report.ts";
+} from "../../../shared/domain/api/settings-report.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { formatExactDuration } from "../../../shared/util/duration.ts";
 import { formatTrimmedBytes } from "../../../shared/util/size.ts";

@@ -1,6 +1,7 @@
 /** Words a service's whole spec as rows of a group, a name and a value. */
-import { HOOK_LABEL_NAMES } from "../../../shared/domain/service-labels.ts";
-import type { Setting } from "../../../shared/domain/settings-report.ts";
+
+import type { Setting } from "../../../shared/domain/api/settings-report.ts";
+import { HOOK_LABEL_NAMES } from "../../../shared/domain/labels/service-labels.ts";
 import {
   DEFAULTS,
   type EndpointSpec,
@@ -10,7 +11,7 @@ import {
   type ServiceSpec,
   type TaskSpec,
 } from "../../../shared/domain/spec.ts";
-import { orderOf } from "../../../shared/domain/update-order.ts";
+import { orderOf } from "../../../shared/domain/specs/update-order.ts";
 import { containerSettings } from "./container-settings.ts";
 import type { Names } from "./names.ts";
 import {

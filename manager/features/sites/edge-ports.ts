@@ -2,8 +2,8 @@
 
 import { boundAddresses } from "../../../shared/domain/network/port-bindings.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
-import { type PortConfig, portKey, portOf } from "../../../shared/domain/published-ports.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { type PortConfig, portKey, portOf } from "../../../shared/domain/specs/published-ports.ts";
 import { HTTP_LABEL } from "../../../shared/features/sites/labels.ts";
 import { HTTP_PORT, HTTPS_PORT } from "../../../shared/features/sites/route.ts";
 import { refuse } from "../../../shared/util/document.ts";

@@ -1,8 +1,8 @@
 /** Lists the routes and the edges, and says why a route does not answer. */
 
 import type { Service, Task } from "../../../shared/domain/objects.ts";
-import { wakes } from "../../../shared/domain/replica-range.ts";
-import { servedSpec } from "../../../shared/domain/served-spec.ts";
+import { wakes } from "../../../shared/domain/specs/replica-range.ts";
+import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
 import type { HostName } from "../../../shared/features/sites/host-name.ts";

@@ -1,12 +1,12 @@
 /** Decides what the edges must know of one service. */
 
-import { labelOf } from "../../../shared/domain/label-values.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { STICKY_LABEL } from "../../../shared/domain/network/labels.ts";
-import { isUnreachable } from "../../../shared/domain/node-absence.ts";
+import { isUnreachable } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
-import { rangeOf, wakes, wantedReplicas } from "../../../shared/domain/replica-range.ts";
-import { servedSpec } from "../../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { rangeOf, wakes, wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { STRIP_LABEL, WAIT_LABEL } from "../../../shared/features/sites/application-labels.ts";
 import {

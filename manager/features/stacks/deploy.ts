@@ -1,10 +1,15 @@
 /** Gives a stack the networks, secrets, configs and services of one request. */
 
-import { keepsImageVolumes } from "../../../shared/domain/image-volumes.ts";
+import type { StackResult } from "../../../shared/domain/api/stack.ts";
 import type { Service, StackFile } from "../../../shared/domain/objects.ts";
 import { SERVICE_SPEC, type ServiceSpec } from "../../../shared/domain/spec.ts";
-import { asUpdateOf, filesOf, networksOf, withFileIds } from "../../../shared/domain/spec-parts.ts";
-import type { StackResult } from "../../../shared/domain/stack.ts";
+import {
+  asUpdateOf,
+  filesOf,
+  networksOf,
+  withFileIds,
+} from "../../../shared/domain/specs/spec-parts.ts";
+import { keepsImageVolumes } from "../../../shared/domain/volumes/image-volumes.ts";
 import { withMounts } from "../../../shared/features/migration/kept-mounts.ts";
 import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import { conform, refuse } from "../../../shared/util/document.ts";

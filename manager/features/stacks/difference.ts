@@ -1,7 +1,7 @@
 /** Says how two versions of a stack differ, service by service and setting by setting. */
 
+import type { ServiceDifference, Setting } from "../../../shared/domain/api/settings-report.ts";
 import type { StackVersion } from "../../../shared/domain/objects.ts";
-import type { ServiceDifference, Setting } from "../../../shared/domain/settings-report.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { compareSettings } from "../settings/compare.ts";

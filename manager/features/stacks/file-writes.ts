@@ -1,9 +1,9 @@
 /** Writes a stack's secrets and configs, which this folder calls files. */
 
 import type { Config, FileKind, Secret, StackFile } from "../../../shared/domain/objects.ts";
-import { differences } from "../../../shared/domain/same-spec.ts";
 import { SECRET_SPEC } from "../../../shared/domain/spec.ts";
-import { filesOf } from "../../../shared/domain/spec-parts.ts";
+import { differences } from "../../../shared/domain/specs/same-spec.ts";
+import { filesOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import {
   dataVersionOf,

@@ -1,8 +1,8 @@
 /** Gives a home to the volumes that a deploy has found on a node, as after `docker compose up`. */
 
+import type { FoundVolumes } from "../../../shared/domain/api/stack.ts";
 import { BASE_LEVEL } from "../../../shared/domain/feature-level.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
-import type { FoundVolumes } from "../../../shared/domain/stack.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { managersLevel } from "../../store/managers-level.ts";
 import type { WriteTx } from "../../store/types.ts";

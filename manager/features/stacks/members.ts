@@ -1,8 +1,8 @@
 /** Finds the objects of a stack. A stack is no object: its members carry its name as a label. */
 
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import type { StackObjectKind } from "../../../shared/domain/api/stack.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Labels } from "../../../shared/domain/spec.ts";
-import type { StackObjectKind } from "../../../shared/domain/stack.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import type { ReadTx, Tables } from "../../store/types.ts";
 

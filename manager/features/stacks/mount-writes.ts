@@ -1,8 +1,8 @@
 /** Puts a whole stack's change through the check of mounts (../../volumes/mounts). */
 
-import { shownName } from "../../../shared/domain/folders.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
-import { imageOf } from "../../../shared/domain/spec-parts.ts";
+import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
+import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import { judgeMounts, storeMounts } from "../../control/mount-writes.ts";
 import { KINDS, nameKey } from "../../store/schema.ts";

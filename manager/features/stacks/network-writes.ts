@@ -1,9 +1,9 @@
 /** Creates a stack's networks. A network that exists stays as it is, because tasks are on it. */
 
-import { withDefaultEncryption } from "../../../shared/domain/encrypted.ts";
+import { withDefaultEncryption } from "../../../shared/domain/network/encrypted.ts";
 import { nodeLocalId } from "../../../shared/domain/network/node-local.ts";
-import { differences } from "../../../shared/domain/same-spec.ts";
 import { NETWORK_SPEC, type NetworkSpec } from "../../../shared/domain/spec.ts";
+import { differences } from "../../../shared/domain/specs/same-spec.ts";
 import type { NetworkId } from "../../../shared/util/ids.ts";
 import { isNodeLocalSpec } from "../../control/network-rules.ts";
 import { createNetwork } from "../../control/network-writes.ts";

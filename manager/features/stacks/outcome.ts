@@ -5,7 +5,7 @@ import type {
   StackObjectKind,
   StackRemark,
   StackResult,
-} from "../../../shared/domain/stack.ts";
+} from "../../../shared/domain/api/stack.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ClusterActionContext } from "../../api/action.ts";
 import { WriteTooLarge } from "../../store/overlay.ts";

@@ -1,9 +1,13 @@
 /** Parses the frame of a deploy. Each object in it gets the checks of its own route later. */
 
-import { parseVolumePaths } from "../../../shared/domain/image-volumes.ts";
-import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
-import type { FoundVolumes, SeenVolumes, StackObjectKind } from "../../../shared/domain/stack.ts";
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
+import type {
+  FoundVolumes,
+  SeenVolumes,
+  StackObjectKind,
+} from "../../../shared/domain/api/stack.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
+import { parseVolumePaths } from "../../../shared/domain/volumes/image-volumes.ts";
 import {
   boolean,
   choice,

@@ -2,7 +2,7 @@
 
 import type { StackVersion } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { withReplicasOf } from "../../../shared/domain/spec-parts.ts";
+import { withReplicasOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { nameOf } from "./members.ts";
 import { runsAsIn, type StackHistory, specIn } from "./versions.ts";

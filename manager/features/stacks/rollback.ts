@@ -1,7 +1,8 @@
 /** Brings back the services, secrets and configs of an earlier version, as a new version. */
 
-import { isHostImage } from "../../../shared/domain/host-image.ts";
-import { labelOf } from "../../../shared/domain/label-values.ts";
+import type { StackRollback } from "../../../shared/domain/api/stack.ts";
+import { isHostImage } from "../../../shared/domain/images/host-image.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import type {
   Service,
   StackFile,
@@ -16,8 +17,7 @@ import {
   withForceUpdateOf,
   withNetworks,
   withReplicasOf,
-} from "../../../shared/domain/spec-parts.ts";
-import type { StackRollback } from "../../../shared/domain/stack.ts";
+} from "../../../shared/domain/specs/spec-parts.ts";
 import { AUTH_LABEL } from "../../../shared/features/sites/rule-labels.ts";
 import { conform, object, uint64 } from "../../../shared/util/document.ts";
 import type { ClusterAct, ClusterAction } from "../../api/action.ts";

@@ -1,15 +1,15 @@
 /** The routes that deploy and roll back a stack, and list stacks and their versions. */
-import { guardRefusal } from "../../../shared/domain/guard.ts";
-import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
-import type { StackVersion } from "../../../shared/domain/objects.ts";
-import type { ServiceDifference } from "../../../shared/domain/settings-report.ts";
+import { guardRefusal } from "../../../shared/domain/api/guard.ts";
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
+import type { ServiceDifference } from "../../../shared/domain/api/settings-report.ts";
 import {
   refusalText,
   type StackRemark,
   type StackResult,
   type StackSummary,
   type StackVersionReport,
-} from "../../../shared/domain/stack.ts";
+} from "../../../shared/domain/api/stack.ts";
+import type { StackVersion } from "../../../shared/domain/objects.ts";
 import { parseJson, refuse, show } from "../../../shared/util/document.ts";
 import { asking, askLeader } from "../../api/ask-leader.ts";
 import { timestamp } from "../../api/json.ts";

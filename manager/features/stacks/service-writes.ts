@@ -4,8 +4,8 @@
  */
 
 import type { Service, SpecRevision } from "../../../shared/domain/objects.ts";
-import { keepUnchanged } from "../../../shared/domain/same-spec.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { keepUnchanged } from "../../../shared/domain/specs/same-spec.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { checkService } from "../../control/service-checks.ts";
 import { admitted, askedBy, removeService } from "../../control/service-writes.ts";

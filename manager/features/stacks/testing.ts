@@ -1,9 +1,9 @@
 /** A gateway with one stack, `shop`, for the tests of this folder. */
 import { onTestFinished } from "vitest";
+import type { StackResult, StackSpec } from "../../../shared/domain/api/stack.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import type { ContainerSpec, SecretSpec, ServiceSpec } from "../../../shared/domain/spec.ts";
-import { filesOf } from "../../../shared/domain/spec-parts.ts";
-import type { StackResult, StackSpec } from "../../../shared/domain/stack.ts";
+import { filesOf } from "../../../shared/domain/specs/spec-parts.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { gatewayForTest } from "../../gateway/testing/gateway.ts";
 import { listen } from "../../gateway/testing/http-client.ts";

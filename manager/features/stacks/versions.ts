@@ -9,14 +9,14 @@ import type {
   StackService,
   StackVersion,
 } from "../../../shared/domain/objects.ts";
-import { isSameSpec, keepUnchanged } from "../../../shared/domain/same-spec.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { isSameSpec, keepUnchanged } from "../../../shared/domain/specs/same-spec.ts";
 import {
   filesOf,
   networksOf,
   withFileIds,
   withForceUpdateOf,
-} from "../../../shared/domain/spec-parts.ts";
+} from "../../../shared/domain/specs/spec-parts.ts";
 import { type NetworkId, specRevisionId } from "../../../shared/util/ids.ts";
 import { dataVersionOf, type FileId } from "../../control/file-versions.ts";
 import { isUndeployed } from "../../control/undeployed.ts";

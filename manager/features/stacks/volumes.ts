@@ -3,16 +3,16 @@
  * tell who has made a volume, so that takes the label which the node finds on the volume itself.
  */
 
-import { isFolderVolume } from "../../../shared/domain/folder-volumes.ts";
-import { parseFolderName, shownName } from "../../../shared/domain/folders.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import { isEngineName, isLasting } from "../../../shared/domain/image-volumes.ts";
-import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+import type { StackVolume, StackVolumes } from "../../../shared/domain/api/stack-volumes.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type { Mount } from "../../../shared/domain/spec.ts";
-import type { StackVolume, StackVolumes } from "../../../shared/domain/stack-volumes.ts";
-import { isMarked } from "../../../shared/domain/volume-identity.ts";
+import { isFolderVolume } from "../../../shared/domain/volumes/folder-volumes.ts";
+import { parseFolderName, shownName } from "../../../shared/domain/volumes/folders.ts";
+import { isEngineName, isLasting } from "../../../shared/domain/volumes/image-volumes.ts";
+import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
+import { isMarked } from "../../../shared/domain/volumes/volume-identity.ts";
 import { mountsOf } from "../../../shared/features/migration/kept-mounts.ts";
 import { stackOrRunsStack } from "../../../shared/features/run/label.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";

@@ -1,6 +1,6 @@
 /** Starts and updates a service only after the services that it names. */
 
-import { AFTER_LABEL, AFTER_UPDATES_LABEL } from "../../../shared/domain/after-labels.ts";
+import { AFTER_LABEL, AFTER_UPDATES_LABEL } from "../../../shared/domain/labels/after-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import { gauge, type MetricFamily } from "../../../shared/util/metrics.ts";
 import { changeOf } from "../../api/event.ts";

@@ -1,8 +1,8 @@
 /** Judges an awaited service by its present spec. What its earlier specs did counts for nothing. */
 
+import type { StartCondition } from "../../../shared/domain/labels/start-condition.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
-import { isHeld } from "../../../shared/domain/served-spec.ts";
-import type { StartCondition } from "../../../shared/domain/start-condition.ts";
+import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";

@@ -1,6 +1,9 @@
 /** Decides when an awaited job runs again, and when a rollback leaves it alone. */
 
-import { awaitsCompletion, updateDependenciesOf } from "../../../shared/domain/after-labels.ts";
+import {
+  awaitsCompletion,
+  updateDependenciesOf,
+} from "../../../shared/domain/labels/after-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { ownerOfStep } from "../../../shared/features/run/step.ts";

@@ -1,6 +1,6 @@
 /** On the leader: keeps each waiting service's reason up to date, and releases the service. */
 
-import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
+import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";

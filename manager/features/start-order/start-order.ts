@@ -3,11 +3,14 @@
  * while it waits, but the scheduler gives them no node.
  */
 
-import { dependenciesOf, describeDependencies } from "../../../shared/domain/after-labels.ts";
+import {
+  dependenciesOf,
+  describeDependencies,
+} from "../../../shared/domain/labels/after-labels.ts";
+import type { Dependency, StartCondition } from "../../../shared/domain/labels/start-condition.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
-import { rangeOf, wantedReplicas } from "../../../shared/domain/replica-range.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import type { Dependency, StartCondition } from "../../../shared/domain/start-condition.ts";
+import { rangeOf, wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isWanted, type TaskState } from "../../../shared/domain/task-state.ts";
 import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import { participation } from "../../orchestrator/global.ts";

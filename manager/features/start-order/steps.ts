@@ -3,15 +3,16 @@
  * back while the old task runs; for an older node the scheduler does (../../volumes/claim.ts). These
  * rules stop that task once the step could start, and bring it back if the step fails.
  */
-import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+
 import type { Hold, Service, Task } from "../../../shared/domain/objects.ts";
-import { isHeld, servedSpec } from "../../../shared/domain/served-spec.ts";
+import { isHeld, servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import {
   compareTaskStates,
   isOnNode,
   isTerminal,
   isWanted,
 } from "../../../shared/domain/task-state.ts";
+import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import { ownerOfStep, stepName } from "../../../shared/features/run/step.ts";
 import { isJob, modeOf } from "../../orchestrator/policy.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";

@@ -1,11 +1,11 @@
 /** Decides what a service with the label `skep.after.updates` still waits for. */
 
-import { describeDependencies } from "../../../shared/domain/after-labels.ts";
+import { describeDependencies } from "../../../shared/domain/labels/after-labels.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
+import type { Dependency } from "../../../shared/domain/labels/start-condition.ts";
 import type { Hold, Service, Task } from "../../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
-import { isHeld } from "../../../shared/domain/served-spec.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
-import type { Dependency } from "../../../shared/domain/start-condition.ts";
+import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import { isStopped, stoppedText } from "../../../shared/features/stop/stopped.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";

@@ -4,10 +4,10 @@ import {
   AFTER_LABEL,
   dependenciesOf,
   updateDependenciesOf,
-} from "../../../shared/domain/after-labels.ts";
+} from "../../../shared/domain/labels/after-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
-import { isHeld } from "../../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";

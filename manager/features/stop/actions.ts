@@ -1,8 +1,8 @@
 /** What the leader does for `skep stop`, `start` and `restart`. Each request is one entry. */
 
-import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
+import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
-import { isHeld } from "../../../shared/domain/served-spec.ts";
+import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { HELD_REASON, isHeldForMigration } from "../../../shared/features/migration/stage.ts";
 import { runOf } from "../../../shared/features/run/label.ts";

@@ -1,9 +1,9 @@
 /** Starts stopped services, for `skep start` and for the deploy of a stack. */
 
-import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
-import { KILLED } from "../../../shared/domain/interrupted.ts";
+import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
+import { KILLED } from "../../../shared/domain/tasks/interrupted.ts";
 import { awaitedBy, roleOf } from "../../../shared/domain/verdict/facts.ts";
 import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import type { Instant } from "../../../shared/util/clock.ts";

@@ -1,7 +1,7 @@
 /** A new cluster's statement that it has replaced the managers, signed with the root key. */
 import { createPrivateKey, sign, verify, X509Certificate } from "node:crypto";
-import { certifiedRole } from "../../../shared/domain/certified-role.ts";
-import type { Successor } from "../../../shared/domain/manager-ipc.ts";
+import { certifiedRole } from "../../../shared/domain/nodes/certified-role.ts";
+import type { Successor } from "../../../shared/domain/nodes/manager-ipc.ts";
 import { splitPem } from "../../../shared/node/split-pem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ClusterId, NodeId } from "../../../shared/util/ids.ts";

@@ -4,8 +4,8 @@
  */
 import { raftService } from "../../../proto/gen/services.ts";
 import type { skep } from "../../../proto/messages.ts";
-import { type Caller, SERVER_NAMES } from "../../../shared/domain/caller.ts";
-import type { ManagerStart, Successor } from "../../../shared/domain/manager-ipc.ts";
+import { type Caller, SERVER_NAMES } from "../../../shared/domain/api/caller.ts";
+import type { ManagerStart, Successor } from "../../../shared/domain/nodes/manager-ipc.ts";
 import type { FormerManager } from "../../../shared/domain/objects.ts";
 import { GrpcChannel } from "../../../shared/node/grpc/channel.ts";
 import type { GrpcServer } from "../../../shared/node/grpc/server.ts";

@@ -1,5 +1,5 @@
 /** What a manager knows of a second cluster with its cluster's id, for the list of problems. */
-import type { Successor } from "../../../shared/domain/manager-ipc.ts";
+import type { Successor } from "../../../shared/domain/nodes/manager-ipc.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 

@@ -1,7 +1,7 @@
 /** What the leader does for `skep volume backup` and `skep volume snapshots`. */
 
-import { titleOf } from "../../../shared/domain/folders.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import type {
   BackupProgress,

@@ -1,7 +1,7 @@
 /** The leader's duty: it starts the backups that are due, gives the orders and stores the outcomes. */
 
-import { mountsLocalVolume } from "../../../shared/domain/local-volumes.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
+import { mountsLocalVolume } from "../../../shared/domain/volumes/local-volumes.ts";
 import {
   BACKUPS,
   type BackupOrder,

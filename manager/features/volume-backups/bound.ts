@@ -3,10 +3,11 @@
  * has no home, because the folder may be on every node. Its backups go with its task instead, and
  * each node's folder has a series of its own.
  */
-import { localVolumesOf, withPlainVolumes } from "../../../shared/domain/local-volumes.ts";
+
 import type { Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { EXTERNAL } from "../../../shared/domain/volume-identity.ts";
+import { localVolumesOf, withPlainVolumes } from "../../../shared/domain/volumes/local-volumes.ts";
+import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
 import { boundSeries } from "../../../shared/features/volume-backups/repository.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";

@@ -1,9 +1,9 @@
 /** Refuses the changes after which no backup could succeed, and warns of what a backup leaves out. */
 
-import { titleOf } from "../../../shared/domain/folders.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
-import { mostReplicas } from "../../../shared/domain/replica-range.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { BACKUP_LABEL_NAME } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { stopWarning } from "../../../shared/features/volume-backups/backup-words.ts";
 import type { Instant } from "../../../shared/util/clock.ts";

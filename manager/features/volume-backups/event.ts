@@ -1,6 +1,7 @@
 /** Tells `docker events` of the start and the end of each backup. */
-import { shownName } from "../../../shared/domain/folders.ts";
+
 import type { BackupOutcome, VolumeBackup } from "../../../shared/domain/objects.ts";
+import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import { dropWarning } from "../../../shared/features/volume-backups/backup-words.ts";
 import { shortSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { dropText } from "../../../shared/features/volume-backups/size-drop.ts";

@@ -1,7 +1,8 @@
 /** `skep volume extract`: the leader checks the request, and this manager passes a node's answer on. */
+
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { levelOf, releasesWith, runsVersion } from "../../../shared/domain/feature-level.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { SECRET_ROLES } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { isSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
 import {

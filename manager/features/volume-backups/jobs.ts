@@ -1,18 +1,18 @@
 /** Finds what the services' labels want backed up, and what a backup of it needs from a node. */
 
 import { levelOf, releasesWith, runsVersion } from "../../../shared/domain/feature-level.ts";
-import { parseFolderName, titleOf } from "../../../shared/domain/folders.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import type { Node, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
+import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
+import { isOnNode } from "../../../shared/domain/task-state.ts";
+import { succeeds } from "../../../shared/domain/tasks/successor.ts";
+import { slotName } from "../../../shared/domain/tasks/task-name.ts";
+import { parseFolderName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import {
   type LocalVolume,
   localVolumesOf,
   withPlainVolumes,
-} from "../../../shared/domain/local-volumes.ts";
-import type { Node, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
-import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
-import { succeeds } from "../../../shared/domain/successor.ts";
-import { slotName } from "../../../shared/domain/task-name.ts";
-import { isOnNode } from "../../../shared/domain/task-state.ts";
+} from "../../../shared/domain/volumes/local-volumes.ts";
 import { isHeldForMigration } from "../../../shared/features/migration/stage.ts";
 import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import type {

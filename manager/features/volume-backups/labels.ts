@@ -1,11 +1,11 @@
 /** The labels that give a service's volumes backups, and the settings that follow from them. */
-import { labelOf } from "../../../shared/domain/label-values.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import {
   DURATION,
   HOOK_LABEL_NAMES,
   type Label,
   lacks,
-} from "../../../shared/domain/service-labels.ts";
+} from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import {
   BACKUP_LABEL_NAME,

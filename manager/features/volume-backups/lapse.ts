@@ -4,14 +4,15 @@
  * The rule asks only whether a volume that had a schedule still has a job. The causes below only
  * choose the words, so a cause that is missing there is noticed all the same.
  */
+
+import type { Service, VolumeBackup } from "../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import {
   localVolumesOf,
   mountsLocalVolume,
   withPlainVolumes,
-} from "../../../shared/domain/local-volumes.ts";
-import type { Service, VolumeBackup } from "../../../shared/domain/objects.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { EXTERNAL } from "../../../shared/domain/volume-identity.ts";
+} from "../../../shared/domain/volumes/local-volumes.ts";
+import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
 import { BACKUP_LABEL_NAME } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { needsHome } from "../../volumes/policy.ts";

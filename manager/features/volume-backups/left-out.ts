@@ -1,7 +1,8 @@
 /** Names the mounts that a service may write, and that its backups leave out. */
-import { isSystemPath } from "../../../shared/domain/folders.ts";
+
 import type { Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { Mount } from "../../../shared/domain/spec.ts";
+import { isSystemPath } from "../../../shared/domain/volumes/folders.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isAt } from "../../volumes/home.ts";
 import { needsHome } from "../../volumes/policy.ts";

@@ -1,11 +1,12 @@
 /** Tells whether a backup goes to the repository that has held the earlier ones. */
-import { shownName } from "../../../shared/domain/folders.ts";
-import { utf8Text } from "../../../shared/domain/json-bytes.ts";
+
+import { utf8Text } from "../../../shared/domain/api/json-bytes.ts";
 import type {
   BackupRepository,
   BackupSecrets,
   VolumeBackup,
 } from "../../../shared/domain/objects.ts";
+import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import type { FolderRepository } from "../../../shared/features/volume-backups/backup-report.ts";
 import type { Neighbour } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { placeHash } from "../../../shared/features/volume-backups/repository.ts";

@@ -1,9 +1,9 @@
 /** Reads what the requests about backups have in common: a volume, its secrets and a node. */
 
-import { plainPath } from "../../../shared/domain/api-access.ts";
 import { levelOf } from "../../../shared/domain/feature-level.ts";
-import { shownName, titleOf } from "../../../shared/domain/folders.ts";
+import { plainPath } from "../../../shared/domain/labels/api-access.ts";
 import type { BackupSecrets, Node } from "../../../shared/domain/objects.ts";
+import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import {
   BACKUP_LABEL_NAME,
   SECRET_ROLES,

@@ -1,8 +1,8 @@
 /** Begins a restore, which is a move whose data come from snapshots (../volume-moves). */
 
-import { parseFolderName } from "../../../shared/domain/folders.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { MoveSnapshot, Service } from "../../../shared/domain/objects.ts";
+import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import { ownSourceText } from "../../../shared/features/volume-backups/backup-words.ts";
 import { isSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { READING_LEVEL } from "../../../shared/features/volume-backups/extract.ts";

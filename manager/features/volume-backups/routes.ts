@@ -1,5 +1,5 @@
 /** The routes that back up a volume, list its snapshots and restore one. */
-import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { EXTRACT_PATH } from "../../../shared/features/volume-backups/extract.ts";
 import { asking, askLeader } from "../../api/ask-leader.ts";
 import { type Handler, json, type Route } from "../../api/route.ts";

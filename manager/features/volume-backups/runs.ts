@@ -1,6 +1,6 @@
 /** The writes that start and end a run, and that keep each volume's record up to date. */
 
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type {
   BackupRun,
   Node,

@@ -2,10 +2,11 @@
  * Keeps the advice for waiting tasks true. A prune may delete the copy that it names, or the volume
  * at a home on which the task is not placed, where no agent looks for it.
  */
-import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+
 import type { Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import { compareTaskStates, isWanted } from "../../../shared/domain/task-state.ts";
-import { faultOf } from "../../../shared/domain/volume-identity.ts";
+import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
+import { faultOf } from "../../../shared/domain/volumes/volume-identity.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { type NodeId, specRevisionId, type TaskId } from "../../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";

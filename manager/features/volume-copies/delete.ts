@@ -1,10 +1,10 @@
 /** `skep volume discard` and `skep volume rm`. Each marks exactly the copies that it names. */
 
 import { releasesWith } from "../../../shared/domain/feature-level.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Service, VolumeCopy } from "../../../shared/domain/objects.ts";
-import { slotName } from "../../../shared/domain/task-name.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
+import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { migrationObstacle } from "../../../shared/features/migration/swarm-volumes.ts";
 import type { DeletionReport } from "../../../shared/features/volume-copies/copy-report.ts";
 import {

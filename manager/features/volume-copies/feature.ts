@@ -1,5 +1,5 @@
 /** Knows every copy of a volume, lets a person use or delete one, and deletes those that are redundant. */
-import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { asking, askLeader } from "../../api/ask-leader.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { type Handler, json, type Route } from "../../api/route.ts";

@@ -1,6 +1,6 @@
 /** Tells the check of mounts which nodes have a volume, from the lists that the leader holds. */
 
-import { isEngineName } from "../../../shared/domain/image-volumes.ts";
+import { isEngineName } from "../../../shared/domain/volumes/image-volumes.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock, Instant } from "../../../shared/util/clock.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";

@@ -4,10 +4,10 @@
  * INVARIANT: a list never changes a home. It keeps tasks from starting only in a node's first list
  * after a restore of the cluster, when the managers can't know better.
  */
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, VolumeCopy } from "../../../shared/domain/objects.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
-import { isMarked } from "../../../shared/domain/volume-identity.ts";
+import { isMarked } from "../../../shared/domain/volumes/volume-identity.ts";
 import {
   type CopyReportRow,
   type FoundCopy,

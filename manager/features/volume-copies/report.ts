@@ -1,6 +1,6 @@
 /** Describes a volume's copies with what only the leader knows: the nodes' lists and measurements. */
 
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { VolumePlace } from "../../../shared/domain/objects.ts";
 import type {
   CopyReport,

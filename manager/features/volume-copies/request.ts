@@ -1,7 +1,7 @@
 /** Finds the nodes and the copies that a person's command names. */
 
-import { meansFolder } from "../../../shared/domain/folders.ts";
 import type { Node, VolumeCopy } from "../../../shared/domain/objects.ts";
+import { meansFolder } from "../../../shared/domain/volumes/folders.ts";
 import { isVolumeName } from "../../../shared/features/volume-copies/copy-names.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import { lookUpNode } from "../../api/lookup.ts";

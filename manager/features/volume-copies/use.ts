@@ -1,8 +1,8 @@
 /** `skep volume use` makes a copy the current one. That is a move whose target has the data already. */
 
-import { meansFolder, shownName } from "../../../shared/domain/folders.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { MovedVolume, Node, VolumeCopy } from "../../../shared/domain/objects.ts";
+import { meansFolder, shownName } from "../../../shared/domain/volumes/folders.ts";
 import type { UseReport } from "../../../shared/features/volume-copies/copy-report.ts";
 import { conform, list, object, refuse, show, string } from "../../../shared/util/document.ts";
 import type { ClusterAction } from "../../api/action.ts";

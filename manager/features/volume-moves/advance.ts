@@ -1,9 +1,9 @@
 /** Decides a move's next step from the store and the nodes' reports. writes.ts carries it out. */
 
-import { removalOf } from "../../../shared/domain/node-removal.ts";
+import { removalOf } from "../../../shared/domain/nodes/node-removal.ts";
 import type { MovedVolume, MoveStep, Task, VolumeMove } from "../../../shared/domain/objects.ts";
-import { slotName } from "../../../shared/domain/task-name.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
+import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { isJob, modeOf, restartRulesOf } from "../../orchestrator/policy.ts";

@@ -1,8 +1,8 @@
 /** Decides the steps that follow when a move has changed the homes, or has been given up. */
 
 import type { MoveStep, Task, VolumeMove } from "../../../shared/domain/objects.ts";
-import { slotName } from "../../../shared/domain/task-name.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
+import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { SWARM_RUNS_IT } from "../../../shared/features/migration/swarm-volumes.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";

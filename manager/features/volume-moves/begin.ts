@@ -1,8 +1,6 @@
 /** Checks a request for a move or a restore, and makes its record. */
 
-import { meansFolder } from "../../../shared/domain/folders.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type {
   MoveCause,
   MovedVolume,
@@ -10,7 +8,9 @@ import type {
   VolumeHome,
   VolumeMove,
 } from "../../../shared/domain/objects.ts";
-import { EXTERNAL, faultText } from "../../../shared/domain/volume-identity.ts";
+import { meansFolder } from "../../../shared/domain/volumes/folders.ts";
+import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
+import { EXTERNAL, faultText } from "../../../shared/domain/volumes/volume-identity.ts";
 import {
   awaitsNewHome,
   migrationObstacle,

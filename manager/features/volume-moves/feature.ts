@@ -1,5 +1,5 @@
 /** Moves volumes to other nodes with their tasks: on request, or by `skep.volume=follow`. */
-import { labelOf } from "../../../shared/domain/label-values.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { ManagerFeature, ServiceCheck } from "../../api/feature.ts";
 import { VOLUME_LABEL } from "../../volumes/labels.ts";

@@ -1,10 +1,11 @@
 /** Decides which volumes of services with `skep.volume=follow` must leave their home, and for where. */
-import { nodeMeets } from "../../../shared/domain/constraint.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import { localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
-import { servedSpec } from "../../../shared/domain/served-spec.ts";
+import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
+import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
+import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import type { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds, isAt, isReachable } from "../../volumes/home.ts";

@@ -1,13 +1,13 @@
 /** Finds what must move together with a volume, and what keeps that from moving. */
 
-import { shownName } from "../../../shared/domain/folders.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
-import { type LocalVolume, localVolumesOf } from "../../../shared/domain/local-volumes.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
-import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { slotName } from "../../../shared/domain/task-name.ts";
+import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
+import { slotName } from "../../../shared/domain/tasks/task-name.ts";
+import { shownName } from "../../../shared/domain/volumes/folders.ts";
+import { type LocalVolume, localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import { runOf } from "../../../shared/features/run/label.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";

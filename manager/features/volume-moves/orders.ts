@@ -1,10 +1,10 @@
 /** Derives the nodes' orders from a stored move. */
 
-import { isSystemPath } from "../../../shared/domain/folders.ts";
-import { utf8Text } from "../../../shared/domain/json-bytes.ts";
+import { utf8Text } from "../../../shared/domain/api/json-bytes.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { TaskNeed } from "../../../shared/domain/needs-topic.ts";
 import type { MovedVolume, MoveStep, VolumeMove } from "../../../shared/domain/objects.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
+import { isSystemPath } from "../../../shared/domain/volumes/folders.ts";
 import { deviceNeedsOf } from "../../../shared/features/devices/node-devices.ts";
 import {
   type FillSource,

@@ -1,8 +1,8 @@
 /** Describes a move for clients. */
 
-import { isOwnFailure } from "../../../shared/domain/interrupted.ts";
 import type { VolumeMove } from "../../../shared/domain/objects.ts";
-import { slotName } from "../../../shared/domain/task-name.ts";
+import { isOwnFailure } from "../../../shared/domain/tasks/interrupted.ts";
+import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { timestamp } from "../../api/json.ts";

@@ -1,9 +1,9 @@
 /** Says whether the sharers of a volume can run on a node, and chooses the best such node. */
 
 import { levelOf, releasesWith, runsVersion } from "../../../shared/domain/feature-level.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
-import { isHeld } from "../../../shared/domain/served-spec.ts";
+import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import { countBranches } from "../../scheduler/explain-nodes.ts";
 import { choose } from "../../scheduler/generic-resources.ts";
 import type { SchedulerNode } from "../../scheduler/scheduler-node.ts";

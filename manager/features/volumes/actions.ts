@@ -1,12 +1,12 @@
 /** The writes of `skep volume forget` and `policy`, of `accept-data`, and of `skep volume use` for folders. */
 
-import { plainPath } from "../../../shared/domain/api-access.ts";
-import { meansFolder, shownName, titleOf } from "../../../shared/domain/folders.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { plainPath } from "../../../shared/domain/labels/api-access.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Task, VolumeHome } from "../../../shared/domain/objects.ts";
-import { slotName } from "../../../shared/domain/task-name.ts";
 import { compareTaskStates, isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
-import { expectedElsewhere } from "../../../shared/domain/volume-identity.ts";
+import { slotName } from "../../../shared/domain/tasks/task-name.ts";
+import { meansFolder, shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
+import { expectedElsewhere } from "../../../shared/domain/volumes/volume-identity.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import {
   choice,

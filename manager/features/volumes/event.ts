@@ -2,7 +2,7 @@
  * Tells `docker events` of each start on a new volume, of a volume that can't follow its service,
  * and of each forgotten home.
  */
-import { shownName } from "../../../shared/domain/folders.ts";
+import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import type { FeatureEvent } from "../../api/event.ts";
 import type { Change } from "../../store/types.ts";
 import { binds, newWarning } from "../../volumes/home.ts";

@@ -1,6 +1,6 @@
 /** Gives each local volume and folder a home, and keeps its tasks there. */
-import { PATHS_LABEL } from "../../../shared/domain/folders.ts";
-import { FOLDERS_LABEL } from "../../../shared/domain/packed-folders.ts";
+import { PATHS_LABEL } from "../../../shared/domain/volumes/folders.ts";
+import { FOLDERS_LABEL } from "../../../shared/domain/volumes/packed-folders.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { VOLUME_LABEL } from "../../volumes/labels.ts";
 import { noteRemoval } from "../../volumes/mounts/records.ts";

@@ -1,10 +1,10 @@
 /** Describes volumes for `skep volume ls` and `skep why`. */
 
-import { shownName, titleOf } from "../../../shared/domain/folders.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { VolumeHome } from "../../../shared/domain/objects.ts";
-import { EXTERNAL } from "../../../shared/domain/volume-identity.ts";
-import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
+import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
+import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { disputeAdvice, recoveryAdvice } from "../../volumes/advice.ts";
 import { awaitsSetAside, copiesOf, isDisputed } from "../../volumes/copies.ts";

@@ -1,5 +1,5 @@
 /** The routes that list and forget the homes of local volumes, and get and set their policy. */
-import type { VolumePolicy } from "../../../shared/domain/volume-report.ts";
+import type { VolumePolicy } from "../../../shared/domain/api/volume-report.ts";
 import { acting } from "../../api/ask-leader.ts";
 import { type Handler, json, type Route, read } from "../../api/route.ts";
 import { clusterWaits } from "../../volumes/policy.ts";

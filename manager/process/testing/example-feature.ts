@@ -1,6 +1,6 @@
 /** Removes a service with the label `skep.expire` when that time has passed since its creation. */
-import { labelOf } from "../../../shared/domain/label-values.ts";
-import { DURATION, type Label } from "../../../shared/domain/service-labels.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
+import { DURATION, type Label } from "../../../shared/domain/labels/service-labels.ts";
 import { gauge } from "../../../shared/util/metrics.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { json, read } from "../../api/route.ts";

@@ -3,10 +3,10 @@
  * I/O.
  */
 
-import { isOwnFailure } from "../../../shared/domain/interrupted.ts";
 import { NODE_STATES, type Service, type Task } from "../../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
+import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isTerminal, TASK_STATES, type TaskState } from "../../../shared/domain/task-state.ts";
+import { isOwnFailure } from "../../../shared/domain/tasks/interrupted.ts";
 import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";

@@ -1,12 +1,12 @@
 /** The one check of which data each mount of a changed service gets, and who else writes them. */
 
-import { isAtOrIn, overlap } from "../../../shared/domain/folders.ts";
-import { discardsImageVolumes } from "../../../shared/domain/image-volumes.ts";
-import { labelOf } from "../../../shared/domain/label-values.ts";
+import type { MountOutcome } from "../../../shared/domain/api/stack.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
-import { hasOneTask, mostReplicas } from "../../../shared/domain/replica-range.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
-import type { MountOutcome } from "../../../shared/domain/stack.ts";
+import { hasOneTask, mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { isAtOrIn, overlap } from "../../../shared/domain/volumes/folders.ts";
+import { discardsImageVolumes } from "../../../shared/domain/volumes/image-volumes.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../labels.ts";
 import { needsHome } from "../policy.ts";

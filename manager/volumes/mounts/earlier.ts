@@ -1,9 +1,9 @@
 /** Finds the records that a service's mounts must go on with, also across a rename or a removal. */
 
-import { overlap } from "../../../shared/domain/folders.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
-import { imageOf } from "../../../shared/domain/spec-parts.ts";
+import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
+import { overlap } from "../../../shared/domain/volumes/folders.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { finds, hasOwnData, impliedRecords, mayKnow, ownRecords } from "./records.ts";
 import { sharesData, writtenBy } from "./storage.ts";

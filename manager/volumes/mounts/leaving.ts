@@ -1,10 +1,10 @@
 /** Finds the data that a service's next spec leaves behind. */
 
-import { overlap } from "../../../shared/domain/folders.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
-import { hasOneTask } from "../../../shared/domain/replica-range.ts";
-import { imageOf } from "../../../shared/domain/spec-parts.ts";
+import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
+import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
+import { overlap } from "../../../shared/domain/volumes/folders.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isAt } from "../home.ts";

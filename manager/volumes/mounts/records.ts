@@ -3,13 +3,13 @@
  * `MountRecord` only for data that a service has left, or whose service is gone.
  */
 
-import { nodeMeets } from "../../../shared/domain/constraint.ts";
-import { overlap, parseFolderName } from "../../../shared/domain/folders.ts";
-import { covers } from "../../../shared/domain/image-volumes.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { MountRecord, Node, Service, VolumeHome } from "../../../shared/domain/objects.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { imageOf } from "../../../shared/domain/spec-parts.ts";
+import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
+import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
+import { overlap, parseFolderName } from "../../../shared/domain/volumes/folders.ts";
+import { covers } from "../../../shared/domain/volumes/image-volumes.ts";
 import { isHeldForMigration } from "../../../shared/features/migration/stage.ts";
 import { runOf } from "../../../shared/features/run/label.ts";
 import { ownerOfStep } from "../../../shared/features/run/step.ts";

@@ -1,10 +1,10 @@
 /** Decides whether several tasks of a service would each have data of their own. */
 
-import { FOLDER_LABEL, whySplit } from "../../../shared/domain/folder-volumes.ts";
 import type { Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
-import { hasOneTask } from "../../../shared/domain/replica-range.ts";
-import { isPerNode } from "../../../shared/domain/service-mode.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
+import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
+import { FOLDER_LABEL, whySplit } from "../../../shared/domain/volumes/folder-volumes.ts";
 import { mountsOf } from "../../../shared/features/migration/kept-mounts.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds, isAt, isOnEveryNode, type NodeOf } from "../home.ts";

@@ -1,17 +1,22 @@
 /** Says which storage a service's task finds at a path: a volume, a folder, or a part of one. */
 
-import { isBind, plainPath } from "../../../shared/domain/api-access.ts";
-import { folderName, isAtOrIn, PATHS_LABEL, shownName } from "../../../shared/domain/folders.ts";
-import { originOf } from "../../../shared/domain/image-volumes.ts";
-import { labelOf } from "../../../shared/domain/label-values.ts";
+import { isBind, plainPath } from "../../../shared/domain/labels/api-access.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
+import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
+import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
+import {
+  folderName,
+  isAtOrIn,
+  PATHS_LABEL,
+  shownName,
+} from "../../../shared/domain/volumes/folders.ts";
+import { originOf } from "../../../shared/domain/volumes/image-volumes.ts";
 import {
   boundFolderOf,
   isLocalDriver,
   type LocalVolume,
   localVolumesOf,
-} from "../../../shared/domain/local-volumes.ts";
-import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
-import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
+} from "../../../shared/domain/volumes/local-volumes.ts";
 import { mountsOf, targetOf, withMounts } from "../../../shared/features/migration/kept-mounts.ts";
 import { cached } from "../../../shared/util/cached.ts";
 

@@ -1,8 +1,8 @@
 /** Says what the check of mounts has found, to a client and in the list of problems. */
 
-import { titleOf } from "../../../shared/domain/folders.ts";
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { MountRecord, VolumeHome } from "../../../shared/domain/objects.ts";
+import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../labels.ts";

@@ -1,11 +1,11 @@
 /** Finds the other service that writes the same storage, and tells a rename from sharing. */
 
-import { labelOf } from "../../../shared/domain/label-values.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
-import { mostReplicas } from "../../../shared/domain/replica-range.ts";
-import { STACK_LABEL } from "../../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { imageOf } from "../../../shared/domain/spec-parts.ts";
+import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import type { ReadTx } from "../../store/types.ts";

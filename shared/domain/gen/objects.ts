@@ -8,7 +8,7 @@ import type { Severity, ProblemKind } from "../../features/problems/problem.ts";
 import type { MessageFormat, News } from "../../features/notify/message.ts";
 import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, CopyRole, CopyFate, AccessRole, MountState, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, MigrationStage, Heading, MigrationWay, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
 import { type Draft, copyBytes, decodeList, intern, decodeDesiredState, encodeDesiredState, decodeTaskState, encodeTaskState } from "../codec.ts";
-import { jsonBytes, parseJsonBytes, utf8Bytes, utf8Text } from "../json-bytes.ts";
+import { jsonBytes, parseJsonBytes, utf8Bytes, utf8Text } from "../api/json-bytes.ts";
 
 export interface Node {
   readonly id: NodeId;
@@ -224,7 +224,7 @@ export interface Task {
   readonly startAfterMs?: Instant;
   /** stops for this one: in a rebalance, or to make room */
   readonly replaces?: TaskId;
-  /** see shared/domain/milestones.ts */
+  /** see shared/domain/tasks/milestones.ts */
   readonly milestonesMs?: readonly number[];
   /** its volumes that have a home */
   readonly volumes?: readonly VolumeCheck[];
@@ -621,7 +621,7 @@ export interface VolumeHome {
   readonly engine: string;
   /** a task has run with the volume there */
   readonly used: boolean;
-  /** see shared/domain/volume-identity.ts; empty: unknown */
+  /** see shared/domain/volumes/volume-identity.ts; empty: unknown */
   readonly identity: string;
   /** why the node's agent starts no task with the volume */
   readonly fault?: string;

@@ -2,11 +2,11 @@
 
 import { type IpAddress, parseIpAddress } from "../../util/ip.ts";
 import { respellList } from "../../util/typed-text.ts";
-import { isHostImage } from "../host-image.ts";
-import { labelOf } from "../label-values.ts";
-import { mostReplicas } from "../replica-range.ts";
-import type { Label } from "../service-labels.ts";
+import { isHostImage } from "../images/host-image.ts";
+import { labelOf } from "../labels/label-values.ts";
+import type { Label } from "../labels/service-labels.ts";
 import { DEFAULTS, type ServiceSpec } from "../spec.ts";
+import { mostReplicas } from "../specs/replica-range.ts";
 
 export interface FixedAddress {
   /** The network's full name. */

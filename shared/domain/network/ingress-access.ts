@@ -7,12 +7,12 @@
  */
 import { isEdge } from "../../features/sites/edge-nodes.ts";
 import { refuse, show } from "../../util/document.ts";
-import { nodeMeets } from "../constraint.ts";
 import { levelOf, releasesWith, runsVersion } from "../feature-level.ts";
-import { isHostImage } from "../host-image.ts";
-import { hostnameOf } from "../hostname.ts";
+import { isHostImage } from "../images/host-image.ts";
+import { hostnameOf } from "../nodes/hostname.ts";
 import type { Node } from "../objects.ts";
 import type { ServiceSpec, SwarmSpec } from "../spec.ts";
+import { nodeMeets } from "../specs/constraint.ts";
 
 export const INGRESS_LABEL = "skep.ingress";
 export const INGRESS_ACCESS = ["closed", "open"] as const;

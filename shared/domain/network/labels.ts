@@ -2,7 +2,7 @@
 
 import { parseIp } from "../../util/ip.ts";
 import type { Unclear } from "../../util/typed-text.ts";
-import { type Label, SWITCH } from "../service-labels.ts";
+import { type Label, SWITCH } from "../labels/service-labels.ts";
 
 export const STICKY_LABEL: Label = {
   name: "skep.lb.sticky",

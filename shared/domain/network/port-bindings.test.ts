@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { portOf } from "../published-ports.ts";
+import { portOf } from "../specs/published-ports.ts";
 import { BIND_LABEL, servicePortTexts } from "./port-bindings.ts";
 
 test.each<[string, object]>([

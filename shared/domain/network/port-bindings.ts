@@ -1,13 +1,13 @@
 /** Reads the label `skep.publish.bind`, which limits published ports to addresses of the nodes. */
 import { cached } from "../../util/cached.ts";
 import { respellList } from "../../util/typed-text.ts";
-import { isHostImage } from "../host-image.ts";
-import { labelOf } from "../label-values.ts";
+import { isHostImage } from "../images/host-image.ts";
+import { labelOf } from "../labels/label-values.ts";
+import type { Label } from "../labels/service-labels.ts";
 import type { Port, Task } from "../objects.ts";
-import { type Mapping, portTexts } from "../port-ranges.ts";
-import { type PortConfig, portKey, portOf } from "../published-ports.ts";
-import type { Label } from "../service-labels.ts";
 import { DEFAULTS, type ServiceSpec } from "../spec.ts";
+import { type Mapping, portTexts } from "../specs/port-ranges.ts";
+import { type PortConfig, portKey, portOf } from "../specs/published-ports.ts";
 import { type BindAddress, parseBindAddress, withoutCovered } from "./bind-address.ts";
 import { parsePort, parseProtocol } from "./values.ts";
 

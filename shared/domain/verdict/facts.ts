@@ -3,12 +3,12 @@
 import { runOf } from "../../features/run/label.ts";
 import { HTTP_LABEL } from "../../features/sites/labels.ts";
 import type { Instant } from "../../util/clock.ts";
-import { dependenciesOf } from "../after-labels.ts";
-import type { ConstrainedNode } from "../constraint.ts";
-import { labelOf } from "../label-values.ts";
+import { dependenciesOf } from "../labels/after-labels.ts";
+import { labelOf } from "../labels/label-values.ts";
+import { isInStack } from "../labels/service-labels.ts";
 import type { NodeState, UpdateState } from "../objects.ts";
-import { isInStack } from "../service-labels.ts";
 import { DEFAULTS, type ServiceSpec } from "../spec.ts";
+import type { ConstrainedNode } from "../specs/constraint.ts";
 import type { DesiredState, TaskState } from "../task-state.ts";
 
 /**

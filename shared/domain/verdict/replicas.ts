@@ -2,10 +2,10 @@
 
 import type { Instant } from "../../util/clock.ts";
 import { groupBy } from "../../util/group-by.ts";
-import { nodeMeets } from "../constraint.ts";
-import { NOT_RUN_AGAIN } from "../start-condition.ts";
-import { PULLING } from "../successor.ts";
+import { NOT_RUN_AGAIN } from "../labels/start-condition.ts";
+import { nodeMeets } from "../specs/constraint.ts";
 import { isTerminal } from "../task-state.ts";
+import { PULLING } from "../tasks/successor.ts";
 import type { NodeFacts, ServiceFacts, TaskFacts } from "./facts.ts";
 import { describeEnd, describeWait } from "./task-words.ts";
 

@@ -1,8 +1,8 @@
 /** Says in a few words what a task waits for, or how it ended. */
 
-import { NO_CONTAINER } from "../interrupted.ts";
-import { NOT_HEALTHY_YET } from "../start-timeout.ts";
+import { NOT_HEALTHY_YET } from "../labels/start-timeout.ts";
 import { isTerminal } from "../task-state.ts";
+import { NO_CONTAINER } from "../tasks/interrupted.ts";
 import type { TaskFacts } from "./facts.ts";
 
 type Told = Pick<TaskFacts, "state" | "desired" | "message">;

@@ -2,7 +2,7 @@
  * A grant lets a login with the role `deploy` use something that reaches beyond its stacks. It is
  * stored as `KIND=VALUE`, and each kind is an option of `skep access create`.
  */
-import { plainPath } from "../../domain/api-access.ts";
+import { plainPath } from "../../domain/labels/api-access.ts";
 import { refuse, show } from "../../util/document.ts";
 import { parseHostName, respellHostName } from "../sites/host-name.ts";
 

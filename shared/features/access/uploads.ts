@@ -1,6 +1,6 @@
 /** The requests and answers with which a client uploads an image to a team's stack. */
-import { isHostImage } from "../../domain/host-image.ts";
-import { taggedImage } from "../../domain/image-name.ts";
+import { isHostImage } from "../../domain/images/host-image.ts";
+import { taggedImage } from "../../domain/images/image-name.ts";
 import { refuse, show } from "../../util/document.ts";
 
 export const UPLOADS_PATH = "/skep/v1/uploads";

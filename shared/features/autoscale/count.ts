@@ -1,14 +1,14 @@
 /** Keeps the count of a service with `skep.scale` apart from its specs, which come and go. */
 
 import type { Scale, Service } from "../../domain/objects.ts";
+import type { ServiceSpec } from "../../domain/spec.ts";
 import {
   rangeOf,
   rangeText,
   wantedReplicas,
   withinRange,
   writtenReplicas,
-} from "../../domain/replica-range.ts";
-import type { ServiceSpec } from "../../domain/spec.ts";
+} from "../../domain/specs/replica-range.ts";
 import type { Instant } from "../../util/clock.ts";
 
 /**

@@ -1,5 +1,5 @@
 /** What `skep scale ls`, `skep why` and the page learn of a service with `skep.scale`. */
-import type { SignalName } from "../../domain/replica-range.ts";
+import type { SignalName } from "../../domain/specs/replica-range.ts";
 
 export interface SignalState {
   readonly Name: SignalName;

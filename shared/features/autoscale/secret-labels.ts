@@ -1,5 +1,5 @@
 /** The labels that name the secrets of a service's signals. A deploy must bring these secrets along. */
-import type { LabelValues } from "../../domain/service-labels.ts";
+import type { LabelValues } from "../../domain/labels/service-labels.ts";
 
 type SecretLabel = LabelValues<string> & { readonly name: string };
 

@@ -1,5 +1,5 @@
 /** Parses the address of the Redis or Prometheus server that a signal asks. */
-import type { LabelValues } from "../../domain/service-labels.ts";
+import type { LabelValues } from "../../domain/labels/service-labels.ts";
 
 export interface ServerUrl {
   readonly isTls: boolean;

@@ -1,7 +1,8 @@
 /** Carries the homes of a service's folders over to a spec whose client does not know them. */
-import { PATHS_LABEL } from "../../domain/folders.ts";
-import { labelOf } from "../../domain/label-values.ts";
+
+import { labelOf } from "../../domain/labels/label-values.ts";
 import type { ServiceSpec } from "../../domain/spec.ts";
+import { PATHS_LABEL } from "../../domain/volumes/folders.ts";
 import { mountsOf } from "./kept-mounts.ts";
 
 /**

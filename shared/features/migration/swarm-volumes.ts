@@ -1,6 +1,7 @@
 /** Says which volumes a Docker Swarm may use. Skep can't stop its tasks, so it leaves those alone. */
-import { localVolumesOf } from "../../domain/local-volumes.ts";
+
 import type { Service } from "../../domain/objects.ts";
+import { localVolumesOf } from "../../domain/volumes/local-volumes.ts";
 import type { NodeId } from "../../util/ids.ts";
 import { mountsOf } from "./kept-mounts.ts";
 

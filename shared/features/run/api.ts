@@ -1,6 +1,7 @@
 /** The requests and answers of `skep run`. */
+
+import type { StackDeploy, StackResult } from "../../domain/api/stack.ts";
 import type { Labels, Mount } from "../../domain/spec.ts";
-import type { StackDeploy, StackResult } from "../../domain/stack.ts";
 import type { TaskState } from "../../domain/task-state.ts";
 import type { RunEnd } from "./label.ts";
 

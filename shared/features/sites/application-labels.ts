@@ -1,5 +1,5 @@
 /** The labels that fit the edges to what a site's application needs. */
-import { DURATION, type Label, lacks, SWITCH } from "../../domain/service-labels.ts";
+import { DURATION, type Label, lacks, SWITCH } from "../../domain/labels/service-labels.ts";
 
 export const STRIP_LABEL: Label<"on" | "off"> = {
   name: "skep.http.strip",

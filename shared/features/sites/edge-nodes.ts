@@ -1,5 +1,5 @@
 /** Decides which nodes are edges. An edge gets the keys and the traffic of all sites. */
-import { certifiedRole } from "../../domain/certified-role.ts";
+import { certifiedRole } from "../../domain/nodes/certified-role.ts";
 import type { Node } from "../../domain/objects.ts";
 import { parseSwitch } from "../../util/typed-text.ts";
 

@@ -1,5 +1,5 @@
 /** The labels that let a request without a password into a site that has `skep.http.auth`. */
-import { type Label, lacks, SWITCH } from "../../domain/service-labels.ts";
+import { type Label, lacks, SWITCH } from "../../domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../domain/spec.ts";
 import { show } from "../../util/document.ts";
 import type { Branded } from "../../util/ids.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { labelProblems } from "../../domain/label-values.ts";
+import { labelProblems } from "../../domain/labels/label-values.ts";
 import type { ServiceSpec } from "../../domain/spec.ts";
-import { defaultOrderOf } from "../../domain/update-order.ts";
+import { defaultOrderOf } from "../../domain/specs/update-order.ts";
 import { HTTP_LABELS, hostsOf, redirectsOf, routesOf } from "./labels.ts";
 import { parseRoutes, respellRedirects, respellRoutes } from "./route-text.ts";
 

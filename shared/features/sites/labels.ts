@@ -1,9 +1,9 @@
 /** The labels that put a service behind the edges, and what they mean for one spec. */
 
-import { labelOf } from "../../domain/label-values.ts";
-import { portOf } from "../../domain/published-ports.ts";
-import { type Label, lacks } from "../../domain/service-labels.ts";
+import { labelOf } from "../../domain/labels/label-values.ts";
+import { type Label, lacks } from "../../domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../domain/spec.ts";
+import { portOf } from "../../domain/specs/published-ports.ts";
 import { cached } from "../../util/cached.ts";
 import { STRIP_LABEL, WAIT_LABEL } from "./application-labels.ts";
 import { type HostName, isWildcard } from "./host-name.ts";

@@ -1,5 +1,5 @@
 /** Reads the lists of networks in a site's labels and in `skep http trust`. */
-import type { LabelValues } from "../../domain/service-labels.ts";
+import type { LabelValues } from "../../domain/labels/service-labels.ts";
 import { show } from "../../util/document.ts";
 import type { Branded } from "../../util/ids.ts";
 import { formatCidr, networkOf, parseCidr, parseIp } from "../../util/ip.ts";

@@ -1,10 +1,10 @@
 /** The labels that say who may enter a site. */
-import { isHostImage } from "../../domain/host-image.ts";
-import { labelOf } from "../../domain/label-values.ts";
-import { portOf } from "../../domain/published-ports.ts";
-import { type Label, lacks } from "../../domain/service-labels.ts";
+import { isHostImage } from "../../domain/images/host-image.ts";
+import { labelOf } from "../../domain/labels/label-values.ts";
+import { type Label, lacks } from "../../domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../domain/spec.ts";
-import { imageOf } from "../../domain/spec-parts.ts";
+import { portOf } from "../../domain/specs/published-ports.ts";
+import { imageOf } from "../../domain/specs/spec-parts.ts";
 import { parseDuration, respellDuration } from "../../util/duration.ts";
 import type { Unclear } from "../../util/typed-text.ts";
 import { EXCEPTION_LABELS } from "./exception-labels.ts";

@@ -1,7 +1,7 @@
 /** The labels that name the secrets of a service's backups. No task gets these secrets. */
-import { labelOf } from "../../domain/label-values.ts";
+import { labelOf } from "../../domain/labels/label-values.ts";
+import { fullNamesOf, type Label, lacks } from "../../domain/labels/service-labels.ts";
 import type { BackupSecrets } from "../../domain/objects.ts";
-import { fullNamesOf, type Label, lacks } from "../../domain/service-labels.ts";
 import type { ServiceSpec } from "../../domain/spec.ts";
 
 export const BACKUP_LABEL_NAME = "skep.backup";

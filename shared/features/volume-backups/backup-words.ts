@@ -1,5 +1,5 @@
 /** The warnings about backups that commands, events and the page have in common. */
-import { titleOf } from "../../domain/folders.ts";
+import { titleOf } from "../../domain/volumes/folders.ts";
 import { shellWord } from "../../util/plain-text.ts";
 import { CLUSTER_REPOSITORY } from "./repository.ts";
 

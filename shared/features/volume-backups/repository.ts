@@ -8,7 +8,7 @@
  * INVARIANT: a refusal quotes nothing of a secret.
  */
 
-import { parseFolderName } from "../../domain/folders.ts";
+import { parseFolderName } from "../../domain/volumes/folders.ts";
 import { refuse } from "../../util/document.ts";
 import { SECRET_LABELS, type SecretRole } from "./backup-secrets.ts";
 

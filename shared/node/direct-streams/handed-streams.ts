@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import type { HandedStream, StreamClosed } from "../../domain/manager-ipc.ts";
+import type { HandedStream, StreamClosed } from "../../domain/nodes/manager-ipc.ts";
 import { joinStreams } from "../join-streams.ts";
 import { otherEndClosed } from "./direct-stream.ts";
 import { shakeHands } from "./handshake.ts";

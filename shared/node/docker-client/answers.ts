@@ -1,6 +1,6 @@
 /** Reads the bodies of the Docker API's answers. */
 import type { IncomingMessage } from "node:http";
-import { errorMessageIn } from "../../domain/docker-api.ts";
+import { errorMessageIn } from "../../domain/api/docker-api.ts";
 
 export interface SizeLimit {
   readonly maxBytes: number;

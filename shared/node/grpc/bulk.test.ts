@@ -6,7 +6,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { connect } from "node:tls";
 import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { taskStreamsService } from "../../../proto/gen/services.ts";
-import { SERVER_NAMES } from "../../domain/caller.ts";
+import { SERVER_NAMES } from "../../domain/api/caller.ts";
 import type { ClusterId, NodeId } from "../../util/ids.ts";
 import { silentLogger } from "../../util/logger.ts";
 import { createRoot, createSigningRequest, issueCertificate } from "../pki.ts";

@@ -1,5 +1,5 @@
 /** Limits per kind of caller: several times what honest callers need. */
-import type { Caller } from "../../domain/caller.ts";
+import type { Caller } from "../../domain/api/caller.ts";
 import type { NodeRole } from "../../domain/objects.ts";
 
 export type CallerKind = "stranger" | NodeRole;

@@ -2,7 +2,7 @@
 import type { ChannelCredentials, ClientDuplexStream, ClientOptions } from "@grpc/grpc-js";
 import { Client, connectivityState } from "@grpc/grpc-js";
 import type { Method } from "../../../proto/method.ts";
-import type { ServerName } from "../../domain/caller.ts";
+import type { ServerName } from "../../domain/api/caller.ts";
 import { ClusterError } from "../../util/errors.ts";
 import { fromStatus, requestMetadata } from "./status.ts";
 import { ClientStream, type MessageStream } from "./stream.ts";

@@ -4,7 +4,7 @@ import { connect, type TLSSocket } from "node:tls";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { controlService, dispatcherService, logsService } from "../../../proto/gen/services.ts";
-import { SERVER_NAMES } from "../../domain/caller.ts";
+import { SERVER_NAMES } from "../../domain/api/caller.ts";
 import type { NodeRole } from "../../domain/objects.ts";
 import { ClusterError } from "../../util/errors.ts";
 import type { ClusterId, NodeId } from "../../util/ids.ts";

@@ -11,7 +11,7 @@ import {
   logsService,
   taskStreamsService,
 } from "../../../proto/gen/services.ts";
-import { type Caller, SERVER_NAMES } from "../../domain/caller.ts";
+import { type Caller, SERVER_NAMES } from "../../domain/api/caller.ts";
 import type { NodeRole } from "../../domain/objects.ts";
 import { ClusterError } from "../../util/errors.ts";
 import type { ClusterId, NodeId } from "../../util/ids.ts";

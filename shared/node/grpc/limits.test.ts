@@ -3,7 +3,7 @@ import { connect as connectHttp2, type IncomingHttpHeaders } from "node:http2";
 import { connect, type TLSSocket } from "node:tls";
 import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { controlService, dispatcherService } from "../../../proto/gen/services.ts";
-import { ANONYMOUS, type Caller, SERVER_NAMES } from "../../domain/caller.ts";
+import { ANONYMOUS, type Caller, SERVER_NAMES } from "../../domain/api/caller.ts";
 import type { NodeRole } from "../../domain/objects.ts";
 import { ClusterError } from "../../util/errors.ts";
 import type { ClusterId, NodeId } from "../../util/ids.ts";

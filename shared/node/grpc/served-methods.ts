@@ -1,6 +1,6 @@
 /** Registers a server's methods and handlers. */
 import type { Method } from "../../../proto/method.ts";
-import type { Caller } from "../../domain/caller.ts";
+import type { Caller } from "../../domain/api/caller.ts";
 import { asClusterError, ClusterError, invariant, messageOf } from "../../util/errors.ts";
 import type { Logger } from "../../util/logger.ts";
 import type { PeerAddress } from "../listener/peer-address.ts";

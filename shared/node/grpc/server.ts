@@ -8,7 +8,7 @@ import {
   type IncomingHttpHeaders,
   type ServerHttp2Stream,
 } from "node:http2";
-import type { Caller } from "../../domain/caller.ts";
+import type { Caller } from "../../domain/api/caller.ts";
 import { ClusterError } from "../../util/errors.ts";
 import { RepeatedWarning } from "../../util/repeated-warning.ts";
 import { formatPeer, originOf } from "../listener/peer-address.ts";

@@ -5,7 +5,11 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { MAX_MANIFEST_BYTES, parseDigest, parseManifest } from "../../domain/image-manifest.ts";
+import {
+  MAX_MANIFEST_BYTES,
+  parseDigest,
+  parseManifest,
+} from "../../domain/images/image-manifest.ts";
 import type { Clock } from "../../util/clock.ts";
 import { ClusterError, messageOf } from "../../util/errors.ts";
 import type { Digest } from "../../util/ids.ts";

@@ -2,7 +2,7 @@ import { connect as connectTcp } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
 import { afterEach, beforeAll, expect, test, vi } from "vitest";
 import { captureHello } from "../../../test/lib/siege.ts";
-import type { Caller } from "../../domain/caller.ts";
+import type { Caller } from "../../domain/api/caller.ts";
 import { ClusterError } from "../../util/errors.ts";
 import type { ClusterId, NodeId } from "../../util/ids.ts";
 import { silentLogger } from "../../util/logger.ts";

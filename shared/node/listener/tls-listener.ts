@@ -12,7 +12,7 @@ import {
   type TLSSocket,
   type Server as TlsServer,
 } from "node:tls";
-import type { Caller } from "../../domain/caller.ts";
+import type { Caller } from "../../domain/api/caller.ts";
 import { ClusterError } from "../../util/errors.ts";
 import type { Logger } from "../../util/logger.ts";
 import { RepeatedWarning } from "../../util/repeated-warning.ts";

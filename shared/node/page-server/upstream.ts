@@ -2,7 +2,7 @@
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { CALLER_HEADER, formatApiCaller } from "../../domain/api-caller.ts";
+import { CALLER_HEADER, formatApiCaller } from "../../domain/api/api-caller.ts";
 import { ClusterError, messageOf } from "../../util/errors.ts";
 import { isRefusal, readRefusal, readText, type SizeLimit } from "../docker-client/answers.ts";
 import type { ApiAddress } from "../docker-client/connections.ts";

@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
+import { ApiClient, targetFrom } from "../../../cli/connection/api-client.ts";
 import { type ScaleWorld, scaling, startWorld } from "../../features/autoscale/world.ts";
 import { flag, type Values, whole } from "../../lib/options.ts";
 import { SITE_PORT } from "../../lib/site/app/echo.ts";

@@ -13,8 +13,8 @@ import type { ManagerConnection } from "../../../agent/session/manager-connectio
 import { TaskWorker } from "../../../agent/task/worker-loop.ts";
 import { nodeCaService } from "../../../proto/gen/services.ts";
 import type { skep } from "../../../proto/messages.ts";
-import { SERVER_NAMES } from "../../../shared/domain/caller.ts";
-import { parseJoinToken } from "../../../shared/domain/join-token.ts";
+import { SERVER_NAMES } from "../../../shared/domain/api/caller.ts";
+import { parseJoinToken } from "../../../shared/domain/nodes/join-token.ts";
 import type { NodeDescription } from "../../../shared/domain/objects.ts";
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import { systemClock, systemRng } from "../../../shared/node/clock.ts";

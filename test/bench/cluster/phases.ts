@@ -1,8 +1,8 @@
 /** The phases of the cluster benchmark. Each prints what it measured. */
 import { setTimeout as pause } from "node:timers/promises";
+import { table } from "../../../cli/base/output.ts";
 import { traceText } from "../../../cli/commands/trace.ts";
-import { table } from "../../../cli/output.ts";
-import type { TraceReport } from "../../../shared/domain/trace-report.ts";
+import type { TraceReport } from "../../../shared/domain/api/trace-report.ts";
 import { eventually } from "../../lib/wait.ts";
 import type { Figure } from "../beside.ts";
 import { quantile } from "../raft/quantile.ts";

@@ -3,7 +3,7 @@
  * 28, through Skep, through Docker's own swarm mode, and through Nomad. The sides take turns.
  */
 
-import { table } from "../../../cli/output.ts";
+import { table } from "../../../cli/base/output.ts";
 import { startNomad } from "../../lib/hosts/nomad.ts";
 import { processesOf } from "../../lib/hosts/processes.ts";
 import { type Host, type Hosts, startHosts } from "../../lib/hosts.ts";

@@ -1,7 +1,7 @@
 /** The benchmark's four steps, as each side takes them. */
 import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
-import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
+import { ApiClient, targetFrom } from "../../../cli/connection/api-client.ts";
 import { BUSYBOX_IMAGE } from "../../lib/engine.ts";
 import type { Nomad } from "../../lib/hosts/nomad.ts";
 import type { Host } from "../../lib/hosts.ts";

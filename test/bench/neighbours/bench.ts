@@ -1,7 +1,7 @@
 /** Measures what the change of one published service costs a host, by the number of its other containers. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
+import { ApiClient, targetFrom } from "../../../cli/connection/api-client.ts";
 import { WEB_IMAGE } from "../../lib/engine.ts";
 import { processesOf } from "../../lib/hosts/processes.ts";
 import { type Host, startHosts } from "../../lib/hosts.ts";

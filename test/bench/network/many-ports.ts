@@ -1,5 +1,5 @@
 /** Publishes many ports, each leading to a running task. */
-import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
+import { ApiClient, targetFrom } from "../../../cli/connection/api-client.ts";
 import type { Hosts } from "../../lib/hosts.ts";
 import { HTTP_IMAGE } from "../../lib/http-image/image.ts";
 import { eventually } from "../../lib/wait.ts";

@@ -16,7 +16,7 @@ import { snapshotFiller } from "../../../agent/features/volume-backups/restore-d
 import { ProcessVolumes } from "../../../agent/runtime/process/volumes-driver.ts";
 import { saveExtraction } from "../../../cli/features/volume-backups/extract-driver.ts";
 import { extract } from "../../../manager/features/volume-backups/extract-driver.ts";
-import { jsonBytes } from "../../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { parseAccess } from "../../../shared/features/volume-backups/repository.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";

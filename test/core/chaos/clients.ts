@@ -1,6 +1,6 @@
 /** Clients use configs as registers and record the history. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { CliError, EXIT } from "../../../cli/exit.ts";
+import { CliError, EXIT } from "../../../cli/base/exit.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { Rng } from "../../../shared/util/rng.ts";
 import type { Operation } from "../../sim/checkers/linearizability.ts";

@@ -14,7 +14,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { ApiClient, type CallOptions, targetFrom } from "../../../cli/api-client.ts";
+import { ApiClient, type CallOptions, targetFrom } from "../../../cli/connection/api-client.ts";
 import { CONTROL_PORT } from "../../../cli/local/plan.ts";
 import { kill } from "../../../cli/local/processes.ts";
 import type { Station } from "../../lib/hosts/lan.ts";

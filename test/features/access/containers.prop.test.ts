@@ -15,8 +15,8 @@ import {
   volume,
 } from "../../../manager/features/access/writes/testing.ts";
 import { SERVICE_LABELS } from "../../../manager/process/features.ts";
-import { expandSpec } from "../../../shared/domain/expand-spec.ts";
 import { SERVICE_SPEC } from "../../../shared/domain/spec.ts";
+import { expandSpec } from "../../../shared/domain/specs/expand-spec.ts";
 import { withMounts } from "../../../shared/features/migration/kept-mounts.ts";
 
 const GRANTS = [

@@ -9,8 +9,8 @@ import { SCALED_SERVICES } from "../../../manager/features/autoscale/scaled-serv
 import { rangeIn } from "../../../manager/features/autoscale/writes.ts";
 import { EDGE_REPORTS } from "../../../manager/features/sites/edge-reports.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
-import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
 import {
   type Answer,

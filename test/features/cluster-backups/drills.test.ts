@@ -5,7 +5,7 @@ import { RECORD_ID } from "../../../manager/features/cluster-backups/record.ts";
 import { drillFindings } from "../../../manager/features/problems/drills.ts";
 import { clusterForTest } from "../../../manager/gateway/testing/gateway.ts";
 import { State } from "../../../manager/store/state.ts";
-import { utf8Bytes } from "../../../shared/domain/json-bytes.ts";
+import { utf8Bytes } from "../../../shared/domain/api/json-bytes.ts";
 import { META, node } from "../../lib/objects.ts";
 
 const HOUR_MS = 3_600_000;

@@ -12,7 +12,7 @@ import { noteMissing } from "../../../manager/volumes/awaited.ts";
 import { newCopy } from "../../../manager/volumes/copies.ts";
 import { doubtVolumes } from "../../../manager/volumes/restored.ts";
 import { VolumeView } from "../../../manager/volumes/volume-view.ts";
-import { utf8Bytes } from "../../../shared/domain/json-bytes.ts";
+import { utf8Bytes } from "../../../shared/domain/api/json-bytes.ts";
 import { mounting, VolumeCluster } from "../../lib/volume-cluster.ts";
 
 const BACKUPS = {

@@ -6,7 +6,7 @@ import { PROBLEMS } from "../../../manager/features/problems/feature.ts";
 import { exhaustedPathOf } from "../../../manager/features/problems/sickness.ts";
 import { PROBLEMS_VIEW } from "../../../manager/features/problems/source.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
-import { sicknessOf } from "../../../shared/domain/node-sickness.ts";
+import { sicknessOf } from "../../../shared/domain/nodes/node-sickness.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { DISKS_TOPIC } from "../../../shared/features/problems/disks-topic.ts";
 import { SILENT_ENGINE_TOPIC } from "../../../shared/features/problems/engine-topic.ts";

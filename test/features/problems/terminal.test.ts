@@ -1,12 +1,12 @@
 /** `skep status` and the waits, at a real gateway in front of a cluster on virtual time. */
 import { createServer } from "node:http";
 import { expect, onTestFinished, test } from "vitest";
-import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
-import { waitUntilConverged } from "../../../cli/converge.ts";
-import { CliError, EXIT } from "../../../cli/exit.ts";
+import { CliError, EXIT } from "../../../cli/base/exit.ts";
+import { ApiClient, targetFrom } from "../../../cli/connection/api-client.ts";
 import { readStatus } from "../../../cli/features/problems/read-driver.ts";
 import { statusLines } from "../../../cli/features/problems/status-text.ts";
-import { awaitStack } from "../../../cli/features/stacks/await-stack.ts";
+import { awaitStack } from "../../../cli/waiting/await-stack.ts";
+import { waitUntilConverged } from "../../../cli/waiting/converge.ts";
 import { PROBLEMS_VIEW } from "../../../manager/features/problems/source.ts";
 import { createGateway } from "../../../manager/gateway/gateway-server.ts";
 import { gatewayForTest } from "../../../manager/gateway/testing/gateway.ts";

@@ -5,7 +5,7 @@ import { Verdicts } from "../../../manager/features/problems/verdicts.ts";
 import { RUN } from "../../../manager/features/run/feature.ts";
 import { findRun, statusOf, storedRuns } from "../../../manager/features/run/stored-runs.ts";
 import { deployStack } from "../../../manager/features/stacks/deploy.ts";
-import { expandSpec } from "../../../shared/domain/expand-spec.ts";
+import { expandSpec } from "../../../shared/domain/specs/expand-spec.ts";
 import { MoveCluster } from "../../lib/move-cluster.ts";
 import { mounting } from "../../lib/volume-cluster.ts";
 

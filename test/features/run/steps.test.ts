@@ -1,7 +1,7 @@
 /** The steps of `pre_start`, with the managers' own duties and the agents' task loops. */
 
 import { describe, expect, test } from "vitest";
-import { convertProject } from "../../../cli/features/stacks/compose/testing.ts";
+import { convertProject } from "../../../cli/project/testing.ts";
 import { deployStack } from "../../../manager/features/stacks/deploy.ts";
 import { STOP } from "../../../manager/features/stop/feature.ts";
 import { sleep } from "../../../shared/node/sleep.ts";

@@ -2,7 +2,7 @@
 import { createServer } from "node:http";
 import { Command } from "commander";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
+import { ApiClient, targetFrom } from "../../../cli/connection/api-client.ts";
 import { registerStackCommands } from "../../../cli/features/stacks/commands.ts";
 import { registerDown } from "../../../cli/features/stacks/down/command.ts";
 import { sendStack } from "../../../cli/features/stacks/send-stack.ts";

@@ -1,7 +1,7 @@
 /** A Compose project on one side of the comparison: its folder, its deploys and its containers. */
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { ApiClient, targetFrom } from "../../../cli/api-client.ts";
+import { ApiClient, targetFrom } from "../../../cli/connection/api-client.ts";
 import { type CommandResult, runCommand } from "../../lib/cluster.ts";
 import { outputOf } from "../../lib/hosts/lan.ts";
 import type { Host, Hosts, Station } from "../../lib/hosts.ts";

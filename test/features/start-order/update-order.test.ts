@@ -4,9 +4,9 @@ import { describe, expect, test } from "vitest";
 import { networkFor } from "../../../manager/allocator/testing.ts";
 import { removeFile } from "../../../manager/control/file-writes.ts";
 import { comingTasks, holdExplainer } from "../../../manager/gateway/held-tasks.ts";
+import { NOT_RUN_AGAIN } from "../../../shared/domain/labels/start-condition.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { NOT_RUN_AGAIN } from "../../../shared/domain/start-condition.ts";
 import { member, OrderCluster } from "../../lib/order-cluster.ts";
 
 const awaiting = (what: string, more = {}) => ({

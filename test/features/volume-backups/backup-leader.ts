@@ -6,7 +6,7 @@ import { VOLUME_BACKUPS } from "../../../manager/features/volume-backups/feature
 import { backupMetrics } from "../../../manager/features/volume-backups/metrics.ts";
 import { newMeta } from "../../../manager/store/new-meta.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
-import { utf8Bytes } from "../../../shared/domain/json-bytes.ts";
+import { utf8Bytes } from "../../../shared/domain/api/json-bytes.ts";
 import { BACKUPS } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { newId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
+import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { type CommandResult, SKEP } from "../../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../../lib/engine.ts";

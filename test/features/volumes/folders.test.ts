@@ -4,8 +4,8 @@ import { explainName } from "../../../manager/features/plan/why.ts";
 import { obstacleOf } from "../../../manager/features/rebalance/rebalance-plan.ts";
 import { useCopies } from "../../../manager/features/volume-copies/use.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
-import type { PathNotes } from "../../../shared/domain/folders.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { PathNotes } from "../../../shared/domain/volumes/folders.ts";
 import { labelled, on, START_FIRST } from "../../lib/volume-cases.ts";
 import { mounting, VolumeCluster } from "../../lib/volume-cluster.ts";
 

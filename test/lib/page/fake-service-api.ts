@@ -1,5 +1,5 @@
 /** What the views of services and usage ask Skep's own API for, from a FakeCluster. */
-import type { WhyReport } from "../../../shared/domain/plan-report.ts";
+import type { WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import type { UsageChart, UsageLine } from "../../../shared/features/live/protocol.ts";
 import type { Answer } from "./fake-api.ts";
 import type { FakeCluster } from "./fake-cluster.ts";

@@ -1,6 +1,6 @@
 /** What the views of services, stacks, volumes and schedules ask the API for, from a FakeCluster. */
-import type { Schedule } from "../../../shared/domain/service-report.ts";
-import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
+import type { Schedule } from "../../../shared/domain/api/service-report.ts";
+import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { ActivityChart } from "../../../shared/features/live/activity.ts";
 import type { LiveChanges, LiveService } from "../../../shared/features/live/protocol.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";

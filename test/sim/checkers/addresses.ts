@@ -1,7 +1,7 @@
 /** Checks that each address has at most one holder. */
 import type { Change, ReadTx } from "../../../manager/store/types.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
-import { holdsAddresses } from "../../../shared/domain/task-networks.ts";
+import { holdsAddresses } from "../../../shared/domain/tasks/task-networks.ts";
 import { Violation } from "./violation.ts";
 
 const PROMISE = "an address is taken once";

@@ -3,8 +3,8 @@
  * managers' decisions are checked here; entrusted.test.ts checks the engines too.
  */
 import type { ChangeBatch, ReadTx } from "../../../manager/store/types.ts";
-import { nodeMeets } from "../../../shared/domain/constraint.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
+import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
 import { compareTaskStates, isWanted } from "../../../shared/domain/task-state.ts";
 import { specOf } from "./orchestration.ts";
 import { Violation } from "./violation.ts";

@@ -5,8 +5,8 @@
 
 import type { Change, ReadTx } from "../../../manager/store/types.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { DESIRED_STATES, isTerminal, TASK_STATES } from "../../../shared/domain/task-state.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import { Violation } from "./violation.ts";

@@ -3,13 +3,13 @@
  * import nothing of shared/domain/verdict or manager/features/problems.
  */
 import type { ReadTx } from "../../../manager/store/types.ts";
-import { dependenciesOf } from "../../../shared/domain/after-labels.ts";
-import { nodeMeets } from "../../../shared/domain/constraint.ts";
+import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
+import { isInStack } from "../../../shared/domain/labels/service-labels.ts";
+import { NOT_RUN_AGAIN } from "../../../shared/domain/labels/start-condition.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
-import { wantedReplicas } from "../../../shared/domain/replica-range.ts";
-import { servedSpec } from "../../../shared/domain/served-spec.ts";
-import { isInStack } from "../../../shared/domain/service-labels.ts";
-import { NOT_RUN_AGAIN } from "../../../shared/domain/start-condition.ts";
+import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
+import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 

@@ -1,10 +1,13 @@
 /** The three promises of "all is well". Times are the world's, so no manager's clock can bend them. */
-import { dependenciesOf, updateDependenciesOf } from "../../../shared/domain/after-labels.ts";
+import {
+  dependenciesOf,
+  updateDependenciesOf,
+} from "../../../shared/domain/labels/after-labels.ts";
+import { startPeriodIn } from "../../../shared/domain/labels/start-timeout.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../../shared/domain/spec.ts";
-import { startPeriodIn } from "../../../shared/domain/start-timeout.ts";
-import { PULLING } from "../../../shared/domain/successor.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
+import { PULLING } from "../../../shared/domain/tasks/successor.ts";
 import { headlineOf, type Verdict } from "../../../shared/domain/verdict/verdict.ts";
 import type { ProblemList } from "../../../shared/features/problems/problem.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";

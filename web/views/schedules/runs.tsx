@@ -1,6 +1,6 @@
 /** Shows a job's schedule, and how each of its runs ended. */
 import type { JSX } from "preact";
-import type { Schedule, ScheduledRun } from "../../../shared/domain/service-report.ts";
+import type { Schedule, ScheduledRun } from "../../../shared/domain/api/service-report.ts";
 import type { LiveService, LiveTask } from "../../../shared/features/live/protocol.ts";
 import { link } from "../../address-client.ts";
 import { formatMoment } from "../../format.ts";

@@ -1,6 +1,7 @@
 /** Words a schedule and the results of its runs. */
+
+import type { ScheduledRun } from "../../../shared/domain/api/service-report.ts";
 import type { RunResult } from "../../../shared/domain/objects.ts";
-import type { ScheduledRun } from "../../../shared/domain/service-report.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
 import type { Tone } from "../../service-state.ts";
 

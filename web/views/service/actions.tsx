@@ -2,7 +2,7 @@
 
 import { useSignal } from "@preact/signals";
 import type { ComponentType, JSX } from "preact";
-import type { Schedule, ServiceVersion } from "../../../shared/domain/service-report.ts";
+import type { Schedule, ServiceVersion } from "../../../shared/domain/api/service-report.ts";
 import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
 import { formatMoment } from "../../format.ts";

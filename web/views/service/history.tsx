@@ -1,6 +1,6 @@
 /** Shows who changed what in each version of a service. */
 import type { JSX } from "preact";
-import type { ServiceVersion } from "../../../shared/domain/service-report.ts";
+import type { ServiceVersion } from "../../../shared/domain/api/service-report.ts";
 import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { shownAt } from "../../cluster.ts";
 import { Card } from "../../parts/card.tsx";

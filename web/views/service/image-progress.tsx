@@ -1,11 +1,11 @@
 /** Shows how far a new image is, while the update that names it waits for the managers. */
 import type { JSX } from "preact";
-import { taggedImage } from "../../../shared/domain/image-name.ts";
+import { taggedImage } from "../../../shared/domain/images/image-name.ts";
 import {
   describeProgress,
   IMAGE_PROGRESS_PATH,
   type ImageProgress,
-} from "../../../shared/domain/image-progress.ts";
+} from "../../../shared/domain/images/image-progress.ts";
 import { useAnswer } from "../answer-client.ts";
 
 const POLL_MS = 1_000;

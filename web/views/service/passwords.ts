@@ -2,7 +2,7 @@
  * Hides what looks like a password until the user asks for it, because the page may be on a shared
  * screen. This guards no data: the login may read every value that the page gets.
  */
-import type { Setting } from "../../../shared/domain/settings-report.ts";
+import type { Setting } from "../../../shared/domain/api/settings-report.ts";
 
 const HIDDEN = "••••••••";
 const WORDS = "pass(?:word|wd|phrase)?|pwd|secret|token|key|credentials?|salt";

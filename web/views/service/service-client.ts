@@ -1,5 +1,5 @@
 /** Changes a service through the API: updates its spec, or runs an action on it. */
-import { RESOLVE_IMAGE } from "../../../shared/domain/docker-api.ts";
+import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { api } from "../../api-client.ts";
 import { templateOf } from "./spec-change.ts";

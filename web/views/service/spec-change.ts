@@ -1,10 +1,10 @@
 /** Changes a service's spec, and explains to the user what a change will do. */
 
+import type { ServiceVersion } from "../../../shared/domain/api/service-report.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
-import { taggedImage } from "../../../shared/domain/image-name.ts";
-import { mountsLocalVolume } from "../../../shared/domain/local-volumes.ts";
-import type { ServiceVersion } from "../../../shared/domain/service-report.ts";
+import { taggedImage } from "../../../shared/domain/images/image-name.ts";
 import { DEFAULTS, type ServiceSpec } from "../../../shared/domain/spec.ts";
+import { mountsLocalVolume } from "../../../shared/domain/volumes/local-volumes.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
 import { formatCount } from "../../format.ts";
 

@@ -5,7 +5,7 @@ import {
   SETTING_GROUPS,
   type Setting,
   type SettingGroup,
-} from "../../../shared/domain/settings-report.ts";
+} from "../../../shared/domain/api/settings-report.ts";
 import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { moment } from "../../address-client.ts";
 import { shortDigests } from "../../format.ts";

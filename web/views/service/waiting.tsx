@@ -1,6 +1,10 @@
 /** Shows why tasks wait, node by node, as `skep why` does. */
 import type { JSX } from "preact";
-import type { NodeAnswer, WaitingTasks, WhyReport } from "../../../shared/domain/plan-report.ts";
+import type {
+  NodeAnswer,
+  WaitingTasks,
+  WhyReport,
+} from "../../../shared/domain/api/plan-report.ts";
 import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { moment } from "../../address-client.ts";
 import { formatCount } from "../../format.ts";

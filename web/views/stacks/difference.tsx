@@ -1,7 +1,10 @@
 /** Shows what differs between two versions of a stack, service by service. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import type { ServiceDifference, SettingChange } from "../../../shared/domain/settings-report.ts";
+import type {
+  ServiceDifference,
+  SettingChange,
+} from "../../../shared/domain/api/settings-report.ts";
 import { shortDigests } from "../../format.ts";
 import { withoutPasswords } from "../service/passwords.ts";
 import { NAMED_BY_USER, PasswordSwitch } from "../service/spec.tsx";

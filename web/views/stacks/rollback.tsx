@@ -5,7 +5,7 @@ import type {
   StackRemark,
   StackRollback,
   StackVersionReport,
-} from "../../../shared/domain/stack.ts";
+} from "../../../shared/domain/api/stack.ts";
 import { api } from "../../api-client.ts";
 import { formatCount, formatMoment } from "../../format.ts";
 import { useAnswer } from "../answer-client.ts";

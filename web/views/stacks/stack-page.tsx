@@ -1,6 +1,6 @@
 /** Shows one stack: its problems, its services, its versions and its volumes. */
 import type { JSX } from "preact";
-import type { StackVersionReport } from "../../../shared/domain/stack.ts";
+import type { StackVersionReport } from "../../../shared/domain/api/stack.ts";
 import { link, moment } from "../../address-client.ts";
 import { shownAt } from "../../cluster.ts";
 import { formatCount } from "../../format.ts";

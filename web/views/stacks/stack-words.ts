@@ -1,6 +1,6 @@
 /** Words a stack's replicas and versions, and the lines in which two values differ. */
-import type { SettingChange } from "../../../shared/domain/settings-report.ts";
-import type { StackVersionReport } from "../../../shared/domain/stack.ts";
+import type { SettingChange } from "../../../shared/domain/api/settings-report.ts";
+import type { StackVersionReport } from "../../../shared/domain/api/stack.ts";
 import type { StackRow } from "../overview/summary.ts";
 import { changeWords } from "../service/change-words.ts";
 

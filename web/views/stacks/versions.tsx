@@ -1,7 +1,7 @@
 /** Lists a stack's versions, and shows the difference between any two. The address names the two. */
 import type { JSX } from "preact";
-import type { ServiceDifference } from "../../../shared/domain/settings-report.ts";
-import type { StackVersionReport } from "../../../shared/domain/stack.ts";
+import type { ServiceDifference } from "../../../shared/domain/api/settings-report.ts";
+import type { StackVersionReport } from "../../../shared/domain/api/stack.ts";
 import { address, setParams } from "../../address-client.ts";
 import { session } from "../../api-client.ts";
 import { shownAt } from "../../cluster.ts";

@@ -1,6 +1,7 @@
 /** Decides what the page says about a volume and about a move. */
+
+import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { MoveCause, MoveStep } from "../../../shared/domain/objects.ts";
-import type { VolumeReport } from "../../../shared/domain/volume-report.ts";
 import { dropWarning, stopWarning } from "../../../shared/features/volume-backups/backup-words.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import type { Tone } from "../../service-state.ts";

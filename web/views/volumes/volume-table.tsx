@@ -1,6 +1,6 @@
 /** Lists volumes with their homes, sizes and last backups, and says how to get a lost one back. */
 import type { JSX } from "preact";
-import type { OldCopyReport, VolumeReport } from "../../../shared/domain/volume-report.ts";
+import type { OldCopyReport, VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import type { BackupSummary } from "../../../shared/features/volume-backups/backup-report.ts";
 import { link } from "../../address-client.ts";

@@ -9,7 +9,7 @@ import { createHash } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { titleOf } from "../../../../shared/domain/folders.ts";
+import { titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import type {
   DrilledPart,
   DrillOrder,

@@ -1,6 +1,7 @@
 /** Makes a drill's last report, within the size that the leader accepts. Pure. */
-import { titleOf } from "../../../../shared/domain/folders.ts";
+
 import { MAX_REPORT_BYTES } from "../../../../shared/domain/topic.ts";
+import { titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import {
   type DrilledPart,
   type DrillReport,

@@ -7,8 +7,8 @@
 import { createHash } from "node:crypto";
 import { mkdir, readdir, rename, rm } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
-import { isInFolder } from "../../../../shared/domain/api-access.ts";
-import { shownName } from "../../../../shared/domain/folders.ts";
+import { isInFolder } from "../../../../shared/domain/labels/api-access.ts";
+import { shownName } from "../../../../shared/domain/volumes/folders.ts";
 import {
   type Snapshot,
   shortSnapshotId,

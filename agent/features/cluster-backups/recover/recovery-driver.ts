@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { shownName, titleOf } from "../../../../shared/domain/folders.ts";
+import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import type {
   Inventory,
   InventoryVolume,

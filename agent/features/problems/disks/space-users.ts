@@ -1,5 +1,5 @@
 /** Adds up what was measured on the engine's disk, by kind and service. */
-import { isAtOrIn, overlap } from "../../../../shared/domain/folders.ts";
+import { isAtOrIn, overlap } from "../../../../shared/domain/volumes/folders.ts";
 import { largestUsers, type SpaceUser } from "../../../../shared/features/problems/space-users.ts";
 import { parseCopyName } from "../../../../shared/features/volume-copies/copy-names.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";

@@ -4,8 +4,8 @@
  */
 import { readFile, statfs } from "node:fs/promises";
 import { constants } from "node:os";
-import { hasServer, mountAround, pointOf } from "../../../../shared/domain/mount-table.ts";
 import type { Mount } from "../../../../shared/domain/spec.ts";
+import { hasServer, mountAround, pointOf } from "../../../../shared/domain/volumes/mount-table.ts";
 import { hostRoot } from "../../../../shared/node/host-root.ts";
 import { type PathJob, pathJob } from "../../../paths/jobs-driver.ts";
 

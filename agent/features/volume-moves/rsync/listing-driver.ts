@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { createInterface } from "node:readline";
-import { mountInside } from "../../../../shared/domain/mount-table.ts";
+import { mountInside } from "../../../../shared/domain/volumes/mount-table.ts";
 import { hostRoot } from "../../../../shared/node/host-root.ts";
 import { show } from "../../../../shared/util/document.ts";
 import { realPathOf } from "../../../paths/look-driver.ts";

@@ -1,7 +1,7 @@
 /** Groups a service's ingress ports, and finds the long ranges among them. */
 
 import type { BindAddress } from "../../../../shared/domain/network/bind-address.ts";
-import { rangesOf } from "../../../../shared/domain/port-ranges.ts";
+import { rangesOf } from "../../../../shared/domain/specs/port-ranges.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
 import { type CommandText, cmd, joined } from "../commands/command-text.ts";

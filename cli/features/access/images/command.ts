@@ -1,8 +1,8 @@
 /** `skep image push` and `skep image rm`: the images of a team's stack. */
 import type { Command } from "commander";
 import { pinOfUpload } from "../../../../shared/features/access/uploads.ts";
-import type { ApiNode } from "../../../commands/api-types.ts";
-import type { CliContext } from "../../../context.ts";
+import type { ApiNode } from "../../../api/api-types.ts";
+import type { CliContext } from "../../../context/context.ts";
 import { findOwnEngine } from "./own-engine.ts";
 import { uploadImage, uploadsPath } from "./upload-driver.ts";
 

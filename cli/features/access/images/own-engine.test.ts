@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempFolder } from "../../../../test/lib/temp-folder.ts";
-import { writeContext } from "../../../docker-context.ts";
+import { writeContext } from "../../../connection/docker-context.ts";
 import { architectureFor, enginesToTry } from "./own-engine.ts";
 
 const CLUSTER = "tcp://localhost:2378";

@@ -1,10 +1,14 @@
 /** Finds the engine of this machine. Under a login, docker's own choice may be the cluster. */
-import { normalizeArchitecture } from "../../../../shared/domain/platform.ts";
-import type { CliContext } from "../../../context.ts";
-import { contextHosts, currentContext, DOCKERS_DEFAULT } from "../../../docker-context.ts";
-import { isRemote } from "../../../endpoint.ts";
-import { CliError, EXIT } from "../../../exit.ts";
-import { MISSING, type Run, runDocker } from "../../stacks/compose/docker-driver.ts";
+import { normalizeArchitecture } from "../../../../shared/domain/specs/platform.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import {
+  contextHosts,
+  currentContext,
+  DOCKERS_DEFAULT,
+} from "../../../connection/docker-context.ts";
+import { isRemote } from "../../../connection/endpoint.ts";
+import type { CliContext } from "../../../context/context.ts";
+import { MISSING, type Run, runDocker } from "../../../project/docker-driver.ts";
 
 export interface OwnEngine {
   /** Leads `runDocker` to the engine. */

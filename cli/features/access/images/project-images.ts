@@ -1,11 +1,11 @@
 /** Builds a project's images for a team's stack, and uploads them. */
-import { taggedImage } from "../../../../shared/domain/image-name.ts";
+import { taggedImage } from "../../../../shared/domain/images/image-name.ts";
 import type { Upload } from "../../../../shared/features/access/uploads.ts";
-import type { CliContext } from "../../../context.ts";
-import { CliError, EXIT } from "../../../exit.ts";
-import { type ClusterFacts, imageOf } from "../../stacks/compose/convert/scope.ts";
-import { sourceOf } from "../../stacks/compose/images/pull-policy.ts";
-import type { ResolvedProject } from "../../stacks/compose/project/project-driver.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import type { CliContext } from "../../../context/context.ts";
+import { type ClusterFacts, imageOf } from "../../../project/convert/scope.ts";
+import { sourceOf } from "../../../project/pull-policy.ts";
+import type { ResolvedProject } from "../../../project/read/project-driver.ts";
 import { architectureFor, findOwnEngine, type OwnEngine } from "./own-engine.ts";
 import { readUploads, uploadImage } from "./upload-driver.ts";
 

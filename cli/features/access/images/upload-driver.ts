@@ -15,11 +15,11 @@ import {
 } from "../../../../shared/features/access/uploads.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import { megabytesOf } from "../../../../shared/util/size.ts";
-import { progressPrinter } from "../../../commands/follow-progress.ts";
-import { type CliContext, warn } from "../../../context.ts";
-import { CliError, EXIT } from "../../../exit.ts";
-import { runDocker } from "../../stacks/compose/docker-driver.ts";
-import { NEW_IMAGE_TIMEOUT_MS } from "../../stacks/stack-api.ts";
+import { NEW_IMAGE_TIMEOUT_MS } from "../../../api/stack-api.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import { type CliContext, warn } from "../../../context/context.ts";
+import { progressPrinter } from "../../../context/follow-progress.ts";
+import { runDocker } from "../../../project/docker-driver.ts";
 import { imageArchitectureOf, type OwnEngine, orNothing } from "./own-engine.ts";
 import { gzipOf, readSavedImage, type SavedImage } from "./saved-image.ts";
 

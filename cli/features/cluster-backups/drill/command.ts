@@ -1,6 +1,6 @@
 /** `skep backup drill`. */
 import { type Command, Option } from "commander";
-import { shownName, titleOf } from "../../../../shared/domain/folders.ts";
+import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import {
   DRILL_PATH,
   type DrillStatus,
@@ -8,11 +8,11 @@ import {
 import { formatAge } from "../../../../shared/util/duration.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
-import { askPatiently, progressPrinter } from "../../../commands/follow-progress.ts";
-import type { CliContext } from "../../../context.ts";
-import { CliError, EXIT } from "../../../exit.ts";
-import { joinLines, table } from "../../../output.ts";
-import { formatAgo } from "../../../units.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import { joinLines, table } from "../../../base/output.ts";
+import { formatAgo } from "../../../base/units.ts";
+import type { CliContext } from "../../../context/context.ts";
+import { askPatiently, progressPrinter } from "../../../context/follow-progress.ts";
 
 interface DrillOptions {
   readonly node?: string;

@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { text } from "node:stream/consumers";
 import type { Command } from "commander";
-import { shownName } from "../../../../shared/domain/folders.ts";
+import { shownName } from "../../../../shared/domain/volumes/folders.ts";
 import type {
   MissingVolume,
   Replacement,
@@ -10,11 +10,11 @@ import type {
 } from "../../../../shared/features/cluster-backups/recovery.ts";
 import type { SecretTexts } from "../../../../shared/features/volume-backups/repository.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { confirm } from "../../../confirm-driver.ts";
-import { type CliContext, gather, warn } from "../../../context.ts";
-import { reasonOf } from "../../../errors/system-errors.ts";
-import { CliError, EXIT } from "../../../exit.ts";
-import { usageError } from "../../../units.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import { reasonOf } from "../../../base/system-errors.ts";
+import { usageError } from "../../../base/units.ts";
+import { confirm } from "../../../context/confirm-driver.ts";
+import { type CliContext, gather, warn } from "../../../context/context.ts";
 import { UNLOCK_KEY_NOTE } from "../backup-file.ts";
 import { warnOfRestoredLogins } from "../restored-logins.ts";
 import {

@@ -1,12 +1,12 @@
 /** Decides what `skep recover` does with the nodes and volumes of a survey. Pure. */
-import { isAtOrIn, parseFolderName } from "../../../../shared/domain/folders.ts";
+import { isAtOrIn, parseFolderName } from "../../../../shared/domain/volumes/folders.ts";
 import type {
   MissingVolume,
   OldNode,
   Survey,
 } from "../../../../shared/features/cluster-backups/recovery.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
 
 /** Each holds host names or ids. */
 export interface NodeChoices {

@@ -1,6 +1,6 @@
 /** Brings the volumes and folders back, one after the other. One that fails keeps no other away. */
-import { titleOf } from "../../../../shared/domain/folders.ts";
-import type { PathReport } from "../../../../shared/domain/path-report.ts";
+import { titleOf } from "../../../../shared/domain/volumes/folders.ts";
+import type { PathReport } from "../../../../shared/domain/volumes/path-report.ts";
 import {
   type MissingVolume,
   RECOVERY_PATH,
@@ -9,9 +9,9 @@ import { shortSnapshotId } from "../../../../shared/features/volume-backups/back
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
-import { askPatiently, progressPrinter } from "../../../commands/follow-progress.ts";
-import type { CliContext } from "../../../context.ts";
-import { EXIT, RefusalError } from "../../../exit.ts";
+import { EXIT, RefusalError } from "../../../base/exit.ts";
+import type { CliContext } from "../../../context/context.ts";
+import { askPatiently, progressPrinter } from "../../../context/follow-progress.ts";
 import { MOVES_PATH } from "../../volume-moves/follow-move.ts";
 import { sourceOf, twinOf, type VolumeStep } from "./plan.ts";
 import { choiceText, dumpText, type Waiting } from "./words.ts";

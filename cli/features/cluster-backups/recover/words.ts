@@ -1,5 +1,5 @@
 /** What `skep recover` prints before and after its work. */
-import { shownName, titleOf } from "../../../../shared/domain/folders.ts";
+import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import type {
   MissingVolume,
   OldNode,
@@ -8,8 +8,8 @@ import type {
 import { shortSnapshotId } from "../../../../shared/features/volume-backups/backups-topic.ts";
 import { escapedLine, shellWord } from "../../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
-import { joinLines, table } from "../../../output.ts";
-import { formatAgo } from "../../../units.ts";
+import { joinLines, table } from "../../../base/output.ts";
+import { formatAgo } from "../../../base/units.ts";
 import { type NodePlan, twinOf, type VolumeStep, withOwnBackups } from "./plan.ts";
 
 export interface Waiting {

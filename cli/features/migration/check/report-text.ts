@@ -1,6 +1,6 @@
 /** Words the report of `skep migrate check` for people. */
 import { plainLine } from "../../../../shared/util/plain-text.ts";
-import { table } from "../../../output.ts";
+import { table } from "../../../base/output.ts";
 import { type Remark, remarkLine } from "../swarm/obstacles.ts";
 import type { CheckReport, GroupRow, ServiceRow } from "./report.ts";
 

@@ -2,9 +2,9 @@
 import type { Command } from "commander";
 import { MIGRATING_PATH } from "../../../../shared/features/migration/api.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
-import { type CliContext, gather } from "../../../context.ts";
-import { CliError, EXIT } from "../../../exit.ts";
-import { parsePairs } from "../../../units.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import { parsePairs } from "../../../base/units.ts";
+import { type CliContext, gather } from "../../../context/context.ts";
 import { type EngineOption, engineFrom, withEngine } from "../engine-option.ts";
 import { locked } from "../nodes-driver.ts";
 import { remarkLine } from "../swarm/obstacles.ts";

@@ -4,9 +4,9 @@ import {
   MIGRATING_PATH,
   type MigratingService,
 } from "../../../../shared/features/migration/api.ts";
-import type { ApiClient } from "../../../api-client.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../../commands/api-types.ts";
-import { CliError, EXIT } from "../../../exit.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import type { ApiClient } from "../../../connection/api-client.ts";
 import { type ConnectedNode, connectNodes } from "../nodes-driver.ts";
 import type { Remark } from "../swarm/obstacles.ts";
 import { readSwarmAndFiles } from "../swarm/read-all-driver.ts";

@@ -1,6 +1,6 @@
 /** Creates the Swarm's secrets and configs in Skep. */
 import type { Labels } from "../../../../shared/domain/spec.ts";
-import type { ApiService } from "../../../commands/api-types.ts";
+import type { ApiService } from "../../../api/api-types.ts";
 import type { Remark } from "../swarm/obstacles.ts";
 import type { SwarmSecret } from "../swarm/snapshot.ts";
 import { secretDataOf, unreadSecret } from "../swarm/unread.ts";

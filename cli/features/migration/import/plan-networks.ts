@@ -1,7 +1,7 @@
 /** Creates the Swarm's networks in Skep, under their names. */
 import type { NetworkSpec } from "../../../../shared/domain/spec.ts";
 import { overlap, parseCidr } from "../../../../shared/util/ip.ts";
-import { usageError } from "../../../units.ts";
+import { usageError } from "../../../base/units.ts";
 import { networkSpecOf, poolsOf, subnetCaution, subnetsOf } from "../swarm/network-spec.ts";
 import { networkObstacle, type Remark } from "../swarm/obstacles.ts";
 import { isPredefined, type SwarmNetwork, type SwarmSnapshot } from "../swarm/snapshot.ts";

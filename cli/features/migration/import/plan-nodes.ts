@@ -1,5 +1,5 @@
 /** Gives Skep's nodes the roles, labels and availability that their engines have in the Swarm. */
-import { LABEL_PREFIX } from "../../../../shared/domain/service-labels.ts";
+import { LABEL_PREFIX } from "../../../../shared/domain/labels/service-labels.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
 import { isWindows, type Remark } from "../swarm/obstacles.ts";
 import { hostnameOf, type SwarmNode } from "../swarm/snapshot.ts";

@@ -1,8 +1,8 @@
 /** What an import knows, and what it decides. */
 import type { SecretSpec } from "../../../../shared/domain/spec.ts";
 import type { MigratingService } from "../../../../shared/features/migration/api.ts";
-import type { CallOptions } from "../../../api-client.ts";
-import type { ApiNode, ApiService } from "../../../commands/api-types.ts";
+import type { ApiNode, ApiService } from "../../../api/api-types.ts";
+import type { CallOptions } from "../../../connection/api-client.ts";
 import type { Remark } from "../swarm/obstacles.ts";
 import type { HiddenRead } from "../swarm/raft/raft-driver.ts";
 import type { SwarmNetwork, SwarmSnapshot } from "../swarm/snapshot.ts";

@@ -1,6 +1,7 @@
 /** Rewrites the ids in a service's spec from the Swarm's to Skep's. */
-import { parseConstraints } from "../../../../shared/domain/constraint.ts";
+
 import type { EndpointSpec, ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { parseConstraints } from "../../../../shared/domain/specs/constraint.ts";
 import { originalSpec } from "../move/swarm-spec.ts";
 import type { ObjectKind, Remark } from "../swarm/obstacles.ts";
 import { hostnameOf, isPredefined, type SwarmService } from "../swarm/snapshot.ts";

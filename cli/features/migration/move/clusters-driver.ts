@@ -1,7 +1,7 @@
 /** Reads the facts of a group from both clusters and all engines, and does a step's writes. */
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
+import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
 import {
   MIGRATING_PATH,
   type MigratingService,
@@ -9,10 +9,10 @@ import {
   NODES_PATH,
   STAGES_PATH,
 } from "../../../../shared/features/migration/api.ts";
-import type { ApiClient } from "../../../api-client.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../../commands/api-types.ts";
-import { asCliError, CliError, EXIT } from "../../../exit.ts";
-import { framesOf } from "../../../frames.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
+import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
+import { framesOf } from "../../../base/frames.ts";
+import type { ApiClient } from "../../../connection/api-client.ts";
 import { type ConnectedNode, engineOfNode } from "../nodes-driver.ts";
 import type { Group } from "../swarm/groups.ts";
 import type { SwarmNetwork, SwarmNode, SwarmService } from "../swarm/snapshot.ts";

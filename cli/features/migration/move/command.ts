@@ -4,9 +4,9 @@ import {
   MIGRATING_PATH,
   type MigratingService,
 } from "../../../../shared/features/migration/api.ts";
-import { type CliContext, parsed, withOutput } from "../../../context.ts";
-import { CliError, EXIT } from "../../../exit.ts";
-import { type OutputOptions, renderRows } from "../../../output.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import { type OutputOptions, renderRows } from "../../../base/output.ts";
+import { type CliContext, parsed, withOutput } from "../../../context/context.ts";
 import { type EngineOption, engineFrom, withEngine } from "../engine-option.ts";
 import { locked } from "../nodes-driver.ts";
 import { groupsOf } from "../swarm/groups.ts";

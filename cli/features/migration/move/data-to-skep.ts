@@ -1,8 +1,9 @@
 /** Holds the nodes where the Swarm has a group's data against the homes that Skep has recorded. */
-import { shownName, titleOf } from "../../../../shared/domain/folders.ts";
+
 import type { Migration } from "../../../../shared/domain/objects.ts";
-import { isPerNode } from "../../../../shared/domain/service-mode.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { isPerNode } from "../../../../shared/domain/specs/service-mode.ts";
+import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import type { FoundHome } from "../../../../shared/features/migration/api.ts";
 import {
   isKept,

@@ -1,8 +1,9 @@
 /** Finds the node that has each slot's newest data, so that the Swarm starts the slot there. */
-import { type ConstrainedNode, nodeMeets } from "../../../../shared/domain/constraint.ts";
-import { shownName, titleOf } from "../../../../shared/domain/folders.ts";
-import { localVolumesOf } from "../../../../shared/domain/local-volumes.ts";
+
 import type { KeptVolume, MigrationPlace } from "../../../../shared/domain/objects.ts";
+import { type ConstrainedNode, nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
+import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
+import { localVolumesOf } from "../../../../shared/domain/volumes/local-volumes.ts";
 import {
   isUnnamed,
   mountsOf,

@@ -1,8 +1,8 @@
 /** Names what differs between a service's spec in the Swarm and its spec in Skep. */
 
-import { taggedImage } from "../../../../shared/domain/image-name.ts";
-import { differences } from "../../../../shared/domain/same-spec.ts";
+import { taggedImage } from "../../../../shared/domain/images/image-name.ts";
 import { type Mount, SERVICE_SPEC, type ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { differences } from "../../../../shared/domain/specs/same-spec.ts";
 import { mountsOf, targetOf } from "../../../../shared/features/migration/kept-mounts.ts";
 import type { Shape } from "../../../../shared/util/document.ts";
 import { shareDataOrRoutes } from "../swarm/groups.ts";

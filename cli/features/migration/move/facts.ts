@@ -1,8 +1,9 @@
 /** What the two clusters and the engines say about one group. Each step is decided on this alone. */
+
+import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
 import type { Migration } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
-import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
-import type { ApiTask } from "../../../commands/api-types.ts";
+import type { ApiTask } from "../../../api/api-types.ts";
 import type { Way } from "../swarm/choice.ts";
 import { isLive, type SwarmNode } from "../swarm/snapshot.ts";
 

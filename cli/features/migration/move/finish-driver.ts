@@ -5,10 +5,10 @@ import {
   STAGES_PATH,
   type StageChange,
 } from "../../../../shared/features/migration/api.ts";
-import { confirm } from "../../../confirm-driver.ts";
-import type { CliContext } from "../../../context.ts";
-import { CliError, EXIT } from "../../../exit.ts";
-import { joinLines } from "../../../output.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import { joinLines } from "../../../base/output.ts";
+import { confirm } from "../../../context/confirm-driver.ts";
+import type { CliContext } from "../../../context/context.ts";
 import { type ConnectedNode, connectNodes } from "../nodes-driver.ts";
 import { groupsOf } from "../swarm/groups.ts";
 import type { SwarmSnapshot } from "../swarm/snapshot.ts";

@@ -1,5 +1,5 @@
 /** Decides whether the engines may leave the Swarm, and in which order. */
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
 import type { ConnectedNode } from "../nodes-driver.ts";
 import { hostnameOf, isLive, type SwarmSnapshot, type SwarmTask } from "../swarm/snapshot.ts";
 import { isSettled, type StatusRow } from "./status.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
 import { drive, moveGroup } from "./group-loop.ts";
 import { KEEPER_LABEL } from "./places.ts";
 import { isNoted, specDigest } from "./swarm-spec.ts";

@@ -1,7 +1,7 @@
 /** Takes one group to a cluster: looks, decides one step, and does it, until the group is there. */
 
 import { formatAge } from "../../../../shared/util/duration.ts";
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
 import type { ClusterName, Facts, PlacedContainer } from "./facts.ts";
 import type { Step, Write } from "./steps.ts";
 import { nextToSkep } from "./to-skep.ts";

@@ -1,13 +1,15 @@
 /** Reads the homes of a group's volumes and folders, and holds them against the nodes' volumes. */
+
+import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { isPerNode } from "../../../../shared/domain/specs/service-mode.ts";
 import {
   folderName,
   parseFolderName,
   shownName,
   titleOf,
-} from "../../../../shared/domain/folders.ts";
-import { isLocalDriver, localVolumesOf } from "../../../../shared/domain/local-volumes.ts";
-import { isPerNode } from "../../../../shared/domain/service-mode.ts";
-import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+} from "../../../../shared/domain/volumes/folders.ts";
+import { isLocalDriver, localVolumesOf } from "../../../../shared/domain/volumes/local-volumes.ts";
 import {
   CREATOR_LABEL,
   createdIdentity,
@@ -16,10 +18,9 @@ import {
   MISSING,
   markedIdentity,
   UNMARKED,
-} from "../../../../shared/domain/volume-identity.ts";
-import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
+} from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { SeenHome } from "../../../../shared/features/migration/api.ts";
-import type { ApiTask } from "../../../commands/api-types.ts";
+import type { ApiTask } from "../../../api/api-types.ts";
 import { type EngineVolume, type Facts, type Member, type NodeFacts, nodeOf } from "./facts.ts";
 import { foldersOf } from "./places.ts";
 import { firstOf } from "./steps.ts";

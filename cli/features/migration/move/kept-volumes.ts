@@ -2,10 +2,11 @@
  * Names the anonymous volumes of a service's tasks in its spec. No data are copied: a template
  * gives each slot, or each node, the name that the engine once chose.
  */
-import { isLasting, LASTING_LABEL } from "../../../../shared/domain/image-volumes.ts";
+
+import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import type { MigrationPlace } from "../../../../shared/domain/objects.ts";
-import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
 import type { Mount, ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { isLasting, LASTING_LABEL } from "../../../../shared/domain/volumes/image-volumes.ts";
 import {
   isKept,
   isUnnamed,

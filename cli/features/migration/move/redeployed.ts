@@ -4,8 +4,8 @@
  */
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import type { MigratingService } from "../../../../shared/features/migration/api.ts";
-import { isJob } from "../../../api-verdict.ts";
-import type { ApiService } from "../../../commands/api-types.ts";
+import type { ApiService } from "../../../api/api-types.ts";
+import { isJob } from "../../../api/api-verdict.ts";
 import type { SwarmService } from "../swarm/snapshot.ts";
 import { isNoted, specDigest } from "./swarm-spec.ts";
 

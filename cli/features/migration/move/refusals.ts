@@ -1,7 +1,7 @@
 /** Says why a group must not begin to move, or to go back. */
 
 import { isShort } from "../../../../shared/domain/verdict/verdict.ts";
-import { isJob as isJobSpec } from "../../../api-verdict.ts";
+import { isJob as isJobSpec } from "../../../api/api-verdict.ts";
 import { hostnameOf, isLive } from "../swarm/snapshot.ts";
 import { imageOf, lossesOfBack, pinOf, specDifferences } from "./differences.ts";
 import {

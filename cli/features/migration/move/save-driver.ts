@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { open, readFile, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
 import type { SwarmSnapshot } from "../swarm/snapshot.ts";
 
 /** With this exit code, tar says that a file changed while it was read. */

@@ -1,6 +1,6 @@
 /** Says where each service stands, and what keeps the engines from leaving the Swarm. */
 import type { MigratingService } from "../../../../shared/features/migration/api.ts";
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
 import type { Group } from "../swarm/groups.ts";
 import { liveTasksOf, type SwarmService, type SwarmSnapshot, stackOf } from "../swarm/snapshot.ts";
 import { isStopped, specDigest } from "./swarm-spec.ts";

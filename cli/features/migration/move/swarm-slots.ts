@@ -4,7 +4,7 @@
  * a time, while all nodes but that slot's are paused.
  */
 import type { NodeSpec, ServiceSpec } from "../../../../shared/domain/spec.ts";
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
 import type { SwarmNode } from "../swarm/snapshot.ts";
 import { type Facts, type Member, nodeOf, wantedTasks, wayOf } from "./facts.ts";
 import { withKeptVolumes } from "./kept-volumes.ts";

@@ -3,9 +3,9 @@
  * unkind as a real one may be: it deletes a stopped task's anonymous volumes, and puts a new task on
  * the node that had none. `faults` lists every broken promise.
  */
-import { expandSpec } from "../../../../shared/domain/expand-spec.ts";
+import { expandSpec } from "../../../../shared/domain/specs/expand-spec.ts";
 import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
 import { SERVICE_ID_LABEL } from "./facts.ts";
 import { KEEPER_LABEL } from "./places.ts";
 import { specDigest } from "./swarm-spec.ts";

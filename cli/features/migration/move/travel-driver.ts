@@ -5,10 +5,10 @@ import {
   type MigratingService,
 } from "../../../../shared/features/migration/api.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
-import { confirm } from "../../../confirm-driver.ts";
-import type { CliContext } from "../../../context.ts";
-import { asCliError, CliError, EXIT, isBrokenOff } from "../../../exit.ts";
-import { joinLines } from "../../../output.ts";
+import { asCliError, CliError, EXIT, isBrokenOff } from "../../../base/exit.ts";
+import { joinLines } from "../../../base/output.ts";
+import { confirm } from "../../../context/confirm-driver.ts";
+import type { CliContext } from "../../../context/context.ts";
 import { connectNodes } from "../nodes-driver.ts";
 import { type Group, groupsOf } from "../swarm/groups.ts";
 import { type Engine, readSwarm } from "../swarm/swarm-driver.ts";

@@ -1,6 +1,6 @@
 /** The conditions that a group waits for, on its way to either cluster. */
 
-import { isBind, plainPath, USUAL_SOCKETS } from "../../../../shared/domain/api-access.ts";
+import { isBind, plainPath, USUAL_SOCKETS } from "../../../../shared/domain/labels/api-access.ts";
 import { DEFAULTS } from "../../../../shared/domain/spec.ts";
 import { isTerminal } from "../../../../shared/domain/task-state.ts";
 import {
@@ -11,8 +11,8 @@ import {
 } from "../../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../../shared/domain/verdict/verdict.ts";
 import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
-import { serviceFacts, versionedFacts } from "../../../api-verdict.ts";
-import type { ApiTask } from "../../../commands/api-types.ts";
+import type { ApiTask } from "../../../api/api-types.ts";
+import { serviceFacts, versionedFacts } from "../../../api/api-verdict.ts";
 import { isLive } from "../swarm/snapshot.ts";
 import {
   type ClusterName,

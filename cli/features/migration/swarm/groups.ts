@@ -1,8 +1,8 @@
 /** Finds the services that must move together, so that no container is on both clusters' networks. */
 
-import { isAtOrIn, isSystemPath } from "../../../../shared/domain/folders.ts";
+import { isAtOrIn, isSystemPath } from "../../../../shared/domain/volumes/folders.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
-import type { ApiService } from "../../../commands/api-types.ts";
+import type { ApiService } from "../../../api/api-types.ts";
 import { type Choice, chooseWay } from "./choice.ts";
 import {
   isEngineSocket,

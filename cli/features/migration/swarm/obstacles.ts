@@ -1,5 +1,5 @@
 /** Finds what a Swarm has and Skep can't take over. */
-import { isHostImage } from "../../../../shared/domain/host-image.ts";
+import { isHostImage } from "../../../../shared/domain/images/host-image.ts";
 import { NODE_LOCAL_DRIVERS } from "../../../../shared/domain/network/node-local.ts";
 import {
   hostnameOf,

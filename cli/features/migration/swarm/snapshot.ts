@@ -1,6 +1,6 @@
 /** What a Docker Swarm's manager tells about the Swarm, with the API's field names. */
 
-import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import type {
   ConfigSpec,
   HealthConfig,
@@ -10,8 +10,8 @@ import type {
   ServiceSpec,
   SwarmSpec,
 } from "../../../../shared/domain/spec.ts";
-import { isJob as isJobSpec } from "../../../api-verdict.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../../commands/api-types.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
+import { isJob as isJobSpec } from "../../../api/api-verdict.ts";
 import { withoutKeptVolumes } from "../move/kept-volumes.ts";
 
 interface Versioned {

@@ -3,8 +3,8 @@
 import { overlayOfEngineNetwork } from "../../../../shared/domain/network/engine-names.ts";
 import type { HealthConfig } from "../../../../shared/domain/spec.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
-import type { ApiClient } from "../../../api-client.ts";
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import type { ApiClient } from "../../../connection/api-client.ts";
 import {
   hostnameOf,
   type ImageFacts,

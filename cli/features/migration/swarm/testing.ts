@@ -1,5 +1,5 @@
 /** Builds small Swarms for tests. An object's id is its name with "-id". */
-import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 
 export function network(Name, more = {}) {
   return { Id: `${Name}-id`, Name, Driver: "overlay", Scope: "swarm", ...more };

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { targetFrom } from "../../../api-client.ts";
+import { targetFrom } from "../../../connection/api-client.ts";
 import { contextHostOf } from "../plan/context-name.ts";
 import { parseMachineAddress } from "./address.ts";
 

@@ -1,6 +1,6 @@
 /** Parses how the operator names a machine: as ssh does, with an optional port. */
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
 
 export interface MachineAddress {
   /** Like `root@example.com:2222`. With `ssh://` before it, it is a URL. */

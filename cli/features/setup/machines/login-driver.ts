@@ -2,8 +2,8 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
-import { type CliContext, warn } from "../../../context.ts";
-import { makeSocketFolder } from "../../../ssh-tunnel.ts";
+import { makeSocketFolder } from "../../../connection/ssh-tunnel.ts";
+import { type CliContext, warn } from "../../../context/context.ts";
 import type { MachineAddress } from "./address.ts";
 import { loginFailure, needsTerminal } from "./login-failures.ts";
 import { type Machine, MachineError } from "./machine.ts";

@@ -1,8 +1,8 @@
 /** A machine on which Skep is root. ssh-driver.ts implements it. */
 import type { Readable } from "node:stream";
 import { abridgedLine } from "../../../../shared/util/plain-text.ts";
-import type { ApiClient } from "../../../api-client.ts";
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import type { ApiClient } from "../../../connection/api-client.ts";
 import type { MachineAddress } from "./address.ts";
 
 export interface ScriptOptions {

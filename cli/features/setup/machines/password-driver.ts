@@ -3,8 +3,8 @@ import { readFile } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 import { text as readText } from "node:stream/consumers";
-import type { CliContext } from "../../../context.ts";
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import type { CliContext } from "../../../context/context.ts";
 
 /** A command may log in twice, and standard input can be read only once. */
 let piped: Promise<string> | undefined;

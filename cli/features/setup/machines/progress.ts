@@ -1,8 +1,8 @@
 /**
  * A line for each machine on standard error: redrawn on a terminal, and otherwise one per change.
  */
-import type { CliContext } from "../../../context.ts";
-import { ProgressDisplay } from "../../stacks/waiting/display.ts";
+import type { CliContext } from "../../../context/context.ts";
+import { ProgressDisplay } from "../../../waiting/display.ts";
 
 type State = "waiting" | "done" | "failed";
 

@@ -4,9 +4,9 @@ import { once, setMaxListeners } from "node:events";
 import type { Socket } from "node:net";
 import { Duplex, type Readable } from "node:stream";
 import { Slots } from "../../../../shared/node/slots.ts";
-import { ApiClient } from "../../../api-client.ts";
-import { SKEPD_SOCKET } from "../../../docker-context.ts";
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import { ApiClient } from "../../../connection/api-client.ts";
+import { SKEPD_SOCKET } from "../../../connection/docker-context.ts";
 import type { MachineAddress } from "./address.ts";
 import { loginFailure } from "./login-failures.ts";
 import {

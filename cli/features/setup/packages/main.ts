@@ -4,7 +4,7 @@ import { mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
 import { packageFile } from "../../../../shared/node/package-file.ts";
-import { asCliError, CliError, EXIT } from "../../../exit.ts";
+import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import { writeArchive, writeDebian } from "./build-driver.ts";
 import { debianContents } from "./contents.ts";
 import { type Architecture, architectureOf } from "./layout.ts";

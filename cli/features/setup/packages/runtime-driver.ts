@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
 import { decodeTar, type Entry, type Tree } from "./archives.ts";
 import type { Runtime } from "./contents.ts";
 import { nodeArchive, type Surroundings } from "./download-driver.ts";

@@ -4,7 +4,7 @@ import { rm } from "node:fs/promises";
 import { delimiter, join } from "node:path";
 import { Option } from "commander";
 import { packageFile } from "../../../../shared/node/package-file.ts";
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
 import { ensureDebian } from "./build-driver.ts";
 import { cacheFolder } from "./cache-driver.ts";
 import type { Surroundings } from "./download-driver.ts";

@@ -1,5 +1,5 @@
 /** Chooses the docker context through which this computer reaches the cluster. */
-import { SKEPD_SOCKET } from "../../../docker-context.ts";
+import { SKEPD_SOCKET } from "../../../connection/docker-context.ts";
 import type { MachinePlan } from "./plan.ts";
 
 export interface ContextPlan {

@@ -1,5 +1,5 @@
 /** Words a plan for the operator. */
-import { joinLines, table } from "../../../output.ts";
+import { joinLines, table } from "../../../base/output.ts";
 import { systemText } from "./checks.ts";
 import type { MachinePlan, Plan } from "./plan.ts";
 

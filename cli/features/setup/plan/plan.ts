@@ -2,8 +2,9 @@
  * Plans the difference between what the machines are and what they should be. So a second run has
  * no steps, and a run after an interruption has those that are left.
  */
-import { DEFAULT_ENCRYPTION_LEVEL } from "../../../../shared/domain/encrypted.ts";
+
 import { levelOfVersion, releasesWith } from "../../../../shared/domain/feature-level.ts";
+import { DEFAULT_ENCRYPTION_LEVEL } from "../../../../shared/domain/network/encrypted.ts";
 import { formatCidr, type IpNetwork } from "../../../../shared/util/ip.ts";
 import type { Facts } from "../survey/facts.ts";
 import { type ClusterFacts, nodeOf, type Probe, type Surveyed } from "../survey/survey.ts";

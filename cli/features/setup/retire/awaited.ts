@@ -3,8 +3,8 @@ import { isTerminal, type TaskState } from "../../../../shared/domain/task-state
 import { describeVerdict, type Verdict } from "../../../../shared/domain/verdict/verdict.ts";
 import type { ProblemList } from "../../../../shared/features/problems/problem.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
-import { isJob } from "../../../api-verdict.ts";
-import type { ApiService, ApiTask } from "../../../commands/api-types.ts";
+import type { ApiService, ApiTask } from "../../../api/api-types.ts";
+import { isJob } from "../../../api/api-verdict.ts";
 import { nameOf } from "../nodes.ts";
 import {
   type ClusterFacts,

@@ -1,6 +1,6 @@
 /** `skep node retire` takes a node out of the cluster, with its services and their data kept. */
 import type { Command } from "commander";
-import { type CliContext, parsed } from "../../../context.ts";
+import { type CliContext, parsed } from "../../../context/context.ts";
 import { retire } from "./retire-driver.ts";
 
 interface Flags {

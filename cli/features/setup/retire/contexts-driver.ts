@@ -1,11 +1,12 @@
 /** Keeps this computer's way to the cluster when the manager that it leads to is retired. */
-import { ApiClient, targetFrom } from "../../../api-client.ts";
-import type { ApiNode } from "../../../commands/api-types.ts";
-import { selfId } from "../../../commands/node-calls.ts";
-import { type CliContext, warn } from "../../../context.ts";
-import { contextHosts, writeContext } from "../../../docker-context.ts";
-import { asCliError } from "../../../exit.ts";
-import { readKnownClusters, updateKnownClusters } from "../../../known-clusters.ts";
+
+import type { ApiNode } from "../../../api/api-types.ts";
+import { selfId } from "../../../api/node-calls.ts";
+import { asCliError } from "../../../base/exit.ts";
+import { ApiClient, targetFrom } from "../../../connection/api-client.ts";
+import { contextHosts, writeContext } from "../../../connection/docker-context.ts";
+import { readKnownClusters, updateKnownClusters } from "../../../connection/known-clusters.ts";
+import { type CliContext, warn } from "../../../context/context.ts";
 import { isManager, isReady } from "../nodes.ts";
 import { contextHostOf } from "../plan/context-name.ts";
 

@@ -1,11 +1,11 @@
 /** What `skep node retire` knows of the cluster when it decides. */
-import type { PlannedService } from "../../../../shared/domain/plan-report.ts";
-import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
+import type { PlannedService } from "../../../../shared/domain/api/plan-report.ts";
+import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import type { FolderRepository } from "../../../../shared/features/volume-backups/backup-report.ts";
 import type { CopyReport } from "../../../../shared/features/volume-copies/copy-report.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../../commands/api-types.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
 import { isReady } from "../nodes.ts";
 
 /** What the managers know without asking the node. */

@@ -1,15 +1,18 @@
 /** Finds the data on a node that no move takes along. */
 
-import { isSystemPath } from "../../../../shared/domain/folders.ts";
-import { IMAGE_VOLUMES_LABEL, isSingleReplica } from "../../../../shared/domain/image-volumes.ts";
-import { boundFolderOf, isLocalDriver } from "../../../../shared/domain/local-volumes.ts";
 import type { Mount } from "../../../../shared/domain/spec.ts";
-import { CREATOR_LABEL } from "../../../../shared/domain/volume-identity.ts";
+import { isSystemPath } from "../../../../shared/domain/volumes/folders.ts";
+import {
+  IMAGE_VOLUMES_LABEL,
+  isSingleReplica,
+} from "../../../../shared/domain/volumes/image-volumes.ts";
+import { boundFolderOf, isLocalDriver } from "../../../../shared/domain/volumes/local-volumes.ts";
+import { CREATOR_LABEL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import { CLUSTER_REPOSITORY } from "../../../../shared/features/volume-backups/repository.ts";
 import { parseCopyName } from "../../../../shared/features/volume-copies/copy-names.ts";
 import { shellWord } from "../../../../shared/util/plain-text.ts";
-import { isJob } from "../../../api-verdict.ts";
-import type { ApiService } from "../../../commands/api-types.ts";
+import type { ApiService } from "../../../api/api-types.ts";
+import { isJob } from "../../../api/api-verdict.ts";
 import {
   type ClusterFacts,
   type EngineVolume,

@@ -1,14 +1,15 @@
 /** Says why a node can't be retired. Each obstacle is whole sentences, and names its remedy. */
-import { nodeFrom } from "../../../../shared/domain/api-node.ts";
-import { nodeMeets } from "../../../../shared/domain/constraint.ts";
+
 import { levelOfVersion, releasesWith } from "../../../../shared/domain/feature-level.ts";
 import { LABELS } from "../../../../shared/domain/gen/labels.ts";
+import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
+import { nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
 import type { ProblemList } from "../../../../shared/features/problems/problem.ts";
 import { shellWord } from "../../../../shared/util/plain-text.ts";
-import { isJob } from "../../../api-verdict.ts";
-import type { ApiNode, ApiService } from "../../../commands/api-types.ts";
-import { capital } from "../../../output.ts";
+import type { ApiNode, ApiService } from "../../../api/api-types.ts";
+import { isJob } from "../../../api/api-verdict.ts";
+import { capital } from "../../../base/output.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
 import {
   type ClusterFacts,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { PlannedService } from "../../../../shared/domain/plan-report.ts";
+import type { PlannedService } from "../../../../shared/domain/api/plan-report.ts";
 import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
 import type { ProblemList } from "../../../../shared/features/problems/problem.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";

@@ -4,7 +4,7 @@ import { EDGE_LABEL } from "../../../../shared/features/sites/edge-nodes.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
-import { joinLines } from "../../../output.ts";
+import { joinLines } from "../../../base/output.ts";
 import { volumesText } from "../../volume-moves/move-progress.ts";
 import { isManager, nameOf } from "../nodes.ts";
 import { isPrivate } from "../plan/network.ts";

@@ -1,15 +1,15 @@
 /** Asks the managers and the node what `skep node retire` must know. It changes nothing. */
-import type { PlannedService, PlanReport } from "../../../../shared/domain/plan-report.ts";
-import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
+import type { PlannedService, PlanReport } from "../../../../shared/domain/api/plan-report.ts";
+import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import type { FolderRepository } from "../../../../shared/features/volume-backups/backup-report.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../../commands/api-types.ts";
-import type { CliContext } from "../../../context.ts";
-import { CliError, EXIT, RefusalError } from "../../../exit.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
+import { surveyCopies } from "../../../api/survey.ts";
+import { CliError, EXIT, RefusalError } from "../../../base/exit.ts";
+import type { CliContext } from "../../../context/context.ts";
 import { engineOfNode } from "../../migration/nodes-driver.ts";
-import { surveyCopies } from "../../volume-copies/survey.ts";
 import { MOVES_PATH } from "../../volume-moves/follow-move.ts";
 import { isReady, nameOf } from "../nodes.ts";
 import {

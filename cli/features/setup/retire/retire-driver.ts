@@ -8,12 +8,12 @@ import type { ProblemList } from "../../../../shared/features/problems/problem.t
 import { EDGE_LABEL } from "../../../../shared/features/sites/edge-nodes.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { askPatiently, progressPrinter } from "../../../commands/follow-progress.ts";
-import { getNode, updateNode } from "../../../commands/node-calls.ts";
-import { confirm } from "../../../confirm-driver.ts";
-import { type CliContext, warn } from "../../../context.ts";
-import { CliError, EXIT } from "../../../exit.ts";
-import { capital } from "../../../output.ts";
+import { getNode, updateNode } from "../../../api/node-calls.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import { capital } from "../../../base/output.ts";
+import { confirm } from "../../../context/confirm-driver.ts";
+import { type CliContext, warn } from "../../../context/context.ts";
+import { askPatiently, progressPrinter } from "../../../context/follow-progress.ts";
 import { followMove, MOVES_PATH, successText } from "../../volume-moves/follow-move.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
 import {

@@ -1,8 +1,9 @@
 /** Examines the machines and their cluster, and changes nothing. */
-import type { ApiClient } from "../../../api-client.ts";
-import type { CliContext } from "../../../context.ts";
-import { CliError, EXIT } from "../../../exit.ts";
-import { readKnownClusters } from "../../../known-clusters.ts";
+
+import { CliError, EXIT } from "../../../base/exit.ts";
+import type { ApiClient } from "../../../connection/api-client.ts";
+import { readKnownClusters } from "../../../connection/known-clusters.ts";
+import type { CliContext } from "../../../context/context.ts";
 import { orMachineError } from "../machines/login-driver.ts";
 import { type Machine, MachineError } from "../machines/machine.ts";
 import { MachineProgress } from "../machines/progress.ts";

@@ -1,6 +1,6 @@
 /** Guesses how to log in to a node that the command line does not name. */
 import { parseIpAddress } from "../../../../shared/util/ip.ts";
-import type { ApiNode } from "../../../commands/api-types.ts";
+import type { ApiNode } from "../../../api/api-types.ts";
 
 export interface Hints {
   /** By node id, from earlier commands. */

@@ -2,11 +2,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ProblemList } from "../../../../shared/features/problems/problem.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
-import type { ApiClient } from "../../../api-client.ts";
-import { verdictsOf } from "../../../api-verdict.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../../commands/api-types.ts";
-import type { CliContext } from "../../../context.ts";
-import { asCliError, CliError, EXIT } from "../../../exit.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
+import { verdictsOf } from "../../../api/api-verdict.ts";
+import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
+import type { ApiClient } from "../../../connection/api-client.ts";
+import type { CliContext } from "../../../context/context.ts";
 import type { Cluster } from "./plan.ts";
 
 const ANSWER_MS = 20_000;

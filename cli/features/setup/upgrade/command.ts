@@ -1,6 +1,6 @@
 /** `skep upgrade` installs a new version of Skep on a cluster's nodes, over ssh. */
 import type { Command } from "commander";
-import { type CliContext, gather, parsed } from "../../../context.ts";
+import { type CliContext, gather, parsed } from "../../../context/context.ts";
 import { parseMachineAddress } from "../machines/address.ts";
 import { type LoginOptions, withLoginOptions } from "../machines/login-driver.ts";
 import { packageOption } from "../packages/server-packages-driver.ts";

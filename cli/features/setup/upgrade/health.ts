@@ -1,9 +1,9 @@
 /** Judges a node after its upgrade, by comparing the cluster with how it was just before. */
-import { SICKNESSES, sicknessIn } from "../../../../shared/domain/node-sickness.ts";
+import { SICKNESSES, sicknessIn } from "../../../../shared/domain/nodes/node-sickness.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
 import type { Problem } from "../../../../shared/features/problems/problem.ts";
-import { isJob } from "../../../api-verdict.ts";
-import type { ApiNode } from "../../../commands/api-types.ts";
+import type { ApiNode } from "../../../api/api-types.ts";
+import { isJob } from "../../../api/api-verdict.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
 import { type Cluster, needsUpgrade, versionOf } from "./plan.ts";
 

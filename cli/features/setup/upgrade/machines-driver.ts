@@ -1,10 +1,10 @@
 /** Finds the cluster, logs in to its nodes, and proves that each machine is the node that it should be. */
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import type { ApiClient } from "../../../api-client.ts";
-import type { ApiNode } from "../../../commands/api-types.ts";
-import type { CliContext } from "../../../context.ts";
-import { asCliError, CliError, EXIT } from "../../../exit.ts";
-import { readKnownClusters } from "../../../known-clusters.ts";
+import type { ApiNode } from "../../../api/api-types.ts";
+import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
+import type { ApiClient } from "../../../connection/api-client.ts";
+import { readKnownClusters } from "../../../connection/known-clusters.ts";
+import type { CliContext } from "../../../context/context.ts";
 import { type MachineAddress, parseMachineAddress } from "../machines/address.ts";
 import { type LoginOptions, orMachineError, withMachines } from "../machines/login-driver.ts";
 import { type Machine, MachineError, outputOf } from "../machines/machine.ts";

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
-import { verdictsOf } from "../../../api-verdict.ts";
+import { verdictsOf } from "../../../api/api-verdict.ts";
 import { guessAddress } from "./addresses.ts";
 import { troubleAfter, unwellAmong } from "./health.ts";
 import { failureOf, installationObstacle } from "./outcome.ts";

@@ -5,8 +5,8 @@ import type { Problem } from "../../../../shared/features/problems/problem.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../../commands/api-types.ts";
-import { joinLines, table } from "../../../output.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
+import { joinLines, table } from "../../../base/output.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
 import { SILENT_VERSION, seriesAfter, stepBetween } from "./versions.ts";
 

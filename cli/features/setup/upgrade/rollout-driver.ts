@@ -1,9 +1,9 @@
 /** Upgrades the nodes one at a time, and stops at the first one that is not well afterwards. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import type { ApiNode } from "../../../commands/api-types.ts";
-import type { CliContext } from "../../../context.ts";
-import { CliError, EXIT } from "../../../exit.ts";
+import type { ApiNode } from "../../../api/api-types.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import type { CliContext } from "../../../context/context.ts";
 import { sendPackage } from "../machines/install-driver.ts";
 import { type Machine, outputOf } from "../machines/machine.ts";
 import { MachineProgress } from "../machines/progress.ts";

@@ -2,7 +2,7 @@
  * The scripts that upgrade one machine. They use nothing of Skep's package, which may be broken,
  * and only programs that every Debian and Ubuntu has.
  */
-import { SKEPD_SOCKET } from "../../../docker-context.ts";
+import { SKEPD_SOCKET } from "../../../connection/docker-context.ts";
 import { PACKAGE_FOLDER } from "../machines/install-driver.ts";
 import { INSTALLED } from "../packages/layout.ts";
 

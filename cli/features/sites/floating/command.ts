@@ -10,8 +10,8 @@ import {
   edgesWith,
 } from "../../../../shared/features/sites/floating/address-report.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
-import { type CliContext, warn, withOutput } from "../../../context.ts";
-import { type OutputOptions, renderRows } from "../../../output.ts";
+import { type OutputOptions, renderRows } from "../../../base/output.ts";
+import { type CliContext, warn, withOutput } from "../../../context/context.ts";
 
 const PATH = "/skep/v1/http/addresses";
 const COLUMNS = {

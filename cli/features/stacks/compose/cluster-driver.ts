@@ -1,23 +1,23 @@
 /** Asks the cluster what the conversion of a project depends on. */
 
-import { type DescribedNode, nodeFrom } from "../../../../shared/domain/api-node.ts";
-import { isLocalDriver } from "../../../../shared/domain/local-volumes.ts";
-import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+import type { FoundVolumes } from "../../../../shared/domain/api/stack.ts";
+import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
+import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
-import type { FoundVolumes } from "../../../../shared/domain/stack.ts";
-import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
+import { type DescribedNode, nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
+import { isLocalDriver } from "../../../../shared/domain/volumes/local-volumes.ts";
 import { GPU } from "../../../../shared/features/devices/node-devices.ts";
-import { managersLevel } from "../../../api-verdict.ts";
-import type { ApiNode, ApiService } from "../../../commands/api-types.ts";
-import { type CliContext, filtersQuery } from "../../../context.ts";
-import { CliError } from "../../../exit.ts";
-import { isLimited } from "../../access/is-limited.ts";
+import type { ApiNode, ApiService } from "../../../api/api-types.ts";
+import { managersLevel } from "../../../api/api-verdict.ts";
+import { isLimited } from "../../../api/is-limited.ts";
+import { CliError } from "../../../base/exit.ts";
+import { type CliContext, filtersQuery } from "../../../context/context.ts";
+import { networkKeysOf, PREDEFINED } from "../../../project/convert/networks.ts";
+import { type ClusterFacts, fullName } from "../../../project/convert/scope.ts";
+import type { Project } from "../../../project/read/model.ts";
+import type { Remark } from "../../../project/remark.ts";
 import { importHelper } from "../../volumes/import-driver.ts";
-import { networkKeysOf, PREDEFINED } from "./convert/networks.ts";
-import { type ClusterFacts, fullName } from "./convert/scope.ts";
 import { existingVolumes, unlocatedVolumes, volumeNamesOf } from "./existing-volumes.ts";
-import type { Project } from "./project/model.ts";
-import type { Remark } from "./remark.ts";
 
 interface ApiNetwork {
   readonly Name: string;

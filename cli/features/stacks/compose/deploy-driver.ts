@@ -1,24 +1,29 @@
 /** Deploys a Compose project: converts it, has the manager check it, builds, and commits it. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { FEATURE_LEVEL } from "../../../../shared/domain/feature-level.ts";
-import { keepsImageVolumes } from "../../../../shared/domain/image-volumes.ts";
 import type {
   StackChange,
   StackDeploy,
   StackResult,
   StackSpec,
-} from "../../../../shared/domain/stack.ts";
+} from "../../../../shared/domain/api/stack.ts";
+import { FEATURE_LEVEL } from "../../../../shared/domain/feature-level.ts";
+import { keepsImageVolumes } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
-import { type CliContext, warn } from "../../../context.ts";
-import { CliError, EXIT } from "../../../exit.ts";
-import { type GuardOptions, requireGuards } from "../../../guard-driver.ts";
-import { withImagesOfOwners, withSteps } from "../../run/pre-start.ts";
+import { type GuardOptions, requireGuards } from "../../../api/guard-driver.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import { type CliContext, warn } from "../../../context/context.ts";
+import { type Conversion, convert } from "../../../project/convert/convert.ts";
+import { NOT_REPORTED } from "../../../project/convert/devices.ts";
+import { withImagesOfOwners, withSteps } from "../../../project/convert/pre-start.ts";
+import type { ClusterFacts } from "../../../project/convert/scope.ts";
+import { placePaths } from "../../../project/paths/place-paths-driver.ts";
+import { placesIn } from "../../../project/read/lines.ts";
+import type { Project } from "../../../project/read/model.ts";
+import type { ResolvedProject } from "../../../project/read/project-driver.ts";
+import type { Remark } from "../../../project/remark.ts";
 import { sendStack } from "../send-stack.ts";
 import { clusterFacts, externalNetworkRemarks, findVolumes } from "./cluster-driver.ts";
-import { type Conversion, convert } from "./convert/convert.ts";
-import { NOT_REPORTED } from "./convert/devices.ts";
-import type { ClusterFacts } from "./convert/scope.ts";
 import {
   buildableImages,
   buildImages,
@@ -27,12 +32,7 @@ import {
   nameImages,
 } from "./images/images-driver.ts";
 import { filesIn, type Pruning, planPruning } from "./orphans-driver.ts";
-import { placePaths } from "./paths/place-paths-driver.ts";
-import { placesIn } from "./project/lines.ts";
-import type { Project } from "./project/model.ts";
-import type { ResolvedProject } from "./project/project-driver.ts";
 import { withoutRefusedLabels } from "./refused-labels.ts";
-import type { Remark } from "./remark.ts";
 import { fromManager, reportOn } from "./remarks-text.ts";
 import { toStackFile, unknownLabelWarnings } from "./stack-file/stack-file.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { convertProject } from "../../../project/testing.ts";
 import { existingVolumes } from "./existing-volumes.ts";
-import { convertProject } from "./testing.ts";
 
 const HERE = { onNode: new Map([["shop_data", true]]) };
 const ELSEWHERE = { deploy: { placement: { constraints: ["node.role==worker"] } } };

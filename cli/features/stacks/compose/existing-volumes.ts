@@ -2,13 +2,14 @@
  * Decides what becomes of volumes that have data before the deploy. Compose would mount those of
  * its own machine, so a new service goes there, and not to a node with an empty one.
  */
-import { type ConstrainedNode, nodeMeets } from "../../../../shared/domain/constraint.ts";
-import { localVolumesOf } from "../../../../shared/domain/local-volumes.ts";
-import { hasOneTask } from "../../../../shared/domain/replica-range.ts";
+
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
-import { fullName } from "./convert/scope.ts";
-import type { Project } from "./project/model.ts";
-import type { Remark } from "./remark.ts";
+import { type ConstrainedNode, nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
+import { hasOneTask } from "../../../../shared/domain/specs/replica-range.ts";
+import { localVolumesOf } from "../../../../shared/domain/volumes/local-volumes.ts";
+import { fullName } from "../../../project/convert/scope.ts";
+import type { Project } from "../../../project/read/model.ts";
+import type { Remark } from "../../../project/remark.ts";
 
 export interface VolumeFacts {
   readonly project: Project;

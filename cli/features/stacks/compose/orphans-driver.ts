@@ -2,12 +2,12 @@
 
 import { basename } from "node:path";
 import { parseAllDocuments } from "yaml";
-import type { StackDeploy, StackSpec } from "../../../../shared/domain/stack.ts";
+import type { StackDeploy, StackSpec } from "../../../../shared/domain/api/stack.ts";
 import { ownerOfStep } from "../../../../shared/features/run/step.ts";
-import { CliError } from "../../../exit.ts";
-import { type ClusterFacts, fullName } from "./convert/scope.ts";
-import type { ResolvedProject } from "./project/project-driver.ts";
-import type { Remark } from "./remark.ts";
+import { CliError } from "../../../base/exit.ts";
+import { type ClusterFacts, fullName } from "../../../project/convert/scope.ts";
+import type { ResolvedProject } from "../../../project/read/project-driver.ts";
+import type { Remark } from "../../../project/remark.ts";
 
 export type Pruning = Pick<StackDeploy, "Prune" | "Keep" | "Files" | "Orphans">;
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { CliError, EXIT } from "../../../exit.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
 import { planPruning } from "./orphans-driver.ts";
 
 const stepOf = (owner: string) => ({

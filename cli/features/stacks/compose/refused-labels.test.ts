@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { convertProject } from "../../../project/testing.ts";
 import { withoutRefusedLabels } from "./refused-labels.ts";
-import { convertProject } from "./testing.ts";
 
 const FIXED = { networks: { n: { ipv4_address: "172.31.7.2" } } };
 

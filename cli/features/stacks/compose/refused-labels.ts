@@ -3,10 +3,10 @@
  * `skep stack deploy` still deploys a file whose fixed address, say, another task has.
  */
 
+import type { StackRemark, StackSpec } from "../../../../shared/domain/api/stack.ts";
 import { LABELS } from "../../../../shared/domain/gen/labels.ts";
-import type { StackRemark, StackSpec } from "../../../../shared/domain/stack.ts";
-import type { Project } from "./project/model.ts";
-import type { Remark } from "./remark.ts";
+import type { Project } from "../../../project/read/model.ts";
+import type { Remark } from "../../../project/remark.ts";
 
 /** The label that binds ports is not listed: without it, they would open to everyone. */
 const FIELDS: ReadonlyMap<string, readonly string[]> = new Map([

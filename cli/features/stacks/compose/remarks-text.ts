@@ -1,11 +1,11 @@
 /** Decides whether remarks stop a deploy, and words them. */
-import { NEXT_RUNS } from "../../../../shared/domain/service-report.ts";
-import type { StackRemark } from "../../../../shared/domain/stack.ts";
+import { NEXT_RUNS } from "../../../../shared/domain/api/service-report.ts";
+import type { StackRemark } from "../../../../shared/domain/api/stack.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { fullName } from "./convert/scope.ts";
-import type { PlaceOf } from "./project/lines.ts";
-import type { Project } from "./project/model.ts";
-import type { Remark, Verdict } from "./remark.ts";
+import { fullName } from "../../../project/convert/scope.ts";
+import type { PlaceOf } from "../../../project/read/lines.ts";
+import type { Project } from "../../../project/read/model.ts";
+import type { Remark, Verdict } from "../../../project/remark.ts";
 
 export interface Report {
   /** For standard error. */

@@ -1,14 +1,27 @@
 /** `skep down` removes a stack, and says what becomes of each of its volumes. */
 import type { Command } from "commander";
-import type { StackVolumes } from "../../../../shared/domain/stack-volumes.ts";
+import type { StackVolumes } from "../../../../shared/domain/api/stack-volumes.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import type { ApiService } from "../../../commands/api-types.ts";
-import { confirm } from "../../../confirm-driver.ts";
-import { type CliContext, parsed } from "../../../context.ts";
-import { CliError, EXIT } from "../../../exit.ts";
-import { carefulOption, type GuardOptions } from "../../../guard-driver.ts";
-import { usageError } from "../../../units.ts";
-import { runsOfStack } from "../../run/stack-runs.ts";
+import type { ApiService } from "../../../api/api-types.ts";
+import { carefulOption, type GuardOptions } from "../../../api/guard-driver.ts";
+import { listMembers } from "../../../api/stack-api.ts";
+import { runsOfStack } from "../../../api/stack-runs.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import { usageError } from "../../../base/units.ts";
+import { confirm } from "../../../context/confirm-driver.ts";
+import { type CliContext, parsed } from "../../../context/context.ts";
+import { DEFAULT_TIMEOUT_MS } from "../../../project/convert/lifecycle.ts";
+import { twoMeanings } from "../../../project/names/meanings.ts";
+import { servicesCalled } from "../../../project/names/project-names.ts";
+import {
+  isRenamed,
+  noProject,
+  type ProjectChoice,
+  projectForNames,
+  readProject,
+  withProjectChoice,
+} from "../../../project/names/read-project-driver.ts";
+import type { Project } from "../../../project/read/model.ts";
 import {
   type DiscardOption,
   discardOption,
@@ -17,20 +30,7 @@ import {
 } from "../../stop/anonymous-volumes.ts";
 import { stopOrder } from "../../stop/order.ts";
 import { readLeft, refuseUnseen } from "../../stop/stop-driver.ts";
-import { DEFAULT_TIMEOUT_MS } from "../compose/convert/lifecycle.ts";
-import type { Project } from "../compose/project/model.ts";
-import { twoMeanings } from "../names/meanings.ts";
-import { servicesCalled } from "../names/project-names.ts";
-import {
-  isRenamed,
-  noProject,
-  type ProjectChoice,
-  projectForNames,
-  readProject,
-  withProjectChoice,
-} from "../names/read-project-driver.ts";
 import { removeStack } from "../remove-stack.ts";
-import { listMembers } from "../stack-api.ts";
 import { deleteVolumes, readStackVolumes } from "./volumes-driver.ts";
 import { keptText, questionText, volumeText } from "./words.ts";
 

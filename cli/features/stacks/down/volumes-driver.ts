@@ -4,15 +4,15 @@ import type {
   StackVolume,
   StackVolumes,
   StackVolumesRequest,
-} from "../../../../shared/domain/stack-volumes.ts";
-import type { VolumeReport } from "../../../../shared/domain/volume-report.ts";
-import type { ApiService } from "../../../commands/api-types.ts";
-import { type CliContext, warn } from "../../../context.ts";
-import { CliError, EXIT } from "../../../exit.ts";
+} from "../../../../shared/domain/api/stack-volumes.ts";
+import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
+import type { ApiService } from "../../../api/api-types.ts";
+import { isFromOlderManager, stackPath } from "../../../api/stack-api.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
+import { type CliContext, warn } from "../../../context/context.ts";
+import { fullName } from "../../../project/convert/scope.ts";
+import type { Project } from "../../../project/read/model.ts";
 import { deleteVolume } from "../../volume-copies/command.ts";
-import { fullName } from "../compose/convert/scope.ts";
-import type { Project } from "../compose/project/model.ts";
-import { isFromOlderManager, stackPath } from "../stack-api.ts";
 import { volumeText } from "./words.ts";
 
 const POLL_MS = 50;

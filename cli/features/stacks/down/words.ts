@@ -1,5 +1,5 @@
 /** What `skep down` asks, and what it says of the volumes that stay. */
-import type { StackVolume } from "../../../../shared/domain/stack-volumes.ts";
+import type { StackVolume } from "../../../../shared/domain/api/stack-volumes.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 
 export function volumeText({ Name, Node }: StackVolume): string {

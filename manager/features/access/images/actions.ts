@@ -1,5 +1,5 @@
 /** The leader's actions that give a name in a team's stack to an uploaded image, and take it away. */
-import { parseDigest } from "../../../../shared/domain/image-manifest.ts";
+import { parseDigest } from "../../../../shared/domain/images/image-manifest.ts";
 import type { UploadedImage } from "../../../../shared/domain/objects.ts";
 import { notTeamsText, parseUploadName } from "../../../../shared/features/access/uploads.ts";
 import { conform, object, refuse, string } from "../../../../shared/util/document.ts";

@@ -1,6 +1,6 @@
 /** The manager's routes for uploaded images. skepd itself receives their content. */
-import { AGENT_HEADER } from "../../../../shared/domain/docker-api.ts";
-import { jsonBytes } from "../../../../shared/domain/json-bytes.ts";
+import { AGENT_HEADER } from "../../../../shared/domain/api/docker-api.ts";
+import { jsonBytes } from "../../../../shared/domain/api/json-bytes.ts";
 import type { OwnedStack } from "../../../../shared/domain/objects.ts";
 import {
   RECORD_UPLOAD_PATH,

@@ -1,6 +1,6 @@
 /** Finds the images that a team's stack has uploaded, and those that it uses. */
 import type { Service, UploadedImage } from "../../../../shared/domain/objects.ts";
-import { imageOf } from "../../../../shared/domain/spec-parts.ts";
+import { imageOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import type { ReadTx } from "../../../store/types.ts";
 
 /** Returns the newest first. */

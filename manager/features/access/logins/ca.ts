@@ -3,7 +3,7 @@
  * route makes the CA and sends it along with the client's document.
  */
 
-import { jsonBytes } from "../../../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../../../shared/domain/api/json-bytes.ts";
 import type { Cluster } from "../../../../shared/domain/objects.ts";
 import { DEFAULT_AUDIT_KEEP_MS } from "../../../../shared/features/audit/api.ts";
 import { createAccessCa } from "../../../../shared/node/access-ca.ts";

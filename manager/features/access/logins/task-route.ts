@@ -1,6 +1,6 @@
 /** Tells skepd which task a limited caller means, and whether the caller may use it that way. */
 import type { Task } from "../../../../shared/domain/objects.ts";
-import { taskName } from "../../../../shared/domain/task-name.ts";
+import { taskName } from "../../../../shared/domain/tasks/task-name.ts";
 import { TASK_USES, TASKS_PATH, type TaskUse } from "../../../../shared/features/access/api.ts";
 import { runOf } from "../../../../shared/features/run/label.ts";
 import { choice, conform, refuse } from "../../../../shared/util/document.ts";

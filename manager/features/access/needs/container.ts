@@ -1,6 +1,6 @@
 /** What the fields of a container need. agent/runtime/docker/container-plan.ts has their effects. */
 import { LABELS } from "../../../../shared/domain/gen/labels.ts";
-import { isHostImage } from "../../../../shared/domain/host-image.ts";
+import { isHostImage } from "../../../../shared/domain/images/host-image.ts";
 import type {
   ContainerHook,
   ContainerSpec,

@@ -1,18 +1,19 @@
 /** What labels need: each `skep.*` label of services, and those that other programs act on. */
-import { dependenciesOf } from "../../../../shared/domain/after-labels.ts";
-import { apiAccessOf } from "../../../../shared/domain/api-access.ts";
+
 import { LABELS } from "../../../../shared/domain/gen/labels.ts";
-import { isHostImage } from "../../../../shared/domain/host-image.ts";
-import { labelOf } from "../../../../shared/domain/label-values.ts";
-import { fixedAddressesOf } from "../../../../shared/domain/network/fixed-addresses.ts";
+import { isHostImage } from "../../../../shared/domain/images/host-image.ts";
+import { dependenciesOf } from "../../../../shared/domain/labels/after-labels.ts";
+import { apiAccessOf } from "../../../../shared/domain/labels/api-access.ts";
+import { labelOf } from "../../../../shared/domain/labels/label-values.ts";
 import {
   fullNamesOf,
   LABEL_PREFIX,
   type Label,
   STACK_LABEL,
-} from "../../../../shared/domain/service-labels.ts";
+} from "../../../../shared/domain/labels/service-labels.ts";
+import { fixedAddressesOf } from "../../../../shared/domain/network/fixed-addresses.ts";
 import type { Labels, ServiceSpec } from "../../../../shared/domain/spec.ts";
-import { imageOf } from "../../../../shared/domain/spec-parts.ts";
+import { imageOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import type { ServerUrl } from "../../../../shared/features/autoscale/server-url.ts";
 import { STEP_LABEL } from "../../../../shared/features/run/step.ts";
 import { redirectsOf, routesOf, TLS_LABEL } from "../../../../shared/features/sites/labels.ts";

@@ -4,15 +4,15 @@ import {
   isInFolder,
   plainPath,
   USUAL_SOCKETS,
-} from "../../../../shared/domain/api-access.ts";
-import { FOLDER_LABEL } from "../../../../shared/domain/folder-volumes.ts";
-import { LASTING_LABEL } from "../../../../shared/domain/image-volumes.ts";
+} from "../../../../shared/domain/labels/api-access.ts";
 import type {
   ConfigReference,
   FileTarget,
   Mount,
   SecretReference,
 } from "../../../../shared/domain/spec.ts";
+import { FOLDER_LABEL } from "../../../../shared/domain/volumes/folder-volumes.ts";
+import { LASTING_LABEL } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { READ_ONLY } from "../../../../shared/features/access/grants.ts";
 import { KEPT_LABEL } from "../../../../shared/features/migration/kept-mounts.ts";
 import { isVolumeName } from "../../../../shared/features/volume-copies/copy-names.ts";

@@ -1,6 +1,6 @@
 /** Lists what the spec of a service, a network, a secret or a config needs. */
-import type { PortConfig } from "../../../../shared/domain/published-ports.ts";
-import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+
+import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import {
   DEFAULTS,
   type Driver,
@@ -11,6 +11,7 @@ import {
   type TaskSpec,
   type UpdateConfig,
 } from "../../../../shared/domain/spec.ts";
+import type { PortConfig } from "../../../../shared/domain/specs/published-ports.ts";
 import { show } from "../../../../shared/util/document.ts";
 import type { NetworkId } from "../../../../shared/util/ids.ts";
 import { CONTAINER_RULES } from "./container.ts";

@@ -1,7 +1,8 @@
 /** Decides which volumes a stack has, and which ones it may claim. */
-import { isEngineName, isLasting } from "../../../../shared/domain/image-volumes.ts";
+
 import type { Mount, ServiceSpec } from "../../../../shared/domain/spec.ts";
-import { EXTERNAL } from "../../../../shared/domain/volume-identity.ts";
+import { isEngineName, isLasting } from "../../../../shared/domain/volumes/image-volumes.ts";
+import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
 import { parseCopyName } from "../../../../shared/features/volume-copies/copy-names.ts";
 import { cached } from "../../../../shared/util/cached.ts";

@@ -1,5 +1,5 @@
 /** The leader's actions for `skep access listen`. */
-import { hostnameOf } from "../../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { AccessPort, Node } from "../../../../shared/domain/objects.ts";
 import {
   DEFAULT_ACCESS_PORT,

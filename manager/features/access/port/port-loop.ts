@@ -1,6 +1,6 @@
 /** On the leader: tells the managers when the port's settings change, and keeps their reports. */
 
-import { jsonBytes } from "../../../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../../../shared/domain/api/json-bytes.ts";
 import type { Cluster } from "../../../../shared/domain/objects.ts";
 import {
   PORT_ROW,

@@ -2,8 +2,8 @@
  * The ports that a route's handler gets for a limited caller. Each is narrowed to the caller's
  * stacks or closed, so a handler can't show more by mistake.
  */
-import type { ApiCaller } from "../../../../shared/domain/api-caller.ts";
-import { jsonBytes } from "../../../../shared/domain/json-bytes.ts";
+import type { ApiCaller } from "../../../../shared/domain/api/api-caller.ts";
+import { jsonBytes } from "../../../../shared/domain/api/json-bytes.ts";
 import { LOG_SEARCH_PATH } from "../../../../shared/features/logs/search.ts";
 import { EXTRACT_PATH } from "../../../../shared/features/volume-backups/extract.ts";
 import { parseJson } from "../../../../shared/util/document.ts";

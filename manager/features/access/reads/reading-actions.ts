@@ -2,8 +2,9 @@
  * On the leader: answers a limited caller's actions that only read. Routes ask for them because
  * only the leader has the nodes' reports, and those know no owners.
  */
-import { shownName } from "../../../../shared/domain/folders.ts";
-import type { StackVolume, StackVolumes } from "../../../../shared/domain/stack-volumes.ts";
+
+import type { StackVolume, StackVolumes } from "../../../../shared/domain/api/stack-volumes.ts";
+import { shownName } from "../../../../shared/domain/volumes/folders.ts";
 import type { DiskList } from "../../../../shared/features/problems/disks-topic.ts";
 import type { HttpReport, RouteReport } from "../../../../shared/features/sites/http-report.ts";
 import type { CopySurvey } from "../../../../shared/features/volume-copies/copy-report.ts";

@@ -2,8 +2,9 @@
  * Lists what a limited caller may ask of the leader, and checks the subject of each request. The
  * checks of the writes are not enough for that, because a request may answer without a write.
  */
-import { meansFolder, parseFolderName } from "../../../../shared/domain/folders.ts";
+
 import type { Service } from "../../../../shared/domain/objects.ts";
+import { meansFolder, parseFolderName } from "../../../../shared/domain/volumes/folders.ts";
 import { SECRET_ROLES } from "../../../../shared/features/volume-backups/backup-secrets.ts";
 import { isBoundSeries } from "../../../../shared/features/volume-backups/repository.ts";
 import {

@@ -1,9 +1,9 @@
 /** Judges a limited caller's change of the data that the name of a secret or a config leads to. */
-import { labelOf } from "../../../../shared/domain/label-values.ts";
+import { labelOf } from "../../../../shared/domain/labels/label-values.ts";
+import { fullNamesOf } from "../../../../shared/domain/labels/service-labels.ts";
 import type { Config, FileKind, Secret } from "../../../../shared/domain/objects.ts";
-import { fullNamesOf } from "../../../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
-import { filesOf } from "../../../../shared/domain/spec-parts.ts";
+import { filesOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { nameKey } from "../../../store/schema.ts";
 import { refuseFeeding, specsInEffect } from "../needs/entry.ts";
 import { SECRET_NAMING_LABELS } from "../needs/labels.ts";

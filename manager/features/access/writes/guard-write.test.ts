@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 import { requireEntry } from "../needs/entry.ts";
 import { rightsOf } from "../rights.ts";

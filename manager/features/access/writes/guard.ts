@@ -1,6 +1,7 @@
 /** What the checks of one client's write share. */
+
+import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
-import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { grantOption } from "../../../../shared/features/access/grants.ts";
 import { show } from "../../../../shared/util/document.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from "vitest";
-import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
 import { silentLogger } from "../../../../shared/util/logger.ts";
 import { settle } from "../../../../test/lib/hand-clock.ts";

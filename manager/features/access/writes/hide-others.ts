@@ -2,7 +2,7 @@
  * Ports, hosts and subnets are shared, so their checks see the whole cluster. This takes the names
  * of other stacks' objects out of what those checks say to a limited caller.
  */
-import type { StackResult } from "../../../../shared/domain/stack.ts";
+import type { StackResult } from "../../../../shared/domain/api/stack.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
 import type { IdOf } from "../../../store/types.ts";
 import { owns } from "../needs/lacking.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { firstNameOf } from "../../../../shared/domain/image-volumes.ts";
-import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
+import { firstNameOf } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
 import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";

@@ -1,13 +1,14 @@
 /** Judges the service that a limited caller's write is about to store. */
-import { isAtOrIn } from "../../../../shared/domain/folders.ts";
-import { isHostImage } from "../../../../shared/domain/host-image.ts";
-import { taggedImage } from "../../../../shared/domain/image-name.ts";
-import { hasLastingMounts, isLasting } from "../../../../shared/domain/image-volumes.ts";
+
+import { isHostImage } from "../../../../shared/domain/images/host-image.ts";
+import { taggedImage } from "../../../../shared/domain/images/image-name.ts";
+import { HOOK_LABEL_NAMES } from "../../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
-import { isSameSpec } from "../../../../shared/domain/same-spec.ts";
-import { HOOK_LABEL_NAMES } from "../../../../shared/domain/service-labels.ts";
 import { type Mount, SERVICE_SPEC, type ServiceSpec } from "../../../../shared/domain/spec.ts";
-import { asUpdateOf, imageOf, withReplicasOf } from "../../../../shared/domain/spec-parts.ts";
+import { isSameSpec } from "../../../../shared/domain/specs/same-spec.ts";
+import { asUpdateOf, imageOf, withReplicasOf } from "../../../../shared/domain/specs/spec-parts.ts";
+import { isAtOrIn } from "../../../../shared/domain/volumes/folders.ts";
+import { hasLastingMounts, isLasting } from "../../../../shared/domain/volumes/image-volumes.ts";
 import {
   mountsOf,
   targetOf,

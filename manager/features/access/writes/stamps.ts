@@ -1,7 +1,8 @@
 /** Gives new objects and volumes their owner, also when an admin writes them. */
-import { isEngineName, isLasting } from "../../../../shared/domain/image-volumes.ts";
+
 import type { Config, Secret, Service } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { isEngineName, isLasting } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { isKept, targetOf } from "../../../../shared/features/migration/kept-mounts.ts";
 import { stackOrRunsStack } from "../../../../shared/features/run/label.ts";
 import { refuse } from "../../../../shared/util/document.ts";

@@ -1,5 +1,5 @@
 /** Says which stored objects a limited caller's write may create, change or remove. */
-import { isMarked } from "../../../../shared/domain/volume-identity.ts";
+import { isMarked } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { ServiceId } from "../../../../shared/util/ids.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import { KINDS } from "../../../store/schema.ts";

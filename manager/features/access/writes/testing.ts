@@ -1,7 +1,7 @@
 /** A gateway with the team `shop` beside an admin's stack `billing`, for the tests of writes. */
 import { onTestFinished } from "vitest";
-import { CALLER_HEADER, formatApiCaller } from "../../../../shared/domain/api-caller.ts";
-import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+import { CALLER_HEADER, formatApiCaller } from "../../../../shared/domain/api/api-caller.ts";
+import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import { parseGrant } from "../../../../shared/features/access/grants.ts";
 import { seededRng } from "../../../../shared/util/rng.ts";
 import { HandClock } from "../../../../test/lib/hand-clock.ts";

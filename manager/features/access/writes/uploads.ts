@@ -1,7 +1,7 @@
 /** Keeps a team's upload out of a service to which an admin gives more than the team's grants. */
 import type { Service } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
-import { imageOf } from "../../../../shared/domain/spec-parts.ts";
+import { imageOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { isGranted } from "../../../../shared/features/access/grants.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import type { ReadTx } from "../../../store/types.ts";

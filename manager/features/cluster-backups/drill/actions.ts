@@ -1,5 +1,5 @@
 /** What the leader does for `skep backup drill`. */
-import { hostnameOf } from "../../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { BackupDrill, DrillOutcome, DrillPlace } from "../../../../shared/domain/objects.ts";
 import {
   DRILLS,

@@ -1,7 +1,8 @@
 /** Decides when a drill starts, which node has its order, and how it ends. No I/O, no clock. */
-import { certifiedRole } from "../../../../shared/domain/certified-role.ts";
+
 import { levelOf } from "../../../../shared/domain/feature-level.ts";
-import { hostnameOf } from "../../../../shared/domain/hostname.ts";
+import { certifiedRole } from "../../../../shared/domain/nodes/certified-role.ts";
+import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type {
   BackupDrill,
   DrillOutcome,

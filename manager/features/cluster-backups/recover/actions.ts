@@ -1,8 +1,9 @@
 /** What the leader does for `skep recover`. Each action checks again that no node has newer data. */
-import { parseFolderName, titleOf } from "../../../../shared/domain/folders.ts";
-import { hostnameOf } from "../../../../shared/domain/hostname.ts";
+
+import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { AwaitedVolume, Node } from "../../../../shared/domain/objects.ts";
-import { EXTERNAL } from "../../../../shared/domain/volume-identity.ts";
+import { parseFolderName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
+import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { Replacement } from "../../../../shared/features/cluster-backups/recovery.ts";
 import {
   HOWS,

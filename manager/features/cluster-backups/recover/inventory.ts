@@ -1,12 +1,12 @@
 /** Describes a restored state for skepd, which reads the repositories. Pure. */
-import { hostnameOf } from "../../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type {
   AwaitedVolume,
   BackupSecrets,
   Node,
   Service,
 } from "../../../../shared/domain/objects.ts";
-import { EXTERNAL } from "../../../../shared/domain/volume-identity.ts";
+import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type {
   Inventory,
   InventoryVolume,

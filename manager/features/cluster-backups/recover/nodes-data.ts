@@ -1,19 +1,19 @@
 /** Finds all data that a cluster keeps on its nodes, and makes a recovered cluster await them. Pure. */
-import { plainPath } from "../../../../shared/domain/api-access.ts";
-import { isSystemPath, parseFolderName } from "../../../../shared/domain/folders.ts";
-import {
-  boundFolderOf,
-  isLocalDriver,
-  localVolumesOf,
-  mountsLocalVolume,
-  withPlainVolumes,
-} from "../../../../shared/domain/local-volumes.ts";
+import { plainPath } from "../../../../shared/domain/labels/api-access.ts";
 import type {
   AwaitedVolume,
   Service,
   Task,
   VolumeHome,
 } from "../../../../shared/domain/objects.ts";
+import { isSystemPath, parseFolderName } from "../../../../shared/domain/volumes/folders.ts";
+import {
+  boundFolderOf,
+  isLocalDriver,
+  localVolumesOf,
+  mountsLocalVolume,
+  withPlainVolumes,
+} from "../../../../shared/domain/volumes/local-volumes.ts";
 import type { UnsavedMount } from "../../../../shared/features/cluster-backups/recovery.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";

@@ -1,10 +1,11 @@
 /** What a recovered cluster knows of the nodes of its backup, and what happens to the lost ones. */
-import { nodeMeets } from "../../../../shared/domain/constraint.ts";
-import { hostnameOf } from "../../../../shared/domain/hostname.ts";
-import { DOWN_BECAUSE } from "../../../../shared/domain/node-absence.ts";
+
+import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
+import { DOWN_BECAUSE } from "../../../../shared/domain/nodes/node-absence.ts";
+import { standInLabels } from "../../../../shared/domain/nodes/stand-in.ts";
 import type { Node, Service } from "../../../../shared/domain/objects.ts";
 import type { Labels } from "../../../../shared/domain/spec.ts";
-import { standInLabels } from "../../../../shared/domain/stand-in.ts";
+import { nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
 import type { InventoryNode } from "../../../../shared/features/cluster-backups/inventory.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { refuse } from "../../../../shared/util/document.ts";

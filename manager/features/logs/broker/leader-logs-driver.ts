@@ -1,6 +1,6 @@
 /** Reads logs from the leader over gRPC. */
 import { logsService } from "../../../../proto/gen/services.ts";
-import { SERVER_NAMES } from "../../../../shared/domain/caller.ts";
+import { SERVER_NAMES } from "../../../../shared/domain/api/caller.ts";
 import { GrpcChannel } from "../../../../shared/node/grpc/channel.ts";
 import type { TlsIdentity } from "../../../../shared/node/tls.ts";
 import type { LogBrokerOptions } from "./log-broker-server.ts";

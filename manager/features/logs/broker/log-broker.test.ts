@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { NOT_HEALTHY_YET } from "../../../../shared/domain/start-timeout.ts";
+import { NOT_HEALTHY_YET } from "../../../../shared/domain/labels/start-timeout.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../../shared/util/ids.ts";
 import { ItemQueue } from "../../../../shared/util/item-queue.ts";
 import { task } from "../../../../test/lib/objects.ts";

@@ -3,8 +3,8 @@
  * in Swarm.
  */
 
+import { NOT_HEALTHY_YET } from "../../../../shared/domain/labels/start-timeout.ts";
 import type { Task } from "../../../../shared/domain/objects.ts";
-import { NOT_HEALTHY_YET } from "../../../../shared/domain/start-timeout.ts";
 import { compareTaskStates } from "../../../../shared/domain/task-state.ts";
 import { isNotListening } from "../../../../shared/features/sites/listening.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";

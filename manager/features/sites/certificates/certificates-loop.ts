@@ -1,7 +1,7 @@
 /** The leader's duty: gets each routed host its certificate, and gives the edges them all. */
 
 import type { Node, Service } from "../../../../shared/domain/objects.ts";
-import { isHeld } from "../../../../shared/domain/served-spec.ts";
+import { isHeld } from "../../../../shared/domain/specs/served-spec.ts";
 import { CERTIFICATES_TOPIC } from "../../../../shared/features/sites/certificates-topic.ts";
 import { isEdge } from "../../../../shared/features/sites/edge-nodes.ts";
 import { type HostName, isWildcard } from "../../../../shared/features/sites/host-name.ts";

@@ -1,6 +1,6 @@
 /** The routes of `skep http acme` and `skep http ca`, and the leader's action for the local CA. */
 
-import { jsonBytes } from "../../../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../../../shared/domain/api/json-bytes.ts";
 import type { LocalCa } from "../../../../shared/domain/objects.ts";
 import type { LocalCaReport } from "../../../../shared/features/sites/certificate-report.ts";
 import { LOCAL_DOMAINS } from "../../../../shared/features/sites/host-name.ts";

@@ -1,6 +1,6 @@
 /** Says which certificate each host has, or why it has none. */
 
-import { hostnameOf } from "../../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { AcmeAccount, HostCertificate } from "../../../../shared/domain/objects.ts";
 import type { CertificateStatus } from "../../../../shared/features/sites/certificate-report.ts";
 import { type HostName, isWildcard } from "../../../../shared/features/sites/host-name.ts";

@@ -1,10 +1,10 @@
 /** Finds the hosts that need a certificate, and where each gets it. */
 
-import { labelOf } from "../../../../shared/domain/label-values.ts";
+import { labelOf } from "../../../../shared/domain/labels/label-values.ts";
+import { fullNamesOf } from "../../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
-import { servedSpec } from "../../../../shared/domain/served-spec.ts";
-import { fullNamesOf } from "../../../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { servedSpec } from "../../../../shared/domain/specs/served-spec.ts";
 import { type HostName, isLocalName } from "../../../../shared/features/sites/host-name.ts";
 import { hostsOf, TLS_LABEL } from "../../../../shared/features/sites/labels.ts";
 import type { ServiceId } from "../../../../shared/util/ids.ts";

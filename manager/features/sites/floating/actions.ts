@@ -1,5 +1,5 @@
 /** The leader's actions behind `skep http address`. */
-import { hostnameOf } from "../../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { FloatingAddress } from "../../../../shared/domain/objects.ts";
 import {
   FLOATING_LEVEL,

@@ -1,7 +1,8 @@
 /** Decides which edges take part in holding the floating addresses, and what each is told. */
-import { dataAddressOf } from "../../../../shared/domain/data-address.ts";
+
 import { levelOf, releasesWith, runsVersion } from "../../../../shared/domain/feature-level.ts";
-import { hostnameOf } from "../../../../shared/domain/hostname.ts";
+import { dataAddressOf } from "../../../../shared/domain/nodes/data-address.ts";
+import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../../shared/domain/objects.ts";
 import type { Rows } from "../../../../shared/domain/topic.ts";
 import { FLOATING_LEVEL } from "../../../../shared/features/sites/floating/address.ts";

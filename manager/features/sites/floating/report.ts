@@ -1,5 +1,5 @@
 /** Says who holds each floating address, and what is wrong with it. */
-import { hostnameOf } from "../../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import {
   type AddressStatus,
   edgesWith,

@@ -1,12 +1,12 @@
 /** Refuses the requests that would leave a way around a site's rules, or a site without its users. */
-import { labelOf } from "../../../../shared/domain/label-values.ts";
+import { labelOf } from "../../../../shared/domain/labels/label-values.ts";
 import {
   ingressAccessOf,
   whyIngressIsOpen,
 } from "../../../../shared/domain/network/ingress-access.ts";
 import type { Node, Port, Service } from "../../../../shared/domain/objects.ts";
-import { isHeld } from "../../../../shared/domain/served-spec.ts";
 import type { ServiceSpec, SwarmSpec } from "../../../../shared/domain/spec.ts";
+import { isHeld } from "../../../../shared/domain/specs/served-spec.ts";
 import { isTerminal } from "../../../../shared/domain/task-state.ts";
 import { hasRoutes, taskPortsOf } from "../../../../shared/features/sites/labels.ts";
 import {

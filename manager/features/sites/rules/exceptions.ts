@@ -1,7 +1,7 @@
 /** Decides which requests may enter a site without its password. */
-import { labelOf } from "../../../../shared/domain/label-values.ts";
+import { labelOf } from "../../../../shared/domain/labels/label-values.ts";
+import type { Label } from "../../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
-import type { Label } from "../../../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import {
   COOKIE_LABEL,

@@ -1,9 +1,9 @@
 /** Decides which rules of a service are in force. */
-import { labelOf } from "../../../../shared/domain/label-values.ts";
+import { labelOf } from "../../../../shared/domain/labels/label-values.ts";
+import { fullNamesOf, type Label } from "../../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
-import { isHeld } from "../../../../shared/domain/served-spec.ts";
-import { fullNamesOf, type Label } from "../../../../shared/domain/service-labels.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { isHeld } from "../../../../shared/domain/specs/served-spec.ts";
 import { isTerminal } from "../../../../shared/domain/task-state.ts";
 import {
   ALLOW_LABEL,

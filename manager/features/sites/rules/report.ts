@@ -1,11 +1,11 @@
 /** Says which rules a site has, and what keeps them from working. */
 import { levelOf, releasesWith } from "../../../../shared/domain/feature-level.ts";
-import { hostnameOf } from "../../../../shared/domain/hostname.ts";
-import { labelOf, labelProblems } from "../../../../shared/domain/label-values.ts";
+import { labelOf, labelProblems } from "../../../../shared/domain/labels/label-values.ts";
 import { STICKY_LABEL } from "../../../../shared/domain/network/labels.ts";
+import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../../shared/domain/objects.ts";
-import { servedSpec } from "../../../../shared/domain/served-spec.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { servedSpec } from "../../../../shared/domain/specs/served-spec.ts";
 import {
   EXCEPT_LABEL,
   EXCEPTION_LABELS,

@@ -1,6 +1,6 @@
 /** Asks another manager to admit this one, or to note its new address. */
 import { raftService } from "../../../../proto/gen/services.ts";
-import { SERVER_NAMES } from "../../../../shared/domain/caller.ts";
+import { SERVER_NAMES } from "../../../../shared/domain/api/caller.ts";
 import { PROTOCOL_VERSION } from "../../../../shared/domain/version.ts";
 import { GrpcChannel } from "../../../../shared/node/grpc/channel.ts";
 import { TlsIdentity } from "../../../../shared/node/tls.ts";

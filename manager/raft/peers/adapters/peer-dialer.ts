@@ -1,6 +1,6 @@
 /** Opens connections to the Raft ports of other managers. */
 import { connect, type TLSSocket } from "node:tls";
-import { SERVER_NAMES } from "../../../../shared/domain/caller.ts";
+import { SERVER_NAMES } from "../../../../shared/domain/api/caller.ts";
 import { limitConnect } from "../../../../shared/node/limit-connect.ts";
 import { callerOfPeer, type TlsKeys } from "../../../../shared/node/tls-keys.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";

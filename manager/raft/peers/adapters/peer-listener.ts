@@ -1,6 +1,6 @@
 /** The Raft port: admits members only, and disconnects removed ones. */
 import type { TLSSocket } from "node:tls";
-import type { Caller } from "../../../../shared/domain/caller.ts";
+import type { Caller } from "../../../../shared/domain/api/caller.ts";
 import { formatPeer, type PeerAddress } from "../../../../shared/node/listener/peer-address.ts";
 import { type TlsConnection, TlsListener } from "../../../../shared/node/listener/tls-listener.ts";
 import type { TlsKeys } from "../../../../shared/node/tls-keys.ts";

@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { ApiClient, targetFrom } from "../../../../cli/api-client.ts";
+import { ApiClient, targetFrom } from "../../../../cli/connection/api-client.ts";
 import { LOGIN, SECRETS } from "../../../../cli/features/migration/swarm/raft/testing.ts";
 import { readSwarm } from "../../../../cli/features/migration/swarm/swarm-driver.ts";
 import { type Host, startHosts } from "../../../lib/hosts.ts";

@@ -5,7 +5,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ApiClient, targetFrom } from "../../../../cli/api-client.ts";
+import { ApiClient, targetFrom } from "../../../../cli/connection/api-client.ts";
 import { SKEP } from "../../../lib/cluster.ts";
 import { commandPid } from "../../../lib/command-pid.ts";
 import type { Host, Hosts } from "../../../lib/hosts.ts";

@@ -1,6 +1,6 @@
 /** Looks at the services through the engines alone, so that neither cluster vouches for itself. */
 import assert from "node:assert/strict";
-import { ApiClient, targetFrom } from "../../../../cli/api-client.ts";
+import { ApiClient, targetFrom } from "../../../../cli/connection/api-client.ts";
 import type { Host, Hosts } from "../../../lib/hosts.ts";
 import { eventually } from "../../../lib/wait.ts";
 import type { Life } from "../../volumes/entrusted/checks.ts";

@@ -10,7 +10,7 @@ import {
   folderIdentity,
   MISSING,
   markedIdentity,
-} from "../../../../shared/domain/volume-identity.ts";
+} from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
 import type { TaskId } from "../../../../shared/util/ids.ts";
 import { VolumeMachine } from "../../../lib/volume-machine.ts";

@@ -1,7 +1,7 @@
 /** Types commands, and tells the ledger what each of them asks for. It keeps a transcript. */
 import { specDigest } from "../../../../cli/features/migration/move/swarm-spec.ts";
 import { sendStack } from "../../../../cli/features/stacks/send-stack.ts";
-import { STACK_LABEL } from "../../../../shared/domain/service-labels.ts";
+import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { MIGRATING_PATH } from "../../../../shared/features/migration/api.ts";
 import { mounting } from "../../../lib/volume-cluster.ts";

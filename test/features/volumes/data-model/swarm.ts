@@ -2,8 +2,9 @@
  * A Docker Swarm on the same machines, with one service. It starts a task only when its spec asks
  * for a new one, and then on the worst node that the spec allows. So it loses no data by itself.
  */
-import type { CallOptions } from "../../../../cli/api-client.ts";
-import { CliError, EXIT } from "../../../../cli/exit.ts";
+
+import { CliError, EXIT } from "../../../../cli/base/exit.ts";
+import type { CallOptions } from "../../../../cli/connection/api-client.ts";
 import { node } from "../../../../cli/features/migration/swarm/testing.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import type { DataCluster } from "./data-cluster.ts";

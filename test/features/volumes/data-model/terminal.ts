@@ -2,13 +2,17 @@
 import { syncBuiltinESMExports } from "node:module";
 import timers from "node:timers/promises";
 import { type Command, CommanderError } from "commander";
-import { type ApiClient, type CallOptions, exitCodeOf } from "../../../../cli/api-client.ts";
-import type { CliContext } from "../../../../cli/context.ts";
-import { asCliError, CliError, EXIT, RefusalError } from "../../../../cli/exit.ts";
+import { asCliError, CliError, EXIT, RefusalError } from "../../../../cli/base/exit.ts";
+import {
+  type ApiClient,
+  type CallOptions,
+  exitCodeOf,
+} from "../../../../cli/connection/api-client.ts";
+import type { CliContext } from "../../../../cli/context/context.ts";
 import { travel } from "../../../../cli/features/migration/move/travel-driver.ts";
-import { programFor } from "../../../../cli/program.ts";
+import { programFor } from "../../../../cli/program/program.ts";
 import { refusalOf } from "../../../../manager/api/refusal.ts";
-import { jsonBytes } from "../../../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../../../shared/domain/api/json-bytes.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../../shared/features/migration/api.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import type { DataCluster } from "./data-cluster.ts";

@@ -1,6 +1,6 @@
 /** Follows each engine's own events and the clients' output, without asking Skep. */
 import { createInterface } from "node:readline";
-import { ApiClient, type CallOptions, targetFrom } from "../../../../cli/api-client.ts";
+import { ApiClient, type CallOptions, targetFrom } from "../../../../cli/connection/api-client.ts";
 import type { Host } from "../../../lib/hosts.ts";
 import { type Life, nameOf } from "./checks.ts";
 

@@ -1,7 +1,7 @@
 /** Reads the Raft files of the Swarm's manager on this machine. It opens them only to read. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { asCliError } from "../../../../exit.ts";
+import { asCliError } from "../../../../base/exit.ts";
 import type { SwarmSnapshot } from "../snapshot.ts";
 import type { Engine } from "../swarm-driver.ts";
 import { findHidden, type Hidden, type Wanted } from "./hidden.ts";

@@ -1,25 +1,25 @@
 /** Builds a project's images, and names each service's image so that skepd can pin it. */
 
 import { BASE_LEVEL } from "../../../../../shared/domain/feature-level.ts";
-import { taggedImage } from "../../../../../shared/domain/image-name.ts";
-import { IMAGE_ID_LABEL } from "../../../../../shared/domain/service-labels.ts";
+import { taggedImage } from "../../../../../shared/domain/images/image-name.ts";
+import { IMAGE_ID_LABEL } from "../../../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
 import { pinOfUpload, type Upload } from "../../../../../shared/features/access/uploads.ts";
-import type { CliContext } from "../../../../context.ts";
-import { CliError, EXIT } from "../../../../exit.ts";
+import { NEW_IMAGE_TIMEOUT_MS } from "../../../../api/stack-api.ts";
+import { CliError, EXIT } from "../../../../base/exit.ts";
+import type { CliContext } from "../../../../context/context.ts";
+import { IMAGE_LABEL } from "../../../../project/convert/convert.ts";
+import type { ClusterFacts } from "../../../../project/convert/scope.ts";
+import { imageOf } from "../../../../project/convert/scope.ts";
+import { loginFor } from "../../../../project/logins-driver.ts";
+import { followedBy, sourceOf } from "../../../../project/pull-policy.ts";
+import type { ResolvedProject } from "../../../../project/read/project-driver.ts";
 import {
   buildAndUpload,
   replaceUploads,
   type ServiceUploads,
   uploadedNames,
 } from "../../../access/images/project-images.ts";
-import { NEW_IMAGE_TIMEOUT_MS } from "../../stack-api.ts";
-import { IMAGE_LABEL } from "../convert/convert.ts";
-import type { ClusterFacts } from "../convert/scope.ts";
-import { imageOf } from "../convert/scope.ts";
-import type { ResolvedProject } from "../project/project-driver.ts";
-import { loginFor } from "./logins-driver.ts";
-import { followedBy, sourceOf } from "./pull-policy.ts";
 
 export const RESOLVE_CHOICES = ["always", "changed", "never"] as const;
 

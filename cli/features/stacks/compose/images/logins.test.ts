@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { loginFor } from "./logins-driver.ts";
+import { loginFor } from "../../../../project/logins-driver.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "skep-logins-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -4,8 +4,8 @@ import { LABELS } from "../../../../../shared/domain/gen/labels.ts";
 import {
   isUnknownLabel,
   unknownLabelWarning,
-} from "../../../../../shared/domain/unknown-labels.ts";
-import { conditionOf } from "../convert/lifecycle.ts";
+} from "../../../../../shared/domain/labels/unknown-labels.ts";
+import { conditionOf } from "../../../../project/convert/lifecycle.ts";
 import { KEPT, type KeptFields, keep } from "./kept-fields.ts";
 
 export interface StackFile {

@@ -1,6 +1,6 @@
 /** A leader with the real store, API and topics, whose edges put every order in force. */
 import { onTestFinished } from "vitest";
-import { jsonBytes } from "../../../../../shared/domain/json-bytes.ts";
+import { jsonBytes } from "../../../../../shared/domain/api/json-bytes.ts";
 import type { Node } from "../../../../../shared/domain/objects.ts";
 import type { CertificateOrder } from "../../../../../shared/features/sites/certificates-topic.ts";
 import type { Clock } from "../../../../../shared/util/clock.ts";

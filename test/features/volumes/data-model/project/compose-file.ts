@@ -1,7 +1,7 @@
 /** The project's Compose file, which has one service with at most one mount, and its images. */
 import { join } from "node:path";
 import { stringify } from "yaml";
-import type { ResolvedProject } from "../../../../../cli/features/stacks/compose/project/project-driver.ts";
+import type { ResolvedProject } from "../../../../../cli/project/read/project-driver.ts";
 import { STACK } from "../operator.ts";
 
 export interface ComposeFile {

@@ -1,6 +1,6 @@
 /** An operator who edits a Compose file, and deploys it with the code of `skep up`. */
 import { isDeepStrictEqual } from "node:util";
-import type { ApiService, ApiTask } from "../../../../../cli/commands/api-types.ts";
+import type { ApiService, ApiTask } from "../../../../../cli/api/api-types.ts";
 import {
   type DeployOptions,
   deployProject,

@@ -1,15 +1,15 @@
 /** Stands in for the manager's skepd, which answers some requests itself and adds to a deploy. */
 import { ServiceVolumes } from "../../../../../agent/images/service-volumes-driver.ts";
-import type { CallOptions } from "../../../../../cli/api-client.ts";
-import { EXIT, RefusalError } from "../../../../../cli/exit.ts";
-import { SKEPD } from "../../../../../shared/domain/api-caller.ts";
+import { EXIT, RefusalError } from "../../../../../cli/base/exit.ts";
+import type { CallOptions } from "../../../../../cli/connection/api-client.ts";
+import { SKEPD } from "../../../../../shared/domain/api/api-caller.ts";
+import type { SeenVolumes, StackDeploy } from "../../../../../shared/domain/api/stack.ts";
+import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
+import { imageOf } from "../../../../../shared/domain/specs/spec-parts.ts";
 import {
   discardsImageVolumes,
   isSingleReplica,
-} from "../../../../../shared/domain/image-volumes.ts";
-import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
-import { imageOf } from "../../../../../shared/domain/spec-parts.ts";
-import type { SeenVolumes, StackDeploy } from "../../../../../shared/domain/stack.ts";
+} from "../../../../../shared/domain/volumes/image-volumes.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../../../shared/features/migration/api.ts";
 import { lookAtPath } from "../../../../../shared/node/look-at-path.ts";
 import { silentLogger } from "../../../../../shared/util/logger.ts";

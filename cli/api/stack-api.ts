@@ -1,0 +1,74 @@
+/** The requests that the commands for stacks share. */
+
+import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import type { CallOptions } from "../connection/api-client.ts";
+import { type CliContext, filtersQuery } from "../context/context.ts";
+
+/** skepd may have to copy a new image to the other managers first. */
+export const NEW_IMAGE_TIMEOUT_MS: number = 30 * 60_000;
+/** These refusals come before any write. */
+const NOTHING_SENT = /^cannot reach skepd .*(?:ENOENT|ECONNREFUSED|EACCES)|not a swarm manager/;
+/** The leader has not answered in time. */
+const TOO_LATE = /may still take effect|deadline exceeded/i;
+
+export function stackPath(name: string, action: string): string {
+  return `/skep/v1/stacks/${encodeURIComponent(name)}/${action}`;
+}
+
+export function stackFilter(name: string): string {
+  return `label=${STACK_LABEL}=${name}`;
+}
+
+/** Lists a stack's services, secrets, configs or networks. */
+export function listMembers<Member>(
+  context: CliContext,
+  kind: "service" | "secret" | "config" | "network",
+  name: string,
+): Promise<readonly Member[]> {
+  // A node's engine has a copy of each network that a task uses there.
+  const filters = filtersQuery([stackFilter(name), ...(kind === "network" ? ["scope=swarm"] : [])]);
+  return context.api().call<readonly Member[]>(`/${kind}s`, { query: { filters } });
+}
+
+export async function postToStack<Answer>(
+  context: CliContext,
+  name: string,
+  action: "deploy" | "rollback",
+  body: object,
+  query: CallOptions["query"] = {},
+): Promise<Answer> {
+  try {
+    const options = { body, query, signal: context.signal, timeoutMs: NEW_IMAGE_TIMEOUT_MS };
+    return await context
+      .api()
+      .call<Answer>(stackPath(name, action), { ...options, method: "POST" });
+  } catch (error) {
+    throw error instanceof CliError ? explained(error, name, action) : error;
+  }
+}
+
+function explained(error: CliError, name: string, action: string): CliError {
+  const { exitCode, message } = error;
+  if (/^a write of \d+ bytes/.test(message)) {
+    return new CliError(
+      exitCode,
+      `stack ${name} is too large for one change, and nothing has changed: ${message}. ` +
+        "Change fewer secrets, configs or services at a time",
+    );
+  }
+  const isInterrupted = exitCode === EXIT.interrupted;
+  const isUnsure = isInterrupted || exitCode === EXIT.unavailable || TOO_LATE.test(message);
+  if (!isUnsure || NOTHING_SENT.test(message)) return error;
+  return new CliError(
+    isInterrupted ? exitCode : EXIT.unavailable,
+    `${message}\nThe ${action} takes effect either as a whole or not at all. ` +
+      `\`skep stack history ${name}\` shows which.`,
+  );
+}
+
+/** True if the manager that was asked, or the leader, has no routes for stacks. */
+export function isFromOlderManager(error: unknown): boolean {
+  if (!(error instanceof CliError)) return false;
+  return error.message === "page not found" || error.message.includes("does not know this command");
+}

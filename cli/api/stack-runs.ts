@@ -1,0 +1,13 @@
+/** Finds a stack's one-off runs. They lack the stack's label, so that no deploy counts or prunes them. */
+import { RUN_LABEL, runOf } from "../../shared/features/run/label.ts";
+import { type CliContext, filtersQuery } from "../context/context.ts";
+import type { ApiService } from "./api-types.ts";
+
+export async function runsOfStack(
+  context: CliContext,
+  stack: string,
+): Promise<readonly ApiService[]> {
+  const query = { filters: filtersQuery([`label=${RUN_LABEL.name}`]) };
+  const runs = await context.api().call<readonly ApiService[]>("/services", { query });
+  return runs.filter(({ Spec }) => runOf(Spec)?.Stack === stack);
+}

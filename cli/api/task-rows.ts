@@ -1,0 +1,101 @@
+/** Lists tasks as docker does. */
+
+import type { Command } from "commander";
+import { servicePortTexts } from "../../shared/domain/network/port-bindings.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { compareNames } from "../../shared/util/compare-names.ts";
+import { capital, type OutputRow, renderRows } from "../base/output.ts";
+import { formatAgo } from "../base/units.ts";
+import type { CliContext, ListOptions } from "../context/context.ts";
+import { filtersQuery, withFilter, withOutput } from "../context/context.ts";
+import type { ApiNode, ApiPort, ApiService, ApiTask } from "./api-types.ts";
+
+const COLUMNS = {
+  ID: "ID",
+  Name: "NAME",
+  Image: "IMAGE",
+  Node: "NODE",
+  DesiredState: "DESIRED STATE",
+  CurrentState: "CURRENT STATE",
+  Error: "ERROR",
+  Ports: "PORTS",
+};
+
+interface TaskRowContext {
+  readonly nodes: readonly ApiNode[];
+  readonly services: readonly ApiService[];
+  readonly now: number;
+  readonly trunc: boolean;
+}
+
+const ERROR_WIDTH = 60;
+
+/** @param filtersOf returns the filters for what the command's argument names */
+export function addTasks<Named>(
+  parent: Command,
+  context: CliContext,
+  filtersOf: (named: Named) => Promise<readonly string[]>,
+): Command {
+  return withFilter(withOutput(parent.command("ps")))
+    .option("--no-trunc", "Do not truncate ids and errors")
+    .action(async (named: Named, options: ListOptions & { readonly trunc: boolean }) => {
+      const filters = filtersQuery([...(options.filter ?? []), ...(await filtersOf(named))]);
+      const api = context.api();
+      const tasks = await api.call<ApiTask[]>("/tasks", { query: { filters } });
+      const nodes = await api.call<ApiNode[]>("/nodes");
+      const services = await api.call<ApiService[]>("/services");
+      const now = context.now();
+      const rows = taskRows(tasks, { nodes, services, now, trunc: options.trunc });
+      context.write(renderRows(rows, COLUMNS, tasks, options));
+    });
+}
+
+/** Sorts each slot's tasks newest first. */
+function taskRows(tasks: readonly ApiTask[], context: TaskRowContext): OutputRow[] {
+  const hostnames = new Map(context.nodes.map((n) => [n.ID, n.Description?.Hostname ?? n.ID]));
+  const names = new Map(context.services.map((service) => [service.ID, service.Spec.Name ?? ""]));
+  const nameOf = (task: ApiTask): string =>
+    `${names.get(task.ServiceID) ?? task.ServiceID}.${task.Slot || task.NodeID || ""}`;
+  const sorted = [...tasks].sort(
+    (a, b) =>
+      compareNames(nameOf(a), nameOf(b)) || (b.CreatedAt ?? "").localeCompare(a.CreatedAt ?? ""),
+  );
+  let previous = "";
+  return sorted.map((task) => {
+    const name = nameOf(task);
+    const shown = name === previous ? ` \\_ ${name}` : name;
+    previous = name;
+    return taskRow(task, shown, hostnames.get(task.NodeID ?? "") ?? task.NodeID ?? "", context);
+  });
+}
+
+/** Omits ports that nodes choose: the tasks' rows show them. */
+export function portsText(ports: readonly ApiPort[] | undefined, spec: ServiceSpec = {}): string {
+  const all = (ports ?? []).map(({ PublishedPort = 0, TargetPort = 0, Protocol = "tcp" }) => ({
+    protocol: Protocol,
+    targetPort: TargetPort,
+    publishedPort: PublishedPort,
+  }));
+  return servicePortTexts(spec, all).join(",");
+}
+
+/** Without the digest, as docker shows it. */
+export function imageText(image = ""): string {
+  return image.replace(/@sha256:.*/, "");
+}
+
+function taskRow(task: ApiTask, name: string, node: string, context: TaskRowContext): OutputRow {
+  const age = formatAgo(task.Status.Timestamp, context.now);
+  const error = task.Status.Err ?? "";
+  const cut = context.trunc && error.length > ERROR_WIDTH;
+  return {
+    ID: context.trunc ? task.ID.slice(0, 12) : task.ID,
+    Name: name,
+    Image: imageText(task.Spec?.ContainerSpec?.Image),
+    Node: node,
+    DesiredState: capital(task.DesiredState),
+    CurrentState: `${capital(task.Status.State)} ${age}`.trimEnd(),
+    Error: error === "" ? "" : `"${cut ? `${error.slice(0, ERROR_WIDTH - 1)}…` : error}"`,
+    Ports: portsText(task.Status.PortStatus?.Ports),
+  };
+}

@@ -1,0 +1,50 @@
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { expect, onTestFinished, test } from "vitest";
+import { leaveWarning, SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
+import { EXIT } from "../base/exit.ts";
+import { ApiClient, exitCodeOf, targetFrom } from "./api-client.ts";
+
+test.each([
+  ["a bad request", 400, "Name: 5: expected a string", EXIT.failed],
+  ["nothing of that name", 404, "service web not found", EXIT.notFound],
+  ["a worker", 503, SWARM_TEXTS.notManager, EXIT.unavailable],
+  ["no quorum", 503, SWARM_TEXTS.noLeader, EXIT.unavailable],
+  ["a join that goes on", 503, `${SWARM_TEXTS.joinTimeout} So far: x`, EXIT.notConverged],
+  // A retry can't fix these.
+  ["a second init", 503, SWARM_TEXTS.alreadyInSwarm, EXIT.failed],
+  ["leaving from outside", 503, SWARM_TEXTS.notInSwarm, EXIT.failed],
+  ["a manager that leaves", 503, leaveWarning({ reachable: 3, unreachable: 0 }), EXIT.failed],
+])("maps %s to its exit code", (_name, status, message, code) => {
+  expect(exitCodeOf(status, message)).toBe(code);
+});
+
+test("requests succeed when the server closes idle connections", async () => {
+  const used = new WeakSet();
+  const server = createServer(({ socket }, response) => {
+    if (used.has(socket)) socket.destroy();
+    used.add(socket);
+    response.end("ok");
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  onTestFinished(() => void server.close());
+  const { port } = server.address() as AddressInfo;
+  const client = new ApiClient(targetFrom(`tcp://127.0.0.1:${port}`));
+  expect([await client.call("/a"), await client.call("/b")]).toEqual(["ok", "ok"]);
+});
+
+test.each([
+  ['{"message":"service web not found"}', "service web not found"],
+  ["", "HTTP 502"],
+  ["null", "null"],
+  ['{"message":', '{"message":'],
+])("an error with the body %j says %j", async (body, message) => {
+  const server = createServer((_incoming, response) => {
+    response.writeHead(502, { "Content-Type": "application/json" }).end(body);
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  onTestFinished(() => void server.close());
+  const { port } = server.address() as AddressInfo;
+  const client = new ApiClient(targetFrom(`tcp://127.0.0.1:${port}`));
+  await expect(client.call("/a")).rejects.toThrow(message);
+});

@@ -1,0 +1,182 @@
+/** An HTTP client for skepd's Docker API, over its unix socket or TCP. */
+import type { IncomingMessage } from "node:http";
+import { type Duplex, Readable } from "node:stream";
+import type { ConnectionOptions } from "node:tls";
+import { LEAVE_WARNING, SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
+import { isRefusal, readRefusal, readText } from "../../shared/node/docker-client/answers.ts";
+import type { ApiAddress } from "../../shared/node/docker-client/connections.ts";
+import {
+  DockerClient,
+  type Query,
+  SilenceError,
+} from "../../shared/node/docker-client/docker-client.ts";
+import { escapedLine } from "../../shared/util/plain-text.ts";
+import { CliError, EXIT, type ExitCode, RefusalError } from "../base/exit.ts";
+import { connectionFailure } from "../base/system-errors.ts";
+import { connectThrough, type Tunnel, tunnelOverSsh } from "./ssh-tunnel.ts";
+
+export interface ApiTarget {
+  /** As the user wrote it. */
+  readonly name: string;
+  readonly address: ApiAddress;
+  /** Over ssh: opens the tunnel, and returns the local socket that leads to skepd. */
+  readonly tunnel?: Tunnel;
+}
+
+/** Parses unix:///PATH, tcp://HOST:PORT or ssh://HOST/PATH. */
+export function targetFrom(name: string, tls?: ConnectionOptions): ApiTarget {
+  const [, socketPath] = /^unix:\/\/(\/.+)$/.exec(name) ?? [];
+  if (socketPath !== undefined) return { name, address: { kind: "unix", path: socketPath } };
+  const ssh = /^ssh:\/\/([^-/\s][^/\s]*@)?([^-@:/\s[][^@:/\s]*|\[[\da-f:.]+\])(?::(\d+))?(\/.+)$/i;
+  const [, user = "", server, sshPort, remotePath = ""] = ssh.exec(name) ?? [];
+  if (server !== undefined) {
+    const host = user + server.replace(/[[\]]/g, "");
+    const tunnel = tunnelOverSsh({ host, port: sshPort, socketPath: remotePath });
+    return { name, tunnel, address: { kind: "dial", dial: () => connectThrough(tunnel) } };
+  }
+  const [, host, port] = /^tcp:\/\/(\[[^\]]+\]|[^:/]+):(\d+)$/.exec(name) ?? [];
+  if (host === undefined || Number(port) > 65_535) {
+    throw new CliError(
+      EXIT.usage,
+      `host: invalid value "${escapedLine(name)}": expected unix:///PATH, tcp://HOST:PORT or ssh://[USER@]HOST`,
+    );
+  }
+  const at = { host: host.replace(/[[\]]/g, ""), port: Number(port) };
+  return {
+    name,
+    address: tls === undefined ? { kind: "tcp", ...at } : { kind: "tls", ...at, tls },
+  };
+}
+
+export interface CallOptions {
+  readonly method?: "GET" | "POST" | "DELETE" | "PUT";
+  readonly query?: Query;
+  /** A stream is sent as it is, other values as JSON. */
+  readonly body?: unknown;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly signal?: AbortSignal;
+  /** For `call`, if the answer may take longer than usual. */
+  readonly timeoutMs?: number;
+}
+
+/** Longest silence before a request fails; streams have no limit. */
+const ANSWER_TIMEOUT_MS = 60_000;
+const UPLOAD_TIMEOUT_MS = 180_000;
+
+export class ApiClient {
+  readonly target: ApiTarget;
+  readonly #client: DockerClient;
+  readonly #beforeChange: (() => void) | undefined;
+
+  /** @param beforeChange is called before each request that is no GET */
+  constructor(target: ApiTarget, beforeChange?: () => void) {
+    this.target = target;
+    this.#beforeChange = beforeChange;
+    this.#client = new DockerClient({
+      address: target.address,
+      failure: (error, { signal }) => failureOf(target, error, signal),
+    });
+  }
+
+  /** Begins a login over ssh, to go on beside other work. The first request reports its failure. */
+  logInEarly(): void {
+    this.target.tunnel?.("early").catch(() => {});
+  }
+
+  async call<T>(path: string, options: CallOptions = {}): Promise<T> {
+    const response = await this.#open(path, options, options.timeoutMs ?? ANSWER_TIMEOUT_MS);
+    const text = await readText(response);
+    return (isJson(response) && text !== "" ? JSON.parse(text) : text) as T;
+  }
+
+  /** Undefined for what does not exist. */
+  find<Answer>(path: string): Promise<Answer | undefined> {
+    return this.call<Answer>(path).catch((error: unknown) => {
+      if (error instanceof CliError && error.exitCode === EXIT.notFound) return undefined;
+      throw error;
+    });
+  }
+
+  /** For endless answers. */
+  stream(path: string, options: CallOptions = {}): Promise<IncomingMessage> {
+    return this.#open(path, options, 0);
+  }
+
+  /** Passes on another client's request. Resolves with any answer, also a refusal. */
+  forward(
+    path: string,
+    request: Pick<IncomingMessage, "headers"> & { method: string; body: Uint8Array },
+    signal: AbortSignal,
+  ): Promise<IncomingMessage> {
+    const { method, body } = request;
+    const { host: _host, connection: _connection, ...headers } = request.headers;
+    return this.#client.send({ method, path, headers, body, signal });
+  }
+
+  /** Opens a connection that becomes a byte stream. */
+  async upgrade(path: string, document?: object): Promise<Duplex> {
+    const { answer, socket } = await this.#client.upgrade({ method: "POST", path, document });
+    if (socket === undefined) throw await refusal(answer);
+    return socket;
+  }
+
+  async #open(path: string, options: CallOptions, timeoutMs: number): Promise<IncomingMessage> {
+    const { method = "GET", query, headers, body, signal } = options;
+    if (signal?.aborted === true) throw interrupted();
+    if (method !== "GET") this.#beforeChange?.();
+    const content =
+      body instanceof Readable
+        ? { body, timeoutMs: UPLOAD_TIMEOUT_MS }
+        : { document: body, timeoutMs };
+    // Don't set Host: over TLS, Node.js checks the certificate against it.
+    const answer = await this.#client.send({ method, path, query, headers, signal, ...content });
+    if (isRefusal(answer)) throw await refusal(answer);
+    return answer;
+  }
+}
+
+function interrupted(): CliError {
+  return new CliError(EXIT.interrupted, "interrupted");
+}
+
+function failureOf({ name }: ApiTarget, error: Error, signal: AbortSignal | undefined): CliError {
+  if (error instanceof CliError) return error;
+  if (signal?.aborted === true) return interrupted();
+  const message =
+    error instanceof SilenceError
+      ? `${name}: ${error.message}. Is its machine overloaded? Try again, or name another with -H.`
+      : connectionFailure(name, error);
+  return new CliError(EXIT.unavailable, message);
+}
+
+function isJson(response: IncomingMessage): boolean {
+  return (response.headers["content-type"] ?? "").startsWith("application/json");
+}
+
+/** The API puts this before a manager's errors, as Docker does. It tells a person nothing. */
+const RPC_PREFIX = /rpc error: code = \w+ desc = /g;
+
+async function refusal(answer: IncomingMessage): Promise<CliError> {
+  const { status, message } = await readRefusal(answer);
+  // Only the items of a list begin a line: the message may quote a name with a line break in it.
+  const lines = message
+    .replace(RPC_PREFIX, "")
+    .trimEnd()
+    .split(/\n(?=- | {2})/);
+  const text = lines.map(escapedLine).join("\n");
+  return new RefusalError(exitCodeOf(status, message), text);
+}
+
+/** A retry can't fix these. */
+const FINAL = [
+  SWARM_TEXTS.alreadyInSwarm,
+  SWARM_TEXTS.notInSwarm,
+  SWARM_TEXTS.leaveLocked,
+  LEAVE_WARNING,
+];
+
+export function exitCodeOf(status: number, message: string): ExitCode {
+  if (status === 404) return EXIT.notFound;
+  if (status !== 503 || FINAL.some((text) => message.startsWith(text))) return EXIT.failed;
+  return message.startsWith(SWARM_TEXTS.joinTimeout) ? EXIT.notConverged : EXIT.unavailable;
+}

@@ -1,0 +1,73 @@
+/** Chooses the skepd that a command talks to. */
+import { existsSync } from "node:fs";
+import { CliError, EXIT } from "../base/exit.ts";
+import {
+  currentContext,
+  DOCKERS_DEFAULT,
+  type DockerEndpoint,
+  hasContext,
+  readContext,
+  SKEPD_SOCKET,
+} from "./docker-context.ts";
+import { readKnownClusters } from "./known-clusters.ts";
+
+export interface GlobalOptions extends Partial<DockerEndpoint> {
+  readonly context?: string;
+}
+
+export interface Choice {
+  readonly endpoint: DockerEndpoint;
+  /** The docker context that the endpoint is from. */
+  readonly context?: string;
+  /** What has decided, like "DOCKER_HOST". */
+  readonly source: string;
+}
+
+export const SKEPS_DEFAULT = "skep's default";
+
+/**
+ * Flags go first, then the environment, this machine's skepd, and skep's own default. Without any
+ * of them, skep goes where docker goes.
+ */
+export function chooseEndpoint(
+  { context, ...flags }: GlobalOptions,
+  env: NodeJS.ProcessEnv,
+  hasLocalSkepd: boolean = existsSync(SKEPD_SOCKET),
+): Choice {
+  const ofContext = (name: string, source: string): Choice => ({
+    endpoint: atSkepd({ ...readContext(name, env), ...flags }),
+    ...(name !== DOCKERS_DEFAULT && flags.host === undefined && { context: name }),
+    source,
+  });
+  if (context !== undefined) return ofContext(context, "--context");
+  const hosts = { "-H": flags.host, SKEP_HOST: env["SKEP_HOST"], DOCKER_HOST: env["DOCKER_HOST"] };
+  for (const [source, host] of Object.entries(hosts)) {
+    if (host !== undefined) return { endpoint: atSkepd({ ...flags, host }), source };
+  }
+  if (env["DOCKER_CONTEXT"]) return ofContext(env["DOCKER_CONTEXT"], "DOCKER_CONTEXT");
+  if (hasLocalSkepd) return ofContext(DOCKERS_DEFAULT, "this machine's skepd");
+  const { default: own } = readKnownClusters(env);
+  if (own === undefined) return ofContext(currentContext(env), "docker's current context");
+  if (hasContext(own, env)) return ofContext(own, SKEPS_DEFAULT);
+  // To go on to docker's context would send the command to another cluster.
+  throw new CliError(
+    EXIT.usage,
+    `skep's default is the context "${own}", which is gone. Run \`skep context use NAME\` or \`skep context clear\``,
+  );
+}
+
+/** Without a path, docker would go to the engine there. */
+function atSkepd(endpoint: DockerEndpoint): DockerEndpoint {
+  const host = endpoint.host.replace(/^(ssh:\/\/[^/]+)\/?$/, `$1${SKEPD_SOCKET}`);
+  return { ...endpoint, host };
+}
+
+export function isRemote({ host }: DockerEndpoint): boolean {
+  return !/^(?:unix:|tcp:\/\/(?:localhost:|127\.|\[::1\]))/.test(host);
+}
+
+/** Like "prod (ssh://root@a)". */
+export function choiceText({ endpoint, context }: Choice): string {
+  const host = endpoint.host.replace(new RegExp(`^(ssh://[^/]+)${SKEPD_SOCKET}$`), "$1");
+  return context === undefined ? host : `${context} (${host})`;
+}

@@ -1,0 +1,46 @@
+/** Remembers the user's default cluster, and the ssh address of each node that this user set up. */
+import { existsSync, readFileSync } from "node:fs";
+import { mkdir } from "node:fs/promises";
+import { homedir } from "node:os";
+import { dirname, join } from "node:path";
+import { writeFileAtomic } from "../../shared/node/atomic-file.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+
+export interface KnownClusters {
+  /** The name of one of docker's contexts. */
+  readonly default?: string | undefined;
+  /** Like `root@example.com:2222`, by the node's id. */
+  readonly machines: Readonly<Record<string, string>>;
+}
+
+function fileOf(env: NodeJS.ProcessEnv): string {
+  return join(env["XDG_CONFIG_HOME"] || join(homedir(), ".config"), "skep", "clusters.json");
+}
+
+export function readKnownClusters(env: NodeJS.ProcessEnv): KnownClusters {
+  const path = fileOf(env);
+  if (!existsSync(path)) return { machines: {} };
+  try {
+    const known = { machines: {}, ...JSON.parse(readFileSync(path, "utf8").trim() || "{}") };
+    const texts = [known.default ?? "", ...Object.values(known.machines)];
+    if (typeof known.machines === "object" && texts.every((text) => typeof text === "string")) {
+      return known;
+    }
+    throw new Error("expected a name in default, and addresses by node in machines");
+  } catch (error) {
+    throw new CliError(EXIT.usage, `${path}: ${messageOf(error)}. Correct or delete the file`);
+  }
+}
+
+/** Writes the file only if it changes. */
+export async function updateKnownClusters(
+  env: NodeJS.ProcessEnv,
+  change: (known: KnownClusters) => KnownClusters,
+): Promise<void> {
+  const known = readKnownClusters(env);
+  const [before, after] = [known, change(known)].map((one) => JSON.stringify(one, null, 2));
+  if (after === before) return;
+  await mkdir(dirname(fileOf(env)), { recursive: true });
+  await writeFileAtomic(fileOf(env), `${after}\n`, 0o600);
+}

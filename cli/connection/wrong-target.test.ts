@@ -1,0 +1,29 @@
+import { afterEach, expect, test, vi } from "vitest";
+import { programFor } from "../program/program.ts";
+import { SKEPS_DEFAULT } from "./endpoint.ts";
+import { refuseWrongTarget } from "./wrong-target.ts";
+
+afterEach(() => vi.unstubAllEnvs());
+
+const run = (command, source, host = "ssh://root@a") =>
+  refuseWrongTarget(command, {}, () => ({ endpoint: { host }, context: "prod", source }));
+
+test.each(["init", "join", "leave", "reconnect"])("%s does not follow a remote default", (name) => {
+  expect(() => run(name, SKEPS_DEFAULT)).toThrow("leads to prod (ssh://root@a)");
+  expect(() => run(name, SKEPS_DEFAULT, "unix:///tmp/skep.sock")).not.toThrow();
+  expect(() => run(name, "-H")).not.toThrow();
+  expect(() => run(name, "docker's current context")).not.toThrow();
+});
+
+test.each(["unlock", "node rm", "upgrade"])("%s follows the default", (name) => {
+  expect(() => run(name, SKEPS_DEFAULT)).not.toThrow();
+});
+
+test.each(["node retire --yes a", "node add --yes a", "upgrade --yes"])(
+  "a plan does not run %s",
+  async (words) => {
+    vi.stubEnv("SKEP_PLAN", "1");
+    const parsed = programFor({}).parseAsync(words.split(" "), { from: "user" });
+    await expect(parsed).rejects.toThrow("Use its --dry-run");
+  },
+);

@@ -1,0 +1,31 @@
+/** Refuses a command that would change another machine or cluster than the user means. */
+
+import { CliError, EXIT } from "../base/exit.ts";
+import { type Choice, choiceText, isRemote, SKEPS_DEFAULT } from "./endpoint.ts";
+
+/** These change the membership of the machine whose skepd they reach. */
+const OF_THIS_MACHINE = ["init", "join", "leave", "reconnect", "raft resume"];
+/** These act over ssh or on this computer, so a plan's socket can't contain them. */
+const BEYOND_A_PLAN = [
+  ...["setup", "upgrade", "node add", "node retire", "context use", "context clear", "login"],
+];
+
+/** @param command like "node retire" */
+export function refuseWrongTarget(
+  command: string,
+  env: NodeJS.ProcessEnv,
+  choose: () => Choice,
+): void {
+  if (env["SKEP_PLAN"] !== undefined && BEYOND_A_PLAN.includes(command)) {
+    const instead = /^(?:context|login)/.test(command) ? "" : ". Use its --dry-run instead";
+    throw new CliError(EXIT.usage, `a plan can't try \`skep ${command}\`${instead}`);
+  }
+  if (!OF_THIS_MACHINE.includes(command)) return;
+  const choice = choose();
+  if (choice.source !== SKEPS_DEFAULT || !isRemote(choice.endpoint)) return;
+  throw new CliError(
+    EXIT.usage,
+    `\`skep ${command}\` is for this machine, where no skepd runs, and skep's default leads to ` +
+      `${choiceText(choice)}. Run it on the machine that you mean, or name that with -H ssh://USER@HOST`,
+  );
+}

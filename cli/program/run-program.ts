@@ -1,0 +1,172 @@
+/** Runs a command line of `skep`, a client of skepd's Docker API, and ends with its exit code. */
+
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { type ConnectionOptions, createSecureContext } from "node:tls";
+import { type Command, CommanderError } from "commander";
+import { escapedLine, plainText } from "../../shared/util/plain-text.ts";
+import { outliveReaders } from "../base/closed-output-driver.ts";
+import { paint, paintTable, paintWarning } from "../base/colour.ts";
+import {
+  asCliError,
+  CliError,
+  EXIT,
+  isBrokenOff,
+  RefusalError,
+  WouldChange,
+} from "../base/exit.ts";
+import { ApiClient, targetFrom } from "../connection/api-client.ts";
+import type { DockerEndpoint } from "../connection/docker-context.ts";
+import {
+  type Choice,
+  choiceText,
+  chooseEndpoint,
+  type GlobalOptions,
+  isRemote,
+} from "../connection/endpoint.ts";
+import type { CliContext } from "../context/context.ts";
+import { explainRefusal } from "../errors/explain-driver.ts";
+
+/**
+ * Skep's TLS flags have docker's names. Over ssh, docker uses skep's tunnel: its own way needs
+ * docker 24 here, a docker CLI there, a login for each connection and a shell that prints nothing.
+ */
+async function dockerFlagsOf(endpoint: DockerEndpoint, api: ApiClient): Promise<readonly string[]> {
+  const { tunnel } = api.target;
+  if (tunnel !== undefined) return [`--host=unix://${await tunnel()}`];
+  return Object.entries(endpoint).map(([name, value]) => `--${name}=${value}`);
+}
+
+function tlsFrom(options: DockerEndpoint): ConnectionOptions | undefined {
+  const verify = options.tlsverify ?? (process.env["DOCKER_TLS_VERIFY"] ?? "") !== "";
+  if (options.tls !== true && !verify) return undefined;
+  const folder = process.env["DOCKER_CERT_PATH"];
+  const read = (file: string | undefined, name: string): Buffer | undefined => {
+    const path = file ?? (folder === undefined ? undefined : join(folder, name));
+    return path === undefined ? undefined : readFileSync(path);
+  };
+  const files = {
+    ca: read(options.tlscacert, "ca.pem"),
+    cert: read(options.tlscert, "cert.pem"),
+    key: read(options.tlskey, "key.pem"),
+  };
+  try {
+    createSecureContext(files);
+  } catch {
+    const expected = "a certificate and its unencrypted key, both in PEM";
+    throw new CliError(EXIT.failed, `cannot use --tlscert and --tlskey: expected ${expected}`);
+  }
+  return { ...files, rejectUnauthorized: verify };
+}
+
+/** Node.js reads NO_COLOR and TERM. */
+function hasColours(stream: NodeJS.WriteStream): boolean {
+  return stream.isTTY === true && stream.hasColors();
+}
+
+function contextFor(
+  options: () => GlobalOptions,
+  signal: AbortSignal,
+  finishFirst: () => void,
+  endWithReader: (exitCode?: number) => void,
+): CliContext {
+  let client: ApiClient | undefined;
+  let notice: string | undefined;
+  const choice = (): Choice => chooseEndpoint(options(), process.env);
+  const nameCluster = (): void => {
+    if (notice !== undefined) process.stderr.write(`${escapedLine(notice)}\n`);
+    notice = undefined;
+  };
+  const api = (): ApiClient => {
+    if (client !== undefined) return client;
+    const chosen = choice();
+    const { endpoint } = chosen;
+    client = new ApiClient(targetFrom(endpoint.host, tlsFrom(endpoint)), nameCluster);
+    if (isRemote(endpoint)) notice = `Cluster: ${choiceText(chosen)}`;
+    return client;
+  };
+  return {
+    api,
+    dockerFlags: () => dockerFlagsOf(choice().endpoint, api()),
+    nameCluster,
+    write: (text) => {
+      const plain = process.stdout.isTTY ? plainText(text) : text;
+      process.stdout.write(hasColours(process.stdout) ? paintTable(plain) : plain);
+    },
+    raw: (text) => void process.stdout.write(text),
+    note: (text) => {
+      const plain = plainText(text);
+      process.stderr.write(hasColours(process.stderr) ? paintWarning(plain) : plain);
+    },
+    rawNote: (text) => void process.stderr.write(text),
+    screen: !process.stdout.isTTY ? "none" : hasColours(process.stdout) ? "colour" : "plain",
+    interactive: process.stderr.isTTY === true,
+    signal,
+    finishFirst,
+    endWithReader,
+    now: () => Date.now(),
+  };
+}
+
+/** An error may have several lines, but a word of the command line that it quotes has one. */
+function asText(message: string): string {
+  const words = process.argv.filter((word) => word.trim() !== "" && escapedLine(word) !== word);
+  return plainText(words.reduce((text, word) => text.split(word).join(escapedLine(word)), message));
+}
+
+/** For a command that has `--exit-code`, a wrong option, host or context must not look like a change. */
+function usageCodeOf({ args, commands }: Command): number {
+  const [command] = args.flatMap((word) => commands.filter((one) => one.name() === word));
+  return command?.options.some(({ long }) => long === "--exit-code") ? EXIT.failed : EXIT.usage;
+}
+
+/** @param argv without node and script */
+export async function runProgram(
+  programFor: (context: CliContext) => Command,
+  argv: readonly string[],
+): Promise<number> {
+  const interrupt = new AbortController();
+  let stubborn = false;
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
+    process.on(signal, () => {
+      if (!interrupt.signal.aborted) interrupt.abort();
+      else if (!stubborn) process.exit(EXIT.interrupted);
+    });
+  }
+  const context = contextFor(
+    () => program.opts<GlobalOptions>(),
+    interrupt.signal,
+    () => {
+      stubborn = true;
+    },
+    outliveReaders(),
+  );
+  const program: Command = programFor(context);
+  // The subcommands share this object with the program.
+  program.configureOutput().outputError = (text, write) => write(asText(text));
+  let running = program;
+  program.hook("preAction", (_program, command) => {
+    running = command;
+  });
+  try {
+    await program.parseAsync([...argv], { from: "user" });
+    return EXIT.ok;
+  } catch (error) {
+    if (error instanceof CommanderError)
+      return error.exitCode === 0 ? EXIT.ok : usageCodeOf(program);
+    // Ctrl-C breaks a stream or a pause off, which needs no message.
+    const isCut = isBrokenOff(error) || (error instanceof Error && error.name === "AbortError");
+    if (interrupt.signal.aborted && isCut) return EXIT.interrupted;
+    const known = asCliError(error);
+    if (known === undefined) throw error;
+    const name = hasColours(process.stderr) ? paint("red", "skep:") : "skep:";
+    const message =
+      known instanceof RefusalError
+        ? await explainRefusal(context, known.message, running)
+        : known.message;
+    if (message !== "") process.stderr.write(`${name} ${asText(message)}\n`);
+    if (interrupt.signal.aborted) return EXIT.interrupted;
+    const isUsage = known.exitCode === EXIT.usage && !(known instanceof WouldChange);
+    return isUsage ? usageCodeOf(program) : known.exitCode;
+  }
+}

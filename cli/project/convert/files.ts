@@ -1,0 +1,102 @@
+/** Converts secrets and configs, and a service's references to them. */
+import type { ConfigSpec, Driver, FileTarget, SecretSpec } from "../../../shared/domain/spec.ts";
+import type { FileObject, FileUse, Project } from "../read/model.ts";
+import {
+  byText,
+  defined,
+  fullName,
+  type Input,
+  type Part,
+  type Say,
+  type ServiceScope,
+  someOf,
+  stackLabels,
+} from "./scope.ts";
+
+export type FileKind = "secrets" | "configs";
+
+/** A secret or a config can't be empty, but a template can print nothing. */
+export const EMPTY_FILE: ConfigSpec = { Data: btoa('{{""}}'), Templating: { Name: "golang" } };
+
+export function ownFiles(
+  project: Project,
+  kind: FileKind,
+): readonly (readonly [string, FileObject])[] {
+  return Object.entries(project[kind] ?? {}).filter(([, { external }]) => external !== true);
+}
+
+export function fileSpecOf(
+  input: Input,
+  key: string,
+  object: FileObject,
+  say: Say,
+): SecretSpec & ConfigSpec {
+  const { project } = input;
+  const { driver, driver_opts, template_driver } = object;
+  const data = driver === undefined ? dataOf(input, object, say) : undefined;
+  const named = { Name: nameOf(input, key, object), Labels: stackLabels(project, object.labels) };
+  if (data?.length === 0) return { ...named, ...EMPTY_FILE };
+  return {
+    ...named,
+    ...defined<SecretSpec>({
+      Data: data && Buffer.from(data).toString("base64"),
+      Driver:
+        driver === undefined ? undefined : defined<Driver>({ Name: driver, Options: driver_opts }),
+      Templating: template_driver === undefined ? undefined : { Name: template_driver },
+    }),
+  };
+}
+
+/** No update may add the template that `EMPTY_FILE` is, so an empty file is another object. */
+function nameOf(input: Input, key: string, object: FileObject = { external: true }): string {
+  const hasData = object.external !== true && object.driver === undefined;
+  const isEmpty = hasData && dataOf(input, object, () => {})?.length === 0;
+  return fullName(input.project, key, object) + (isEmpty ? ".empty" : "");
+}
+
+function dataOf({ files, variables }: Input, object: FileObject, say: Say): Uint8Array | undefined {
+  const { file: path, environment: variable, content = "" } = object;
+  if (variable !== undefined) {
+    const value = variables.get(variable);
+    if (value !== undefined) return Buffer.from(value);
+    say("refused", ["environment"], `${variable} is not set. Export it, or put it into .env`);
+    return undefined;
+  }
+  if (path === undefined) return Buffer.from(content);
+  const file = files.get(path) ?? { error: "expected a file" };
+  if ("data" in file) return file.data;
+  say("refused", ["file"], `${path}: ${file.error}`);
+  return undefined;
+}
+
+export function referencesOf(scope: ServiceScope): Part {
+  const Secrets = someOf(
+    usesOf(scope, "secrets").map(({ name, File }) => ({ SecretName: name, File })),
+  );
+  const Configs = someOf(
+    usesOf(scope, "configs").map(({ name, File }) => ({ ConfigName: name, File })),
+  );
+  return { container: { ...(Secrets && { Secrets }), ...(Configs && { Configs }) } };
+}
+
+function usesOf(
+  scope: ServiceScope,
+  kind: FileKind,
+): readonly { name: string; File: FileTarget }[] {
+  const { project, service, files } = scope;
+  return (service[kind] ?? [])
+    .map((use) => {
+      const object = project[kind]?.[use.source];
+      const file = kind === "configs" ? files.get(object?.file ?? "") : undefined;
+      // Compose mounts the file itself, so a script stays one.
+      const isScript = file !== undefined && "data" in file && file.isExecutable;
+      return { name: nameOf(scope, use.source, object), File: targetOf(use, isScript) };
+    })
+    .toSorted(byText(({ name }) => name));
+}
+
+function targetOf({ source, target, uid, gid, mode }: FileUse, isScript: boolean): FileTarget {
+  const given = typeof mode === "string" ? Number.parseInt(mode, 8) : mode;
+  const Mode = given ?? (isScript ? 0o555 : 0o444);
+  return { Name: target || source, UID: uid || "0", GID: gid || "0", Mode };
+}

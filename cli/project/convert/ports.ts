@@ -1,0 +1,131 @@
+/** Converts published ports. No port answers on more addresses than the file gives it. */
+
+import { LABELS } from "../../../shared/domain/gen/labels.ts";
+import type { EndpointSpec } from "../../../shared/domain/spec.ts";
+import type { Port, Project } from "../read/model.ts";
+import { networkKeysOf, PORTS_ADDRESS_OPTION } from "./networks.ts";
+import { defined, type FieldLabel, type Part, type ServiceScope, someOf } from "./scope.ts";
+
+type PortConfig = Required<Omit<NonNullable<EndpointSpec["Ports"]>[number], "Name">>;
+
+interface Published {
+  readonly port: PortConfig;
+  /** Undefined for all of a node's addresses. */
+  readonly address: string | undefined;
+}
+
+export function portsOf(scope: ServiceScope): Part {
+  const { service, stored } = scope;
+  const byPort = new Map<string, Published[]>();
+  for (const [at, port] of reachablePorts(scope).entries()) {
+    const one = publishedOf(scope, port, at);
+    byPort.set(keyOf(one.port), [...(byPort.get(keyOf(one.port)) ?? []), one]);
+  }
+  // Versions of Docker's CLI sort ports differently, and another order would replace the tasks.
+  const order = (stored?.EndpointSpec?.Ports ?? []).map(keyOf);
+  const groups = [...byPort]
+    .toSorted(([a], [b]) => order.indexOf(a) - order.indexOf(b))
+    .map(([, group]) => group);
+  const ports = groups
+    .flatMap((group) => group.slice(0, 1))
+    .map(({ port: { PublishedPort, ...port } }) => ({
+      ...port,
+      ...(PublishedPort > 0 && { PublishedPort }),
+    }));
+  const EndpointSpec = defined<EndpointSpec>({
+    Mode: service.deploy?.endpoint_mode?.toLowerCase() as EndpointSpec["Mode"],
+    Ports: someOf(ports),
+  });
+  return {
+    service: { EndpointSpec: EndpointSpec ?? {} },
+    labels: bindLabel([...byPort.values()].flatMap(bindsOf)),
+  };
+}
+
+/** Compose publishes nothing from a container that has no network with a way out. */
+function reachablePorts({ project, service, stored, say }: ServiceScope): readonly Port[] {
+  const { ports = [], network_mode: mode } = service;
+  const networks = networkKeysOf(service);
+  if (ports.length === 0 || networks.some((key) => !project.networks?.[key]?.internal))
+    return ports;
+  if (networks.length === 0) {
+    say("no-effect", ["ports"], `with network_mode: ${mode}, nothing is published`);
+    return [];
+  }
+  // Swarm does publish them, and the service's clients may rely on that.
+  if (someOf(stored?.EndpointSpec?.Ports) !== undefined) return ports;
+  const instead = "Add a network that is not internal to open them";
+  say("notice", ["ports"], `as under Compose, they stay closed on internal networks. ${instead}`);
+  return [];
+}
+
+function keyOf({
+  PublishedPort = 0,
+  TargetPort,
+  Protocol = "tcp",
+  PublishMode = "ingress",
+}: Partial<PortConfig>): string {
+  return `${PublishedPort}:${TargetPort}/${Protocol}/${PublishMode}`;
+}
+
+function publishedOf(scope: ServiceScope, port: Port, at: number): Published {
+  const { project, service } = scope;
+  const options = networkKeysOf(service).map((key) => project.networks?.[key]?.driver_opts);
+  return {
+    port: {
+      Protocol: (port.protocol?.toLowerCase() ?? "tcp") as PortConfig["Protocol"],
+      TargetPort: port.target,
+      PublishedPort: numberFor(scope, port, at),
+      PublishMode: (port.mode ?? "ingress") as PortConfig["PublishMode"],
+    },
+    address: port.host_ip || options.map((one) => one?.[PORTS_ADDRESS_OPTION]).find(Boolean),
+  };
+}
+
+/** Of a range, Compose takes a port that is free. All nodes need the same one. */
+function numberFor({ project, say }: ServiceScope, port: Port, at: number): number {
+  const [first, last] = rangeOf(port);
+  if (first === last) return first;
+  const chosen = chooseFromRanges(project).get(port);
+  const path = ["ports", at];
+  if (chosen === undefined)
+    say("refused", path, `${port.published}: the file uses each of these ports already`);
+  else say("notice", path, `${port.published}: all replicas answer on port ${chosen}`);
+  return chosen ?? first;
+}
+
+function rangeOf({ published = "" }: Port): readonly [first: number, last: number] {
+  const [first = 0, last = first] = String(published).split("-").map(Number);
+  return [first, last];
+}
+
+function chooseFromRanges({ services = {} }: Project): ReadonlyMap<Port, number> {
+  const ports = Object.values(services).flatMap((service) => service.ports ?? []);
+  const taken = new Set(ports.map(({ published, protocol }) => `${published}/${protocol}`));
+  const chosen = new Map<Port, number>();
+  for (const port of ports) {
+    const [first, last] = rangeOf(port);
+    for (let number = first; first < last && number <= last && !chosen.has(port); number++) {
+      if (taken.has(`${number}/${port.protocol}`)) continue;
+      taken.add(`${number}/${port.protocol}`);
+      chosen.set(port, number);
+    }
+  }
+  return chosen;
+}
+
+/** Returns no entry for a port that the file opens on all addresses of both families. */
+function bindsOf(group: readonly Published[]): readonly string[] {
+  const addresses = new Set(group.map(({ address }) => address));
+  if (addresses.has(undefined) || (addresses.has("0.0.0.0") && addresses.has("::"))) return [];
+  return group.map(({ address = "", port: { PublishedPort, TargetPort, Protocol } }) => {
+    const host = address.includes(":") ? `[${address}]` : address;
+    return `${host}:${PublishedPort || ""}:${TargetPort}/${Protocol}`;
+  });
+}
+
+function bindLabel(entries: readonly string[]): readonly FieldLabel[] {
+  if (entries.length === 0) return [];
+  const value = [...new Set(entries)].join(",");
+  return [{ name: LABELS.publishBind.name, value, field: { path: ["ports"], verdict: "refused" } }];
+}

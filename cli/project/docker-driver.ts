@@ -1,0 +1,69 @@
+/** Runs the docker CLI, whose compose plugin resolves a project and builds its images. */
+import { spawn } from "node:child_process";
+import { text as readText } from "node:stream/consumers";
+import { CliError, EXIT } from "../base/exit.ts";
+import { SKEPD_SOCKET } from "../connection/docker-context.ts";
+import type { CliContext } from "../context/context.ts";
+
+export const MISSING: string =
+  "this needs the docker CLI with its compose plugin: Docker Desktop, Docker's package " +
+  "docker-compose-plugin, docker-compose of Debian 13, or docker-compose-v2 of Ubuntu";
+
+export interface Run {
+  readonly input?: string | undefined;
+  readonly env?: NodeJS.ProcessEnv;
+  /** The user sees its output as it comes. */
+  readonly shown?: boolean;
+  /** The command talks to skepd. Others must work while the cluster can't be reached. */
+  readonly usesEngine?: boolean;
+  /** Instead of those that lead docker to skepd. */
+  readonly flags?: readonly string[];
+  /** Instead of what docker says. */
+  readonly failure?: string;
+  /** Follows what docker says of a failure. */
+  readonly nextStep?: string;
+}
+
+/** Returns its output. Ends docker with this process, so that no later step follows. */
+export async function runDocker(
+  context: CliContext,
+  args: readonly string[],
+  { input = "", env, shown = false, usesEngine = false, failure, nextStep = "", ...run }: Run = {},
+): Promise<string> {
+  const { signal } = context;
+  // A command whose standard output carries data writes all else as notes.
+  const shownOn = [
+    context.write === context.note ? process.stderr : process.stdout,
+    process.stderr,
+  ];
+  // Docker gets only a terminal itself, because a pipe whose reader has left would end it.
+  const outputs = shownOn.map((to) => (shown && to.isTTY ? to : "pipe"));
+  // Without a host, docker would use its current context, which may be broken or another cluster.
+  const flags =
+    run.flags ?? (usesEngine ? await context.dockerFlags() : [`--host=unix://${SKEPD_SOCKET}`]);
+  if (usesEngine) context.nameCluster?.();
+  const child = spawn("docker", [...flags, ...args], {
+    stdio: ["pipe", ...outputs],
+    env,
+    signal,
+  });
+  const ended = new Promise<number>((resolve, reject) => {
+    child.on("error", () => {
+      reject(new CliError(EXIT.failed, signal.aborted ? "interrupted" : MISSING));
+    });
+    child.on("close", (code) => resolve(code ?? EXIT.interrupted));
+  });
+  // It may end before it has read everything; its exit code says why.
+  child.stdin?.on("error", () => {});
+  child.stdin?.end(input);
+  const texts = [child.stdout, child.stderr].map((from, at) => {
+    if (from !== null && !shown) return readText(from);
+    from?.on("data", (data: Buffer) => shownOn[at]?.write(data));
+    return "";
+  });
+  const [code, printed = "", errors = ""] = await Promise.all([ended, ...texts]);
+  if (failure === undefined && errors !== "") context.note(errors);
+  // Without a failure of ours, docker has said why.
+  if (code !== 0) throw new CliError(EXIT.failed, failure ?? nextStep);
+  return printed;
+}

@@ -1,0 +1,70 @@
+/** What the decisions about paths are based on. place-paths-driver.ts finds these facts. */
+
+import type { StackSpec } from "../../../shared/domain/api/stack.ts";
+import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { ConstrainedNode } from "../../../shared/domain/specs/constraint.ts";
+import type { PathReport } from "../../../shared/domain/volumes/path-report.ts";
+import type { Source } from "../read/lines.ts";
+
+export interface Project {
+  readonly stack: string;
+  /** The project's folder. */
+  readonly folder: string;
+  readonly spec: StackSpec;
+  /** The stack's stored specs. */
+  readonly running: readonly ServiceSpec[];
+  /** The project's Compose files. */
+  readonly sources?: readonly Source[];
+  /** True under a login below admin, which can't look at a node's disk. */
+  readonly isLimited?: boolean;
+}
+
+export interface ProjectFile {
+  readonly data: Uint8Array;
+  readonly mode: number;
+  readonly uid: number;
+  readonly gid: number;
+}
+
+/** See shared/domain/volumes/packed-folders.ts. */
+export type PackedFolder = Omit<ProjectFile, "mode">;
+export type ProjectFolder = PackedFolder | { readonly why: string };
+
+export interface PastTask {
+  readonly service: string;
+  readonly nodeId: string;
+  /** The sources of its bind mounts. */
+  readonly sources: readonly string[];
+  /** `well` runs or has completed. `ran` has ended, and `never` did not get to start. */
+  readonly outcome: "well" | "ran" | "never";
+  /** False for the history of a slot. */
+  readonly isCurrent: boolean;
+}
+
+export interface Facts extends Project {
+  readonly nodes: readonly ConstrainedNode[];
+  /** The node of the skepd that the CLI talks to. */
+  readonly ownNodeId: string;
+  /** Whether that node has the very folder that the CLI reads. A skepd of 0.2.0 can't tell. */
+  readonly seesProject: boolean | undefined;
+  /** False while a manager runs 0.2.0, which knows neither the label nor homes. */
+  readonly storesLabels: boolean;
+  /** True if all managers keep folders off nodes that can't unpack them, and take imported volumes. */
+  readonly takesFolders: boolean;
+  /** By source: as the CLI sees a path inside the project, and as skepd sees any other path. */
+  readonly paths: ReadonlyMap<string, PathReport>;
+  /** By source: the project's files that fit into configs. */
+  readonly files: ReadonlyMap<string, ProjectFile>;
+  /** By source: the folders that an earlier plan has asked for. */
+  readonly folders: ReadonlyMap<string, ProjectFolder>;
+  /** The project's folders that are empty, but for files such as `.gitkeep`. */
+  readonly bareFolders: ReadonlySet<string>;
+  /** The sources that a Compose file writes as absolute paths. No checkout changes them. */
+  readonly absoluteSources?: ReadonlySet<string>;
+  /** The folders inside the project that have a stored source, and a Compose file of their own. */
+  readonly innerCheckouts?: readonly string[];
+  readonly homes: readonly VolumeReport[];
+  /** Newest first. */
+  readonly tasks: readonly PastTask[];
+}

@@ -1,0 +1,158 @@
+/** Asks the disk and the cluster about a project's bind mounts, and lets plan-paths.ts decide. */
+
+import { existsSync } from "node:fs";
+import { readdir, readFile, stat } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
+import { isBind, isInFolder, plainPath } from "../../../shared/domain/labels/api-access.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
+import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
+import { nodeFrom } from "../../../shared/domain/specs/api-node.ts";
+import { PATHS_LABEL } from "../../../shared/domain/volumes/folders.ts";
+import { FOLDERS_LEVEL } from "../../../shared/domain/volumes/packed-folders.ts";
+import type { PathReport } from "../../../shared/domain/volumes/path-report.ts";
+import { lookAtPath, UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
+import { type CliContext, filtersQuery } from "../../context/context.ts";
+import { type Bind, bindsOf, mountsOf } from "./binds.ts";
+import { managersHave, tasksFrom } from "./cluster-facts.ts";
+import type { Facts, Project, ProjectFile } from "./facts.ts";
+import { packFolders } from "./pack-driver.ts";
+import { type PlacedPaths, planPaths } from "./plan-paths.ts";
+import { MAX_TRAVELLING_BYTES } from "./travelling-files.ts";
+
+/** These keep an empty folder in git, or a Mac has left them there. */
+const PLACEHOLDERS = [".gitkeep", ".keep", ".gitignore", ".DS_Store"];
+
+/** Changes nothing: the node that runs a task makes its folders. */
+export async function placePaths(context: CliContext, project: Project): Promise<PlacedPaths> {
+  const binds = bindsOf(project);
+  if (binds.length === 0) return { spec: project.spec, remarks: [] };
+  const [cluster, seen, own] = await Promise.all([
+    askCluster(context, project),
+    askNode(context, project, project.folder),
+    lookAtPath(project.folder, context.signal),
+  ]);
+  const paths = new Map<string, PathReport>();
+  for (const { source, scope } of binds) {
+    if (scope === "node" || paths.has(source)) continue;
+    const path = await (scope === "project"
+      ? lookAtPath(source, context.signal)
+      : askNode(context, project, source));
+    if (path !== undefined) paths.set(source, path);
+  }
+  const seesProject = seen && own.Stamp !== "" && seen.Stamp === own.Stamp;
+  const files = await readFiles(binds, paths);
+  const checkouts = {
+    absoluteSources: absoluteSources(project),
+    innerCheckouts: innerCheckouts(project),
+  };
+  const here = { paths, files, bareFolders: await bareFolders(binds, paths), folders: new Map() };
+  const facts = { ...project, ...cluster, ...checkouts, ...here, seesProject };
+  const { unread, ...placed } = planPaths(facts);
+  if (unread.length === 0) return placed;
+  return planPaths({ ...facts, folders: await packFolders(context, facts, unread) });
+}
+
+async function bareFolders(
+  binds: readonly Bind[],
+  paths: ReadonlyMap<string, PathReport>,
+): Promise<ReadonlySet<string>> {
+  const bare = new Set<string>();
+  for (const { source, scope } of binds) {
+    if (scope !== "project" || paths.get(source)?.Kind !== "folder") continue;
+    const names = await readdir(source).catch((error: NodeJS.ErrnoException) => {
+      // It belongs to somebody who uses it, such as a database.
+      if (error.code !== "EACCES") throw error;
+    });
+    if (names?.every((name) => PLACEHOLDERS.includes(name))) bare.add(source);
+  }
+  return bare;
+}
+
+/** Finds the host's side of `/srv/pg:/data`, and of `source: /srv/pg`. */
+function absoluteSources({ sources = [] }: Project): ReadonlySet<string> {
+  const pattern = /(?:^|[\s"'[,])(\/[^\s"':,]*):\/|\bsource"?:\s*["']?(\/[^\s"',}]*)/g;
+  const matches = sources.flatMap(({ text }) => [
+    ...text.replace(/(?:^|\s)#.*/gm, "").matchAll(pattern),
+  ]);
+  return new Set(matches.map(([, short, long]) => plainPath(short ?? long ?? "")));
+}
+
+function innerCheckouts({ folder, running, sources = [] }: Project): readonly string[] {
+  const above = (path: string): readonly string[] =>
+    isInFolder(path, folder) ? [path, ...above(dirname(path))] : [];
+  return running
+    .flatMap(mountsOf)
+    .filter(isBind)
+    .flatMap(({ Source = "" }) => above(plainPath(Source)))
+    .filter((inner) => sources.some(({ name }) => existsSync(join(inner, basename(name)))));
+}
+
+/** Returns undefined if skepd is of 0.2.0, which lacks the route. */
+async function askNode(
+  { api }: CliContext,
+  { isLimited }: Project,
+  path: string,
+): Promise<PathReport | undefined> {
+  if (isLimited) return UNKNOWN_PATH;
+  return api().find<PathReport>(`/skep/v1/path?${new URLSearchParams({ path })}`);
+}
+
+async function askCluster(
+  context: CliContext,
+  { stack, running }: Project,
+): Promise<
+  Pick<Facts, "nodes" | "ownNodeId" | "storesLabels" | "takesFolders" | "homes" | "tasks">
+> {
+  const api = context.api();
+  const { signal } = context;
+  const ofStack = async <Item>(path: string): Promise<readonly Item[]> => {
+    const query = { filters: filtersQuery([`label=${STACK_LABEL}=${stack}`]) };
+    return running.length === 0 ? [] : await api.call<Item[]>(path, { query, signal });
+  };
+  const [info, nodes, homes, services, tasks] = await Promise.all([
+    api.call<{ readonly Swarm: { readonly NodeID: string } }>("/info", { signal }),
+    api.call<ApiNode[]>("/nodes", { signal }),
+    api.find<VolumeReport[]>("/skep/v1/volumes"),
+    ofStack<ApiService>("/services"),
+    ofStack<ApiTask>("/tasks"),
+  ]);
+  return {
+    nodes: nodes.map(nodeFrom),
+    ownNodeId: info.Swarm.NodeID,
+    storesLabels: managersHave(nodes, PATHS_LABEL.level),
+    takesFolders: managersHave(nodes, FOLDERS_LEVEL),
+    homes: homes ?? [],
+    tasks: tasksFrom(tasks, services),
+  };
+}
+
+async function readFiles(
+  binds: readonly Bind[],
+  paths: ReadonlyMap<string, PathReport>,
+): Promise<ReadonlyMap<string, ProjectFile>> {
+  const files = new Map<string, ProjectFile>();
+  let room = MAX_TRAVELLING_BYTES;
+  for (const { source, scope, mount } of binds) {
+    const isFile = scope === "project" && paths.get(source)?.Kind === "file";
+    if (!isFile || mount.ReadOnly !== true || files.has(source)) continue;
+    const file = await readIfSmaller(source, Math.min(room, MAX_FILE_BYTES.config));
+    if (file === undefined) continue;
+    files.set(source, file);
+    room -= file.data.length;
+  }
+  return files;
+}
+
+/** Returns undefined also for a file that only the engine may read. */
+async function readIfSmaller(path: string, bytes: number): Promise<ProjectFile | undefined> {
+  const { size, mode, uid, gid } = await stat(path);
+  if (size >= bytes) return undefined;
+  try {
+    return { data: await readFile(path), mode: mode & 0o777, uid, gid };
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EACCES") return undefined;
+    throw error;
+  }
+}

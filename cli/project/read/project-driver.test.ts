@@ -1,0 +1,48 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { afterEach, expect, test, vi } from "vitest";
+import { tempFolder } from "../../../test/lib/temp-folder.ts";
+import { MISSING } from "../docker-driver.ts";
+import { resolveProject } from "./project-driver.ts";
+
+afterEach(() => void vi.unstubAllEnvs());
+
+/** Resolves a project with a `docker` that is this script. */
+function resolveWith(script: string, env = "") {
+  const folder = tempFolder();
+  const [calls, envFile] = [join(folder, "calls"), join(folder, "env")];
+  writeFileSync(join(folder, "docker"), `#!/bin/sh\necho >> ${calls}\n${script}`, { mode: 0o755 });
+  writeFileSync(envFile, env);
+  vi.stubEnv("PATH", `${folder}${delimiter}${process.env["PATH"]}`);
+  const notes: string[] = [];
+  const context = { signal: new AbortController().signal, note: (text) => notes.push(text) };
+  const resolved = resolveProject(context, "shop", { envFile: [envFile] });
+  return { resolved, notes, calls: () => readFileSync(calls, "utf8").length };
+}
+
+const withBind = (bind: object) => ({ services: { web: { volumes: [{ type: "bind", bind }] } } });
+
+test.each([
+  ["a plain project", { services: { web: {} } }, "COMPOSE_PROJECT_NAME=shop", 1],
+  ["a bind as Compose 2 prints it", withBind({ create_host_path: true }), "", 1],
+  ["a bind whose meaning depends on Compose's version", withBind({}), "", 2],
+  ["a secret from a variable", { secrets: { key: { environment: "KEY" } } }, "", 2],
+  ["an env file that names the Compose files", {}, "COMPOSE_FILE=a.yaml", 2],
+])("calls Compose no more often than needed for %s", async (_, project, env, expected) => {
+  const printed = JSON.stringify({ name: "shop", ...project });
+  const { resolved, calls } = resolveWith(`echo '${printed}'`, env);
+  await resolved;
+  expect(calls()).toBe(expected);
+});
+
+test("says that the plugin is missing, instead of docker's complaint about a flag", async () => {
+  const { resolved, notes } = resolveWith("echo 'unknown flag' >&2; exit 125");
+  await expect(resolved).rejects.toThrow(MISSING);
+  expect(notes).toEqual([]);
+});
+
+test("passes on what Compose says of a broken file", async () => {
+  const { resolved, notes } = resolveWith(`case "$*" in *config*) echo bad >&2; exit 1;; esac`);
+  await expect(resolved).rejects.toThrow("Compose cannot read the project");
+  expect(notes).toEqual(["bad\n"]);
+});

@@ -1,0 +1,184 @@
+/** Has `docker compose` resolve a project, and reads the files and variables that it names. */
+
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { delimiter, dirname, join, relative, resolve } from "node:path";
+import { text as readText } from "node:stream/consumers";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { CliContext } from "../../context/context.ts";
+import { filesOf, variablesOf } from "../convert/convert.ts";
+import type { FileFact, Input } from "../convert/scope.ts";
+import { MISSING, type Run, runDocker } from "../docker-driver.ts";
+import { withIncludedVariables } from "./includes-driver.ts";
+import { labelSecretsIn, withLabelSecrets } from "./label-secrets.ts";
+import type { Source } from "./lines.ts";
+import {
+  dependsOnVersion,
+  evenedOut,
+  type Probed,
+  parsePrinted,
+  parseProbe,
+  probeFor,
+} from "./printed.ts";
+
+export interface ProjectOptions {
+  readonly composeFile?: readonly string[];
+  readonly envFile?: readonly string[];
+  readonly profile?: readonly string[];
+  /** What Compose has said for these same options, earlier in this command. */
+  readonly config?: Config | undefined;
+}
+
+/** The output of `docker compose config`. */
+export interface Config {
+  readonly printed: string;
+  readonly warnings: string;
+}
+
+export interface ResolvedProject extends Pick<Input, "project" | "folder" | "files" | "variables"> {
+  /** What `docker compose config` has printed. */
+  readonly printed: string;
+  readonly sources: readonly Source[];
+  /** False if a file is a pipe or a URL. */
+  readonly hasAllSources: boolean;
+  /** Runs a command of `docker compose` on this project. */
+  readonly compose: (args: readonly string[], run?: Run) => Promise<string>;
+}
+
+const DEFAULT_FILES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+const CONFIG = ["config", "--format", "json"];
+const STDIN = "-";
+const UNREADABLE =
+  "Compose cannot read the project. Fix what it names above, or name a file with --compose-file.";
+
+/**
+ * Most projects take one call of Compose, which lasts as long as a container's start.
+ * @param stack without one, Compose names the project
+ */
+export async function resolveProject(
+  context: CliContext,
+  stack: string | undefined,
+  { composeFile = [], envFile = [], profile = [], config }: ProjectOptions,
+): Promise<ResolvedProject> {
+  const input = composeFile.includes(STDIN) ? await readText(process.stdin) : undefined;
+  const envFlags = (files: readonly string[]): readonly string[] =>
+    files.flatMap((file) => ["--env-file", file]);
+  const flags = [
+    ...(stack === undefined ? [] : ["--project-name", stack]),
+    ...composeFile.flatMap((file) => ["--file", file]),
+    ...envFlags(envFile),
+    ...profile.flatMap((name) => ["--profile", name]),
+  ];
+  const compose: ResolvedProject["compose"] = (args, run) =>
+    runDocker(context, ["compose", ...flags, ...args], { ...run, input });
+  const { printed, warnings } = config ?? (await readConfig(context, flags, input));
+  if (warnings !== "") context.note(warnings);
+  const probe = async (
+    folder: string,
+    variables: readonly string[],
+    envFiles = envFile,
+  ): Promise<Probed> => {
+    const where = ["--project-name", "probe", "--project-directory", folder, "--file", STDIN];
+    const args = ["compose", ...where, ...envFlags(envFiles), ...CONFIG];
+    return parseProbe(await runDocker(context, args, { input: probeFor(variables) }));
+  };
+  const paths = composeFile.length > 0 ? composeFile : await defaultFiles(envFile, probe);
+  const folder = resolve(dirname(paths.find((path) => path !== STDIN) ?? STDIN));
+  let given = parsePrinted(printed);
+  if (labelSecretsIn(given).length > 0) {
+    const failure =
+      "a secret that only a label names needs a Compose that has the flag --all-resources";
+    const whole = await compose(["--all-resources", ...CONFIG], { failure });
+    given = withLabelSecrets(given, parsePrinted(whole));
+  }
+  const asked = variablesOf(given).filter((name) => /^[a-z_]\w*$/i.test(name));
+  const probed =
+    asked.length > 0 || dependsOnVersion(given)
+      ? await probe(folder, asked)
+      : { variables: new Map(), createsUnlessSaid: false };
+  const sources = paths.flatMap((path) => sourceOf(path, input));
+  const { project, variables } = await withIncludedVariables(
+    { project: evenedOut(given, probed), variables: probed.variables },
+    folder,
+    sources,
+    async (envFiles, name) => (await probe(folder, [name], envFiles)).variables.get(name),
+  );
+  return {
+    project,
+    folder,
+    files: new Map(filesOf(project, folder).map((path) => [path, fileFact(path)])),
+    variables,
+    printed,
+    sources,
+    hasAllSources: sources.length > 0 && sources.length === paths.length,
+    compose,
+  };
+}
+
+/** A docker without the plugin only complains of the flags, so a failure leads to a question for it. */
+async function readConfig(
+  context: CliContext,
+  flags: readonly string[],
+  input: string | undefined,
+): Promise<Config> {
+  let warnings = "";
+  const note = (text: string): void => {
+    warnings += text;
+  };
+  try {
+    const args = ["compose", ...flags, ...CONFIG];
+    const printed = await runDocker({ ...context, note }, args, { input, nextStep: UNREADABLE });
+    return { printed, warnings };
+  } catch (error) {
+    if (context.signal.aborted) throw error;
+    await runDocker(context, ["compose", "version"], { failure: MISSING });
+    context.note(warnings);
+    throw error;
+  }
+}
+
+/** Looks where Compose looks: at `COMPOSE_FILE`, then in this folder and those above it. */
+async function defaultFiles(
+  envFiles: readonly string[],
+  probe: (folder: string, variables: readonly string[]) => Promise<Probed>,
+): Promise<readonly string[]> {
+  const maySetFile = (path: string): boolean =>
+    statSync(path, { throwIfNoEntry: false })?.isFile() === true &&
+    readFileSync(path, "utf8").includes("COMPOSE_FILE");
+  const isSet = process.env["COMPOSE_FILE"] || process.env["COMPOSE_ENV_FILES"];
+  if (!isSet && ![".env", ...envFiles].some(maySetFile)) return nearestFiles();
+  const { variables } = await probe(process.cwd(), ["COMPOSE_FILE", "COMPOSE_PATH_SEPARATOR"]);
+  const named = variables.get("COMPOSE_FILE");
+  if (named) return named.split(variables.get("COMPOSE_PATH_SEPARATOR") || delimiter);
+  return nearestFiles();
+}
+
+/** The Compose file of this folder or the nearest one above it, and its override file. */
+export function nearestFiles(): readonly string[] {
+  for (let folder = process.cwd(); ; folder = dirname(folder)) {
+    const first = (names: readonly string[]): readonly string[] =>
+      names
+        .map((name) => join(folder, name))
+        .filter(existsSync)
+        .slice(0, 1);
+    const main = first(DEFAULT_FILES);
+    const override = first(DEFAULT_FILES.map((name) => name.replace(".", ".override.")));
+    if (main.length > 0) return [...main, ...override];
+    if (folder === dirname(folder)) return [];
+  }
+}
+
+function fileFact(path: string): FileFact {
+  try {
+    return { data: readFileSync(path), isExecutable: (statSync(path).mode & 0o111) !== 0 };
+  } catch (error) {
+    return { error: messageOf(error).replace(/^\w+: ([^,]+),.*$/s, "$1") };
+  }
+}
+
+/** A pipe or a URL can't be read again, so remarks on it come without a line. */
+function sourceOf(path: string, input: string | undefined): readonly Source[] {
+  if (path === STDIN) return [{ name: "stdin", text: input ?? "" }];
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return [];
+  const near = relative(process.cwd(), path);
+  return [{ name: near.startsWith("..") ? path : near, text: readFileSync(path, "utf8") }];
+}

@@ -1,0 +1,165 @@
+/** Waits until the services of a deploy run, and shows their progress. waiting/README.md has the rules. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { StackResult } from "../../shared/domain/api/stack.ts";
+import type { Problem } from "../../shared/features/problems/problem.ts";
+import { stoppedText } from "../../shared/features/stop/stopped.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import { type CliContext, warn } from "../context/context.ts";
+import { addressLines } from "./addresses.ts";
+import { ProgressDisplay } from "./display.ts";
+import { adviceLines } from "./problem-text.ts";
+import { withMisbound } from "./reach.ts";
+import { Reaches } from "./reach-driver.ts";
+import { readEvidence, readSiteWarnings, readSnapshot } from "./read-driver.ts";
+import { culpritsOf, describeOutcome, type Ending } from "./report.ts";
+import type { Snapshot } from "./snapshot.ts";
+import {
+  awaitedOf,
+  failedBy,
+  judgeStack,
+  POLL_MS,
+  pauseAfter,
+  QUICK_POLL_MS,
+  type StackProgress,
+} from "./stack-progress.ts";
+import { outlastProblems, WaitProblems } from "./wait-driver.ts";
+import { names } from "./wait-rules.ts";
+import { afterOutage, applySnapshot, newWatch } from "./watch.ts";
+
+interface Followed {
+  readonly snapshot: Snapshot;
+  readonly progress: StackProgress;
+  /** Those that the wait has ended with. */
+  readonly problems: readonly Problem[];
+}
+
+/**
+ * Throws a CliError unless every service of `result` runs, has completed or is stopped.
+ * @param headline what to print if none is stopped
+ */
+export async function awaitStack(
+  context: CliContext,
+  name: string,
+  result: StackResult,
+  timeoutMs: number,
+  headline = `${name} is up.`,
+): Promise<void> {
+  const display = new ProgressDisplay(context.rawNote, context.interactive && process.stderr);
+  const deadline = context.now() + timeoutMs;
+  const addresses = new Reaches(context);
+  try {
+    const { snapshot, progress, problems } = await follow(
+      context,
+      { display, addresses },
+      name,
+      result,
+      deadline,
+    );
+    display.finish();
+    const ending = { stack: name, result, snapshot, progress, timeoutMs };
+    if (progress.outcome !== "done") throw await failure(context, ending, problems);
+    // A rollback leaves stopped services as they are, and none of their addresses would answer.
+    const stopped = [...snapshot.services.values()].filter(({ SkepStoppedAt }) => SkepStoppedAt);
+    const services = new Map([...snapshot.services].filter(([, one]) => !one.SkepStoppedAt));
+    const deployed = result.Changes.filter(({ Kind }) => Kind === "service").map(
+      ({ ID }) => snapshot.services.get(ID) ?? { ID },
+    );
+    await outlastProblems(context, deployed, deadline, (line) => context.note(`${line}\n`));
+    const reaches = await addresses.tryAll({ ...snapshot, services });
+    const tried = withMisbound(progress, reaches);
+    if (tried.outcome !== "done") throw await failure(context, { ...ending, progress: tried }, []);
+    const heads =
+      stopped.length === 0 ? [headline] : stopped.map(({ Spec }) => `${stoppedText(Spec.Name)}.`);
+    context.write([...heads, ...addressLines(reaches), ""].join("\n"));
+    for (const warning of await readSiteWarnings(context, snapshot)) {
+      warn(context, warning);
+    }
+  } catch (error) {
+    display.finish();
+    if (!context.signal.aborted) throw error;
+    throw new CliError(
+      EXIT.interrupted,
+      `stopped waiting. The cluster goes on with ${name}: \`skep stack ps ${name}\` shows how far it is.`,
+    );
+  } finally {
+    addresses.close();
+  }
+}
+
+/** Returns when the outcome is known, or the time is up. */
+async function follow(
+  context: CliContext,
+  { display, addresses }: { readonly display: ProgressDisplay; readonly addresses: Reaches },
+  name: string,
+  result: StackResult,
+  deadline: number,
+): Promise<Followed> {
+  const listed = new WaitProblems(context);
+  let watch = newWatch(result);
+  let firstRead: number | undefined;
+  while (true) {
+    const began = context.now();
+    firstRead ??= began;
+    let pauseMs = POLL_MS;
+    // An election or a restart of skepd fails requests in many ways, and all of them pass.
+    const read = await readSnapshot(context, name, watch.services).then(
+      (snapshot) => ({ snapshot }),
+      (error: unknown) => ({ problem: messageOf(error) }),
+    );
+    context.signal.throwIfAborted();
+    const now = context.now();
+    if ("snapshot" in read) {
+      const { snapshot } = read;
+      watch = applySnapshot(watch, snapshot, now);
+      const progress = judgeStack(watch, snapshot, now);
+      const { problems, blocker, notices } = await listed.look(awaitedOf(progress), now);
+      if (blocker !== undefined && progress.outcome !== "failed") {
+        const failed = failedBy(blocker, progress);
+        display.show(failed.services);
+        return { snapshot, progress: failed, problems: [blocker.problem] };
+      }
+      // Tasks that began to run in time are watched to the end.
+      const goesOn =
+        progress.outcome === "settling" || (progress.outcome === "waiting" && now < deadline);
+      if (!goesOn) display.show(progress.services);
+      else
+        display.show(
+          addresses.withServing(progress.services, snapshot),
+          notices.map(({ text }) => text),
+        );
+      // Any other failure has its own explanation.
+      const untold = progress.outcome === "waiting" ? problems : [];
+      if (!goesOn) return { snapshot, progress, problems: untold };
+      const wanted = addresses.isTrying
+        ? QUICK_POLL_MS
+        : pauseAfter(progress, now - firstRead, now);
+      // A manager that is slow to answer gets as long a rest.
+      pauseMs = Math.max(wanted, now - began);
+    } else if (now < deadline) {
+      watch = afterOutage(watch);
+      display.warn(`no answer from the cluster, trying again: ${read.problem}`);
+    } else {
+      const message = `${name} is deployed, but its state is unknown: ${read.problem}`;
+      throw new CliError(EXIT.unavailable, message);
+    }
+    await sleep(pauseMs, undefined, { signal: context.signal });
+  }
+}
+
+async function failure(
+  context: CliContext,
+  ending: Ending,
+  problems: readonly Problem[],
+): Promise<CliError> {
+  const evidence = await Promise.all(
+    culpritsOf(ending.progress).map(async ({ id, name, task }) => {
+      const found = await readEvidence(context, name, task);
+      const advice = problems.filter((problem) => names(problem, id)).flatMap(adviceLines);
+      // The report indents its remarks.
+      const remarks = [...advice.map((line) => line.slice(2)), ...found.remarks];
+      return [id, { ...found, remarks }] as const;
+    }),
+  );
+  return new CliError(EXIT.notConverged, describeOutcome(ending, new Map(evidence)));
+}

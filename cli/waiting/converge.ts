@@ -1,0 +1,198 @@
+/** Waits until a service has converged. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { NOT_RUN_AGAIN } from "../../shared/domain/labels/start-condition.ts";
+import { verdictOf } from "../../shared/domain/verdict/verdict.ts";
+import type { Problem } from "../../shared/features/problems/problem.ts";
+import { plainLine } from "../../shared/util/plain-text.ts";
+import type { ApiNode, ApiService } from "../api/api-types.ts";
+import { isJob, nodesAmong, serviceFacts } from "../api/api-verdict.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import type { CliContext } from "../context/context.ts";
+import { adviceLines } from "./problem-text.ts";
+import { countArrived, type MarkedTask, type Obstacle, obstacleOf, rolloutOf } from "./rollout.ts";
+import { readTasks } from "./rollout-driver.ts";
+import { outlastProblems, WaitProblems } from "./wait-driver.ts";
+
+export interface ConvergeProgress {
+  readonly running: number;
+  readonly desired: number;
+  readonly reason: string;
+  readonly done: boolean;
+  readonly obstacle: Obstacle | undefined;
+  /** Why the update was paused. */
+  readonly failed: string;
+  /** Why the managers are rolling the update back. */
+  readonly rolledBack: string;
+  /** Of a scheduled job or a stopped service, which run later. */
+  readonly schedule: string;
+}
+
+const POLL_MS = 200;
+/** How long all tasks must run. Docker waits for the update's monitor period, 5 s by default. */
+const STABLE_MS = 2000;
+
+export function progressOf(
+  service: ApiService,
+  tasks: readonly MarkedTask[],
+  nodes: readonly ApiNode[],
+): ConvergeProgress {
+  const { State: state = "", Message: message = "" } = service.UpdateStatus ?? {};
+  const nodeOf = nodesAmong(nodes);
+  const rollout = rolloutOf(serviceFacts(service, tasks), tasks, nodeOf);
+  const { facts, replicas } = rollout;
+  const running = countArrived(rollout, isJob(service.Spec));
+  // As in Docker, a global service needs a task. The managers may not have made one yet.
+  const isUsable = ({ Status, Spec }: ApiNode): boolean =>
+    Status.State === "ready" && Spec.Availability === "active";
+  const least = facts.mode.startsWith("global") && nodes.some(isUsable) ? 1 : 0;
+  const desired = Math.max(replicas.wanted, least);
+  const underWay = state === "updating" || state === "rollback_started";
+  const isPaused = ["paused", "rollback_paused"].includes(state);
+  return {
+    running,
+    desired,
+    reason: verdictOf(facts, replicas, nodeOf, []).reason,
+    done: (running >= desired && !underWay) || message === NOT_RUN_AGAIN,
+    obstacle: obstacleOf(rollout),
+    failed: isPaused ? `service update paused: ${message}` : "",
+    rolledBack:
+      state === "rollback_started" && message.startsWith("update rolled back") ? message : "",
+    schedule:
+      (isJob(service.Spec) || facts.role === "stopped") && state === "completed" ? message : "",
+  };
+}
+
+interface Wait {
+  readonly quiet: boolean;
+  readonly timeoutMs: number;
+  /** The service's status before the command. */
+  readonly earlier: ApiService["UpdateStatus"];
+  /** The command has asked for a rollback, or goes on with one. */
+  readonly goesBack: boolean;
+}
+
+/** True if a rollback that the command did not ask for has begun since. */
+function isUndone({ UpdateStatus: status }: ApiService, { earlier, goesBack }: Wait): boolean {
+  const isBack = status?.State?.startsWith("rollback_") === true;
+  return isBack && !goesBack && status.StartedAt !== earlier?.StartedAt;
+}
+
+/** For a rollback whose own message was not seen: it may end between two polls. */
+function rollbackReason(tasks: readonly MarkedTask[]): string {
+  const newest = tasks.findLast(({ Status }) => Status.Err);
+  const error = newest && `. The last task that failed was ${newest.ID}: ${newest.Status.Err}`;
+  return `update rolled back${error ?? ""}`;
+}
+
+/** Shows the progress in one line, which a terminal redraws. */
+class ProgressLine {
+  readonly #context: CliContext;
+  readonly #isQuiet: boolean;
+  #last = "";
+
+  constructor(context: CliContext, isQuiet: boolean) {
+    this.#context = context;
+    this.#isQuiet = isQuiet;
+  }
+
+  show(line: string): void {
+    if (this.#isQuiet || line === this.#last) return;
+    this.#last = line;
+    const { interactive, rawNote, note } = this.#context;
+    if (interactive) rawNote(`\r\u001b[K${plainLine(line, process.stderr.columns || 80)}`);
+    else note(`${plainLine(line)}\n`);
+  }
+
+  /** This line stays. A warning is no progress, so it is shown with --quiet too. */
+  say(line: string): void {
+    if (this.#isQuiet && !line.startsWith("warning: ")) return;
+    this.end();
+    this.#context.note(`${line}\n`);
+  }
+
+  end(): void {
+    if (!this.#context.interactive || this.#last === "") return;
+    this.#last = "";
+    this.#context.note("\n");
+  }
+}
+
+export async function waitUntilConverged(
+  context: CliContext,
+  id: string,
+  wait: Wait,
+): Promise<void> {
+  const deadline = context.now() + wait.timeoutMs;
+  const line = new ProgressLine(context, wait.quiet);
+  try {
+    const service = await follow(context, id, wait, deadline, line);
+    if (service === undefined) return;
+    await outlastProblems(context, [service], deadline, (text) => line.say(text));
+    line.show("verify: Service converged");
+  } catch (error) {
+    if (context.signal.aborted) {
+      throw new CliError(EXIT.interrupted, "The operation continues in the background.");
+    }
+    throw error;
+  } finally {
+    line.end();
+  }
+}
+
+/** Returns the service once it has converged. Undefined for a job that does not run now. */
+async function follow(
+  context: CliContext,
+  id: string,
+  wait: Wait,
+  deadline: number,
+  line: ProgressLine,
+): Promise<ApiService | undefined> {
+  const api = context.api();
+  const listed = new WaitProblems(context);
+  const told = new Set<string>();
+  let rolledBack = "";
+  let stableSince: number | undefined;
+  while (true) {
+    const service = await api.call<ApiService>(`/services/${id}`);
+    const tasks = await readTasks(context, [id]);
+    const progress = progressOf(service, tasks, await api.call<ApiNode[]>("/nodes"));
+    const { running, desired, reason, done, obstacle } = progress;
+    const { Name } = service.Spec;
+    if (progress.failed !== "") {
+      const next = `\`skep why ${Name}\` says why, and \`skep update resume ${Name}\` goes on`;
+      throw new CliError(EXIT.notConverged, `${plainLine(progress.failed)}. ${next}`);
+    }
+    rolledBack ||= progress.rolledBack;
+    if (isUndone(service, wait)) rolledBack ||= rollbackReason(tasks);
+    if (rolledBack !== "" && done) {
+      throw new CliError(EXIT.notConverged, `${Name}: ${plainLine(rolledBack)}`);
+    }
+    if (progress.schedule !== "") {
+      line.show(progress.schedule);
+      return undefined;
+    }
+    const why = done || reason === "" ? "" : `: ${reason}`;
+    line.show(`overall progress: ${running} out of ${desired} tasks${why}`);
+    const now = context.now();
+    stableSince = done ? (stableSince ?? now) : undefined;
+    if (stableSince !== undefined && now - stableSince >= STABLE_MS) return service;
+    const awaited = { id: service.ID, hasArrived: done, obstacle };
+    const { problems, blocker, notices } = await listed.look([awaited], now);
+    if (blocker !== undefined) throw failure(`${Name} cannot converge.`, [blocker.problem]);
+    if (now >= deadline) {
+      const next = `The cluster keeps trying: see \`skep why ${Name}\``;
+      throw failure(`not converged within the time given${why}. ${next}`, problems);
+    }
+    for (const notice of notices.filter((one) => !told.has(one.id))) {
+      told.add(notice.id);
+      line.say(notice.text);
+    }
+    await sleep(POLL_MS, undefined, { signal: context.signal });
+  }
+}
+
+function failure(message: string, problems: readonly Problem[]): CliError {
+  const lines = problems.flatMap((one) => [plainLine(one.title), ...adviceLines(one)]);
+  return new CliError(EXIT.notConverged, [message, ...lines].join("\n"));
+}

@@ -1,0 +1,128 @@
+/** Words one problem: its title, and below it since when, why, the evidence and the next step. */
+
+import {
+  type Evidence,
+  type Problem,
+  type Severity,
+  versionText,
+} from "../../shared/features/problems/problem.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { formatAge } from "../../shared/util/duration.ts";
+import { plainLine } from "../../shared/util/plain-text.ts";
+import { type Colour, paint, withoutColours } from "../base/colour.ts";
+
+export interface Style {
+  readonly hasColours: boolean;
+  /** Sentences are wrapped at this width. It is infinite for a pipe. */
+  readonly columns: number;
+  /** Leaves out the evidence and the consequences, where a terminal has no room for them. */
+  readonly isBrief?: boolean;
+}
+
+export const SEVERITY_COLOURS: Readonly<Record<Severity, Colour>> = {
+  critical: "red",
+  warning: "yellow",
+};
+
+const INDENT = "  ";
+const LABEL_WIDTH = 10;
+const MIN_TEXT_WIDTH = 30;
+const MAX_CONSEQUENCES = 10;
+
+export function painted({ hasColours }: Style, colour: Colour, text: string): string {
+  return hasColours ? paint(colour, text) : text;
+}
+
+/** @param nowMs the manager's time, which this machine's clock may not share */
+export function problemLines(problem: Problem, nowMs: Instant, style: Style): readonly string[] {
+  const { severity, title, startedMs, cause, evidence, next } = problem;
+  const word = painted(style, SEVERITY_COLOURS[severity], `${severity.toUpperCase()}:`);
+  const details = [...evidenceLines(evidence, nowMs, style), ...consequenceLines(problem, style)];
+  return [
+    `${word} ${painted(style, "bold", plainLine(title))}`,
+    ...labelled("Since", [`${formatAge(nowMs - startedMs)} ago, ${timeText(startedMs)}`]),
+    ...labelled("Cause", wrapped(cause, style)),
+    ...(style.isBrief === true ? [] : details),
+    ...nextLines(next, style),
+  ];
+}
+
+/** The cause and the next step, for a command whose wait has met the problem. */
+export function adviceLines({ cause, next }: Problem): readonly string[] {
+  const style = { hasColours: false, columns: Number.POSITIVE_INFINITY };
+  return [...labelled("Cause", wrapped(cause, style)), ...nextLines(next, style)];
+}
+
+/** A command stays on one line, so that it can be pasted. */
+function nextLines({ text, command }: Problem["next"], style: Style): readonly string[] {
+  const pasted = command === undefined ? [] : [painted(style, "cyan", plainLine(command))];
+  return labelled("Next", [...wrapped(text, style), ...pasted]);
+}
+
+/** For a wait that goes on beside the problem. */
+export function noticeOf({ title, cause }: Problem): string {
+  return plainLine(`problem: ${title}. ${cause}`);
+}
+
+/** Like 2026-01-02T15:04:05Z, which `--since` takes. */
+export function timeText(ms: Instant): string {
+  return new Date(ms).toISOString().replace(/\.\d+Z$/, "Z");
+}
+
+function evidenceLines(evidence: Evidence, nowMs: Instant, style: Style): readonly string[] {
+  const { task, exitCode, outOfMemory, healthOutput = "", logLines = [], deploy } = evidence;
+  const ending = [
+    task,
+    exitCode === undefined ? undefined : `exit code ${exitCode}`,
+    outOfMemory && "out of memory",
+  ].filter((part) => part !== undefined);
+  return [
+    ...labelled("Task", wrapped(ending.join(", "), style)),
+    ...labelled("Health", quoted(healthOutput.trim() === "" ? [] : [healthOutput], style)),
+    ...labelled("Log", quoted(logLines, style)),
+    ...labelled("Deploy", deploy === undefined ? [] : wrapped(deployText(deploy, nowMs), style)),
+  ];
+}
+
+function deployText(deploy: NonNullable<Evidence["deploy"]>, nowMs: Instant): string {
+  const by = deploy.by === undefined ? "" : ` by ${deploy.by}`;
+  const changed = deploy.changed.length === 0 ? "" : `: ${deploy.changed.join(", ")}`;
+  return `${versionText(deploy)}${by}, ${formatAge(nowMs - deploy.atMs)} ago${changed}`;
+}
+
+function consequenceLines({ consequences }: Problem, style: Style): readonly string[] {
+  const shown = consequences.slice(0, MAX_CONSEQUENCES).map(({ text }) => text);
+  const more = consequences.length - shown.length;
+  if (more > 0) shown.push(`and ${more} more, which --json lists`);
+  return labelled(
+    "Effects",
+    shown.flatMap((text) => wrapped(text, style)),
+  );
+}
+
+/** The bar marks each line as a task's own words, so that none passes for one of Skep's. */
+function quoted(texts: readonly string[], style: Style): readonly string[] {
+  const narrower = { ...style, columns: style.columns - 2 };
+  return texts
+    .flatMap((text) =>
+      withoutColours(text)
+        .trimEnd()
+        .split(/\r\n|[\r\n]/),
+    )
+    .flatMap((line) => (line === "" ? [""] : wrapped(line, narrower)))
+    .map((line) => `| ${line}`.trimEnd());
+}
+
+/** The first line gets the label, and the others stand below its text. */
+export function labelled(label: string, lines: readonly string[]): readonly string[] {
+  return lines.map((line, at) => INDENT + (at === 0 ? `${label}:` : "").padEnd(LABEL_WIDTH) + line);
+}
+
+/** Breaks at spaces, and inside a word only if it is longer than a line. */
+export function wrapped(text: string, { columns }: Style): readonly string[] {
+  const line = plainLine(text);
+  const width = Math.max(MIN_TEXT_WIDTH, columns - INDENT.length - LABEL_WIDTH);
+  if (line.length <= width) return line === "" ? [] : [line];
+  const pieces = line.match(new RegExp(`\\S.{0,${width - 1}}(?= |$)|\\S{${width}}`, "gu")) ?? [];
+  return pieces.map((piece) => piece.trimEnd());
+}

@@ -1,0 +1,140 @@
+/** Reads a stack's state, and a failed task's last words, through skepd's API. */
+
+import type { WhyReport } from "../../shared/domain/api/plan-report.ts";
+import type { StackChange } from "../../shared/domain/api/stack.ts";
+import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
+import { isUnhealthy } from "../../shared/domain/verdict/task-words.ts";
+import type { HttpReport } from "../../shared/features/sites/http-report.ts";
+import { hasRoutes } from "../../shared/features/sites/labels.ts";
+import { systemClock } from "../../shared/node/clock.ts";
+import { bounded } from "../../shared/node/with-timeout.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import { groupBy } from "../../shared/util/group-by.ts";
+import { plainLine } from "../../shared/util/plain-text.ts";
+import type { ApiNode, ApiService, ApiTask } from "../api/api-types.ts";
+import { taskFacts } from "../api/api-verdict.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import { framesOf, isMultiplexed } from "../base/frames.ts";
+import { type CliContext, filtersQuery } from "../context/context.ts";
+import { type Evidence, LOG_LINES } from "./report.ts";
+import { readTasks } from "./rollout-driver.ts";
+import type { Snapshot } from "./snapshot.ts";
+
+const ANSWER_MS = 10_000;
+const MAX_NODES_EXPLAINED = 10;
+
+function get<Answer>(context: CliContext, path: string, filters?: string[]): Promise<Answer> {
+  const query = { filters: filtersQuery(filters) };
+  return context.api().call<Answer>(path, { query, signal: context.signal, timeoutMs: ANSWER_MS });
+}
+
+/** The services come last: after a rollback in between, old tasks must not pass for the deploy's. */
+export async function readSnapshot(
+  context: CliContext,
+  stack: string,
+  awaited: readonly StackChange[],
+): Promise<Snapshot> {
+  const ids = awaited.map(({ ID }) => ID);
+  const readServices = (): Promise<ApiService[]> =>
+    get(context, "/services", [`label=${STACK_LABEL}=${stack}`]);
+  const timeout = { timeoutMs: ANSWER_MS };
+  const tasks = await readTasks(context, ids, timeout).catch(async (error: unknown) => {
+    if (!(error instanceof CliError) || error.exitCode !== EXIT.notFound) throw error;
+    const left = new Set((await readServices()).map(({ ID }) => ID));
+    return readTasks(
+      context,
+      ids.filter((id) => left.has(id)),
+      timeout,
+    );
+  });
+  const [services, nodes] = await Promise.all([readServices(), get<ApiNode[]>(context, "/nodes")]);
+  const byService = groupBy(tasks, ({ ServiceID }) => ServiceID);
+  return {
+    services: new Map(
+      services
+        .filter(({ ID }) => ids.includes(ID))
+        .map((service) => [service.ID, { ...service, tasks: byService.get(service.ID) ?? [] }]),
+    ),
+    nodes: new Map(nodes.map((node) => [node.ID, node])),
+  };
+}
+
+/** A part that can't be read becomes a remark, because the failure itself must be reported. */
+export async function readEvidence(
+  context: CliContext,
+  service: string,
+  task: ApiTask | undefined,
+): Promise<Evidence> {
+  const remarks: string[] = [];
+  const attempt = <Part>(what: string, part: Promise<Part>): Promise<Part | undefined> =>
+    part.catch((error: unknown) => {
+      remarks.push(`${what} can't be read: ${messageOf(error)}`);
+      return undefined;
+    });
+  const container = task?.Status.ContainerStatus?.ContainerID;
+  if (task === undefined || !container) {
+    return { remarks: (await attempt("More", readObstacles(context, service))) ?? remarks };
+  }
+  const log = await attempt(
+    "The log",
+    bounded(systemClock, ANSWER_MS, context.signal, (signal) => readLog(context, task, signal)),
+  );
+  const health = isUnhealthy(taskFacts(task))
+    ? await attempt("The health check's output", readHealth(context, container))
+    : undefined;
+  return { remarks, ...(log !== undefined && { log }), ...(health !== undefined && { health }) };
+}
+
+async function readObstacles(context: CliContext, service: string): Promise<readonly string[]> {
+  const why = await get<WhyReport>(context, `/skep/v1/why/${encodeURIComponent(service)}`);
+  const refusals = (why.Waiting[0]?.Nodes ?? [])
+    .flatMap(({ Node, Refusal }) => (Refusal === undefined ? [] : [`${Node}: ${Refusal}`]))
+    .slice(0, MAX_NODES_EXPLAINED);
+  return why.Limit === undefined ? refusals : [why.Limit, ...refusals];
+}
+
+async function readLog(context: CliContext, { ID }: ApiTask, signal: AbortSignal): Promise<string> {
+  const query = { stdout: true, stderr: true, tail: String(LOG_LINES) };
+  const stream = await context.api().stream(`/tasks/${ID}/logs`, { query, signal });
+  const parts: Buffer[] = [];
+  for await (const { data } of framesOf(stream, isMultiplexed(stream))) parts.push(data);
+  return Buffer.concat(parts).toString();
+}
+
+interface InspectedContainer {
+  readonly State?: { readonly Health?: { readonly Log?: readonly { Output?: string }[] | null } };
+}
+
+async function readHealth(context: CliContext, container: string): Promise<string | undefined> {
+  const path = `/containers/${encodeURIComponent(container)}/json`;
+  return (await get<InspectedContainer>(context, path)).State?.Health?.Log?.at(-1)?.Output;
+}
+
+/** Returns a name or an address under which this machine reaches a node. */
+export async function readClusterHost(context: CliContext, { nodes }: Snapshot): Promise<string> {
+  const { name } = context.api().target;
+  const url = URL.canParse(name) ? new URL(name) : undefined;
+  const host = url?.hostname.replace(/^\[|\]$/g, "") ?? "";
+  // A name without a dot may be an alias that only ssh knows, and a local port may be a tunnel.
+  const isAlias = url?.protocol === "ssh:" && !/[.:]/.test(host);
+  if (host !== "" && !isAlias && !/^(localhost$|127\.|::1$)/.test(host)) return host;
+  // Any node answers as well as the one that skep talks to, so the deploy must not fail here.
+  const info = await get<{ Swarm?: { NodeID?: string } }>(context, "/info").catch(() => undefined);
+  const ready = [...nodes.values()].find(({ Status }) => Status.State === "ready");
+  return (nodes.get(info?.Swarm?.NodeID ?? "") ?? ready)?.Status.Addr ?? "localhost";
+}
+
+/** Edges look for HAProxy only when they get their first route, so the deploy could not warn. */
+export async function readSiteWarnings(
+  context: CliContext,
+  { services }: Snapshot,
+): Promise<readonly string[]> {
+  if (![...services.values()].some(({ Spec }) => hasRoutes(Spec))) return [];
+  try {
+    return (await context.api().call<HttpReport>("/skep/v1/http")).Warnings.map((one) =>
+      plainLine(one),
+    );
+  } catch (error) {
+    return [`the state of the edges is unknown: ${messageOf(error)}`];
+  }
+}

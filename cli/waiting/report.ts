@@ -1,0 +1,109 @@
+/** Writes why a wait ended without success, what still serves, and what to do next. */
+import { stripVTControlCharacters } from "node:util";
+import type { StackResult } from "../../shared/domain/api/stack.ts";
+import { abridgedLine } from "../../shared/util/plain-text.ts";
+import type { ServiceProgress } from "./service-progress.ts";
+import { hostnameOf, mustComplete, runs, type Snapshot, slotOf } from "./snapshot.ts";
+import type { StackProgress } from "./stack-progress.ts";
+
+export interface Ending {
+  readonly stack: string;
+  readonly result: StackResult;
+  readonly snapshot: Snapshot;
+  readonly progress: StackProgress;
+  readonly timeoutMs: number;
+}
+
+/** What a task's node and `skep why` know beyond the task's status. */
+export interface Evidence {
+  /** Absent if the task has no container. */
+  readonly log?: string;
+  /** The last output of a health check that fails. */
+  readonly health?: string;
+  /** Further sentences, such as why the log is missing. */
+  readonly remarks: readonly string[];
+}
+
+export const LOG_LINES = 15;
+const MAX_CULPRITS = 5;
+const MAX_LINE = 1_000;
+
+/** Returns the services to explain. Those that only wait for them need no explanation. */
+export function culpritsOf({ services }: StackProgress): readonly ServiceProgress[] {
+  const worst = (["failed", "waiting", "blocked", "canary", "held"] as const).find((state) =>
+    services.some((service) => service.state === state),
+  );
+  return services.filter(({ state }) => state === worst).slice(0, MAX_CULPRITS);
+}
+
+/** @param evidence by service id */
+export function describeOutcome(ending: Ending, evidence: ReadonlyMap<string, Evidence>): string {
+  const culprits = culpritsOf(ending.progress);
+  const held = ending.progress.services.filter(
+    (service) => ["held", "blocked"].includes(service.state) && !culprits.includes(service),
+  );
+  const paragraphs = [
+    [headline(ending)],
+    ...culprits.map((one) => explain(one, ending.snapshot, evidence.get(one.id))),
+    held.map(({ name, text }) => `${name} ${text}`),
+    serving(ending.snapshot),
+    ending.progress.outcome === "canary" ? [] : nextSteps(ending, culprits[0]?.name ?? ""),
+  ];
+  return paragraphs
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.map((line) => abridgedLine(line, MAX_LINE).trimEnd()).join("\n"))
+    .join("\n\n");
+}
+
+function headline({ stack, progress, timeoutMs }: Ending): string {
+  if (progress.outcome === "failed") return `${stack} did not come up.`;
+  if (progress.outcome === "canary") return `${stack} waits for your decision.`;
+  return `${stack} is not up after ${Math.round(timeoutMs / 1000)} s. The cluster keeps trying.`;
+}
+
+function explain(
+  { id, name, text, task }: ServiceProgress,
+  snapshot: Snapshot,
+  { log, health, remarks }: Evidence = { remarks: [] },
+): readonly string[] {
+  const lines = [`${name}: ${text}`, ...remarks.map((remark) => `  ${remark}`)];
+  if (health !== undefined) lines.push(...quote("The health check's last output", health));
+  if (task !== undefined && log !== undefined) {
+    const slot = slotOf(task, snapshot.services.get(id)?.Spec ?? {});
+    lines.push(...quote(`The log of ${name}.${slot} on ${hostnameOf(task, snapshot)}`, log));
+  }
+  return lines;
+}
+
+/** Colours are dropped, and of a line that a progress bar rewrote only the last form stays. */
+function quote(title: string, text: string): readonly string[] {
+  const plain = stripVTControlCharacters(text).trimEnd();
+  if (plain === "") return [`  ${title} is empty.`];
+  const lines = plain.split("\n").slice(-LOG_LINES);
+  return [`  ${title}:`, ...lines.map((line) => `  | ${line.trimEnd().split("\r").at(-1)}`)];
+}
+
+function serving(snapshot: Snapshot): readonly string[] {
+  const services = [...snapshot.services.values()].filter((one) => !mustComplete(one, snapshot));
+  const parts = services.flatMap(({ Spec, tasks }) => {
+    const running = tasks.filter((task) => runs(task, snapshot));
+    const old = running.filter((task) => !task.isUpToDate).length;
+    if (running.length === 0) return [];
+    const count = running.length === 1 ? "1 task" : `${running.length} tasks`;
+    const which = old === running.length ? "" : `, ${old}`;
+    return [`  ${Spec.Name}: ${count}${old > 0 ? `${which} of the version before` : ""}`];
+  });
+  return parts.length === 0 ? ["Nothing serves."] : ["These serve:", ...parts.toSorted()];
+}
+
+function nextSteps({ stack, result }: Ending, culprit: string): readonly string[] {
+  const services = result.Changes.filter(({ Kind }) => Kind === "service");
+  const isFirst = result.Version === 1 || services.every(({ Action }) => Action === "create");
+  const lines = [`To see more: skep why ${culprit}`];
+  if (!isFirst && result.Version !== undefined) {
+    return [...lines, `To go back:  skep stack rollback ${stack}`];
+  }
+  const isNew = services.every(({ Action }) => Action === "create");
+  const remove = isNew ? `, or remove the stack: skep stack rm ${stack}` : ".";
+  return [...lines, `There is no version to go back to. Fix the cause and deploy again${remove}`];
+}

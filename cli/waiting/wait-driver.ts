@@ -1,0 +1,135 @@
+/** Reads the cluster's problems for a command that waits for services. wait-rules.ts decides. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Problem, ProblemList } from "../../shared/features/problems/problem.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import { plainLine } from "../../shared/util/plain-text.ts";
+import { asCliError, type CliError, EXIT } from "../base/exit.ts";
+import type { CliContext } from "../context/context.ts";
+import { noticeOf } from "./problem-text.ts";
+import {
+  type Awaited,
+  type Blocker,
+  blockerOf,
+  type Deployed,
+  hindering,
+  LINGER_MS,
+  leftOver,
+  nextStandstills,
+  patienceAfter,
+  type Standstills,
+} from "./wait-rules.ts";
+
+const READ_MS = 1_000;
+const POLL_MS = 500;
+const ANSWER_MS = 5_000;
+
+export interface Outlook {
+  /** Those of the services that have not arrived. */
+  readonly problems: readonly Problem[];
+  readonly blocker?: Blocker | undefined;
+  /** One line for each problem, or one that says why the list could not be read. */
+  readonly notices: readonly Notice[];
+}
+
+interface Notice {
+  readonly id: string;
+  readonly text: string;
+}
+
+interface Reading {
+  /** After a failure, those of the reading before. */
+  readonly problems: readonly Problem[];
+  readonly failure?: CliError;
+}
+
+export class WaitProblems {
+  readonly #context: CliContext;
+  #standstills: Standstills = new Map();
+  #listed: Reading = { problems: [] };
+  /** Until the first reading, the list may still have what the command has cured. */
+  #readAt: Instant | undefined;
+
+  constructor(context: CliContext) {
+    this.#context = context;
+  }
+
+  async look(services: readonly Awaited[], now: Instant): Promise<Outlook> {
+    this.#readAt ??= now + LINGER_MS;
+    this.#standstills = nextStandstills(this.#standstills, services, now);
+    if (now < this.#readAt || services.every(({ hasArrived }) => hasArrived)) {
+      return this.#outlook(services);
+    }
+    this.#readAt = now + READ_MS;
+    this.#listed = await readProblems(this.#context, this.#listed);
+    if (this.#listed.failure !== undefined) return this.#outlook(services);
+    const blocker = blockerOf(this.#listed.problems, services, this.#standstills, now);
+    return { ...this.#outlook(services), blocker };
+  }
+
+  #outlook(services: readonly Awaited[]): Outlook {
+    const { failure } = this.#listed;
+    const problems = hindering(this.#listed.problems, services);
+    if (failure !== undefined) return { problems, notices: [{ id: "", text: warningOf(failure) }] };
+    return { problems, notices: problems.map((one) => ({ id: one.id, text: noticeOf(one) })) };
+  }
+}
+
+/**
+ * Waits until the problems that a deploy has cured have left the list, so that a `skep status` right
+ * after it agrees. A list that can't be read may have such a problem, so it is asked for again. The
+ * deploy has succeeded, whatever happens here.
+ *
+ * @param say gets each line once
+ */
+export async function outlastProblems(
+  context: CliContext,
+  services: readonly Deployed[],
+  deadline: Instant,
+  say: (line: string) => void,
+): Promise<void> {
+  const began = context.now();
+  const said = new Set<string>();
+  let reading: Reading = { problems: [] };
+  while (true) {
+    reading = await readProblems(context, reading);
+    const { problems, failure } = reading;
+    const left = leftOver(problems, services);
+    const now = context.now();
+    const ending = left.filter(({ waitMs }) => now - began < waitMs).map(({ problem }) => problem);
+    const asksAgain = failure !== undefined && now - began < patienceAfter(failure);
+    if ((ending.length === 0 && !asksAgain) || now >= deadline) {
+      if (failure !== undefined) say(`${warningOf(failure)}. Check with \`skep status\``);
+      for (const { problem } of left) {
+        say(`warning: \`skep status\` still lists a problem: ${plainLine(problem.title)}`);
+      }
+      return;
+    }
+    for (const { id, title } of ending.filter(({ id }) => !said.has(id))) {
+      said.add(id);
+      say(`Waiting for the end of an earlier problem: ${plainLine(title)}`);
+    }
+    if (failure !== undefined && !said.has("")) {
+      said.add("");
+      say(`Waiting for the cluster's list of problems: ${plainLine(failure.message)}`);
+    }
+    await sleep(POLL_MS, undefined, { signal: context.signal });
+  }
+}
+
+function warningOf({ message }: CliError): string {
+  return `warning: cannot read the cluster's problems: ${plainLine(message).replace(/\.$/, "")}`;
+}
+
+/** Only a manager that is too old to keep a list has no problems without saying so. */
+async function readProblems({ api, signal }: CliContext, before: Reading): Promise<Reading> {
+  try {
+    const options = { signal, timeoutMs: ANSWER_MS };
+    const { problems } = await api().call<ProblemList>("/skep/v1/problems", options);
+    return { problems };
+  } catch (error) {
+    const failure = asCliError(error);
+    if (signal.aborted || failure === undefined) throw error;
+    return failure.exitCode === EXIT.notFound ? { problems: [] } : { ...before, failure };
+  }
+}

@@ -1,0 +1,141 @@
+/** A whole stack as one request, and the manager's answer: `POST /skep/v1/stacks/NAME/deploy`. */
+
+import type { ConfigSpec, NetworkSpec, SecretSpec, ServiceSpec } from "../spec.ts";
+import type { ServiceDifference } from "./settings-report.ts";
+
+/**
+ * Every object has its full name and the stack's label, as `docker stack deploy` gives them.
+ * Services name their networks, secrets and configs, and the manager fills in the ids. What the
+ * file calls `external` is named by services and is not listed here.
+ */
+export interface StackSpec {
+  readonly Networks: readonly NetworkSpec[];
+  readonly Secrets: readonly SecretSpec[];
+  readonly Configs: readonly ConfigSpec[];
+  /** Each service keeps its `ForceUpdate`. */
+  readonly Services: readonly ServiceSpec[];
+}
+
+export interface StackDeploy {
+  readonly Spec: StackSpec;
+  /** Removes the stack's services that `Spec` lacks. */
+  readonly Prune?: boolean;
+  /** The names of services that `Prune` leaves. A leader of 0.4.0 ignores this field. */
+  readonly Keep?: readonly string[];
+  /** The project's Compose files, like `shop/compose.yaml`. Empty if they have no names. */
+  readonly Files?: readonly string[];
+  /** With `Files`: the names of the stack's services that those don't define, under any profile. */
+  readonly Orphans?: readonly string[];
+  /** Values of the header `X-Registry-Auth`, by the service's name. Others keep what they have. */
+  readonly RegistryAuth?: Readonly<Record<string, string>>;
+  /** Answers as a deploy would, and changes nothing. */
+  readonly Check?: boolean;
+  /** No job runs again for a service that `Spec` lacks. */
+  readonly IsPart?: boolean;
+  /** Unchanged jobs without a schedule run again, as with `docker stack deploy`. */
+  readonly RerunJobs?: boolean;
+  readonly FoundVolumes?: FoundVolumes;
+  /**
+   * Single replicas keep the data in their image's `VOLUME`, as under Compose. With `renew`, all
+   * anonymous volumes start empty.
+   */
+  readonly AnonymousVolumes?: "keep" | "renew";
+  /** In a plan: the images that a deploy would build first. skepd does not refuse their names. */
+  readonly Unbuilt?: readonly string[];
+  /** skepd adds this for `AnonymousVolumes`, by the service's name. */
+  readonly SeenVolumes?: Readonly<Record<string, SeenVolumes>>;
+}
+
+export interface SeenVolumes {
+  /** The paths of the image's `VOLUME`. Absent if no node could read the image. */
+  readonly Paths?: readonly string[];
+  /** Absent if the service has no container, or its node did not answer. */
+  readonly Container?: SeenContainer;
+}
+
+export interface SeenContainer {
+  readonly TaskID: string;
+  /** The names of its anonymous volumes, by path. */
+  readonly Volumes: Readonly<Record<string, string>>;
+}
+
+/** Volumes that have data on a node. Those without a home get that node as their home. */
+export interface FoundVolumes {
+  readonly NodeID: string;
+  readonly Names: readonly string[];
+}
+
+export type StackObjectKind = "network" | "secret" | "config" | "service";
+
+export interface StackChange {
+  readonly Kind: StackObjectKind;
+  readonly ID: string;
+  readonly Name: string;
+  readonly Action: "create" | "update" | "remove" | "none";
+}
+
+export interface StackRemark {
+  readonly Kind: StackObjectKind;
+  readonly Name: string;
+  readonly Message: string;
+  /** True for a refusal that is about the caller's rights. */
+  readonly IsDenied?: boolean;
+  /** True for a refusal that only `guard=refuse` brings about. */
+  readonly IsGuarded?: boolean;
+}
+
+export type MountOutcome = "goes-on" | "new" | "leaves" | "splits" | "adds-writer";
+
+export interface MountReport {
+  readonly Service: string;
+  readonly Target: string;
+  /** A volume's name, or a folder's path. With `leaves`, it is the one that has the earlier data. */
+  readonly Storage: string;
+  readonly Outcome: MountOutcome;
+}
+
+export interface StackResult {
+  /** The names of the stopped services that a deploy has started. */
+  readonly Started?: readonly string[];
+  /** The stack's version after the deploy. Managers that keep no versions yet give none. */
+  readonly Version?: number;
+  /** The leader's time at a deploy. Its clock also gives tasks their `UpdatedAt`. Absent before 0.4.0. */
+  readonly DeployedAt?: string;
+  readonly Changes: readonly StackChange[];
+  /** What becomes of the data of the changed services, if they have any. Absent before 0.5.0. */
+  readonly Mounts?: readonly MountReport[];
+  readonly Warnings: readonly StackRemark[];
+  /** Only a `Check` has any, for all objects at once. A deploy fails with them instead. */
+  readonly Refusals: readonly StackRemark[];
+}
+
+/** The answer to `POST /skep/v1/stacks/NAME/rollback`, which takes `{ To?: number }`. */
+export interface StackRollback extends StackResult {
+  /** The version that runs again. */
+  readonly To: number;
+  /** Only in the answer to a GET, which changes nothing: what the rollback would change. */
+  readonly Difference?: readonly ServiceDifference[];
+}
+
+/** A row of `GET /skep/v1/stacks/NAME/history`. */
+export interface StackVersionReport {
+  readonly Version: number;
+  readonly CreatedAt: string;
+  readonly Cause: string;
+  readonly Client: string;
+  readonly Changes: readonly string[];
+}
+
+/** A row of `GET /skep/v1/stacks`. */
+export interface StackSummary {
+  readonly Name: string;
+  /** These two are absent while the managers keep no versions. */
+  readonly Version?: number;
+  readonly UpdatedAt?: string;
+}
+
+/** Words the refusals of a deploy or a rollback as one error. */
+export function refusalText(stack: string, refusals: readonly StackRemark[]): string {
+  const lines = refusals.map(({ Kind, Name, Message }) => `  ${Kind} ${Name}: ${Message}`);
+  return [`stack ${stack} was refused, and nothing has changed:`, ...lines].join("\n");
+}

@@ -1,0 +1,46 @@
+/** What GET /skep/v1/volumes answers. */
+
+import type { BackupSummary } from "../../features/volume-backups/backup-report.ts";
+import type { CopyReport } from "../../features/volume-copies/copy-report.ts";
+
+export interface VolumeReport {
+  /** A volume's name, or a folder's path. */
+  readonly Name: string;
+  /** Only for a folder: the names of the homes that services have for it, like `shop_db:/srv/pg`. */
+  readonly Homes?: readonly string[];
+  /** The home's id and hostname; empty without a home. */
+  readonly NodeID: string;
+  readonly Node: string;
+  /** Such as `ready`, `node down` or `missing`. */
+  readonly State: string;
+  /** Tells the home's volume from a later one of the same name: see volume-identity.ts. */
+  readonly Identity?: string;
+  /** The names of the services that the home binds. */
+  readonly Services: readonly string[];
+  /** About the last start on a new volume. */
+  readonly Warning?: string;
+  /** The volume's last move, while that is under way or if it has failed. */
+  readonly Move?: { readonly To: string; readonly Step: string; readonly Error?: string };
+  /** Why the volume does not follow its service to another node. */
+  readonly StaysBecause?: string;
+  readonly OldCopies?: readonly OldCopyReport[];
+  /** Those besides the current one. `skep volume ls` adds that, from GET /skep/v1/volume-copies. */
+  readonly Copies?: readonly CopyReport[];
+  /** Says what can stand in for a lost volume, or names a copy that a person must decide about. */
+  readonly Advice?: string;
+  readonly Backup?: BackupSummary;
+}
+
+/** What a volume's earlier home keeps after a move or a restore. */
+export interface OldCopyReport {
+  readonly Node: string;
+  /** The copy's name on that node. Absent until the node has set the copy aside. */
+  readonly Name?: string;
+  /** Absent until a task has run at the new home, and if that lacks some of the copy's writes. */
+  readonly KeptUntil?: string;
+  readonly IsUnique?: boolean;
+}
+
+export interface VolumePolicy {
+  readonly Policy: "home" | "anywhere";
+}

@@ -1,0 +1,49 @@
+/**
+ * Reads the `skep.*` labels of a service. A release that did not know a label stored it with any
+ * value, on any service. Such a value must change nothing, so read labels with `labelOf`.
+ */
+import { cached } from "../../util/cached.ts";
+import { show } from "../../util/document.ts";
+import type { ServiceSpec } from "../spec.ts";
+import type { Label } from "./service-labels.ts";
+
+interface Reading {
+  readonly value?: unknown;
+  readonly problem?: string;
+}
+
+const ABSENT: Reading = {};
+
+/** Each label of a spec is parsed once, because the orchestrator asks again for every task. */
+const readings: WeakMap<ServiceSpec, Map<Label, Reading>> = new WeakMap();
+
+/** Returns undefined if the service lacks the label, or if `labelProblems` names it. */
+export function labelOf<Value>(spec: ServiceSpec, label: Label<Value>): Value | undefined {
+  return readingOf(spec, label).value as Value | undefined;
+}
+
+/** Returns the problem of each known label that is invalid, by name and in the spec's order. */
+export function labelProblems(
+  spec: ServiceSpec,
+  known: readonly Label[],
+): ReadonlyMap<string, string> {
+  const problems = new Map<string, string>();
+  for (const name of Object.keys(spec.Labels ?? {})) {
+    const label = known.find((one) => one.name === name);
+    const problem = label && readingOf(spec, label).problem;
+    if (problem !== undefined) problems.set(name, problem);
+  }
+  return problems;
+}
+
+function readingOf(spec: ServiceSpec, label: Label): Reading {
+  const text = spec.Labels?.[label.name];
+  if (text === undefined) return ABSENT;
+  const ofSpec = cached(readings, spec, () => new Map<Label, Reading>());
+  return cached(ofSpec, label, (): Reading => {
+    const value = label.parse(text);
+    if (value === undefined) return { problem: `${show(text)}: expected ${label.expected}` };
+    const problem = label.misplaced?.(spec);
+    return problem === undefined ? { value } : { problem };
+  });
+}

@@ -1,0 +1,53 @@
+/** Tells a mistyped `skep.*` label from one that a user or a later version has made up. */
+import { lettersOf, nearestTo } from "../../util/spelling.ts";
+import { LABEL_PREFIX, type Label } from "./service-labels.ts";
+
+/** The CLI knows the names of the labels, but not their values. */
+export type KnownLabel = Pick<Label, "name" | "otherWords"> & Partial<Pick<Label, "parse">>;
+
+/** Shorter names allow a slip only beside a value of the known label: `skep.app` is no typo. */
+const ONE_SLIP_FROM = 4;
+/** Only swapped letters: `step.cron` and `keep.volume` are other people's labels. */
+const PREFIX = /^(?:skep|ksep|sekp|skpe)/;
+
+const nameOf = (label: string): string => lettersOf(label).replace(PREFIX, "");
+
+/** Returns a label's name in lower case, and without spaces, quotes and invisible characters. */
+export function bareLabelName(label: string): string {
+  return label.replace(/[\s\p{Cf}\p{Pi}\p{Pf}"'`„‚]/gu, "").toLowerCase();
+}
+
+function isKnown(label: string, known: readonly KnownLabel[]): boolean {
+  return known.some(({ name }) => name === label);
+}
+
+export function isUnknownLabel(label: string, known: readonly KnownLabel[]): boolean {
+  return label.startsWith(LABEL_PREFIX) && !isKnown(bareLabelName(label), known);
+}
+
+/** Returns the known label that `label` misspells, as `skep.corn` and `SKEP_CRON` do. */
+export function nearMissOf(
+  label: string,
+  known: readonly KnownLabel[],
+  value = "",
+): string | undefined {
+  if (isKnown(label, known) || !PREFIX.test(lettersOf(label))) return undefined;
+  const given = nameOf(label);
+  const candidates = known
+    .map((one) => ({ label: one, name: nameOf(one.name) }))
+    .filter(
+      ({ label: { parse }, name }) =>
+        name === given || name.length >= ONE_SLIP_FROM || parse?.(value) !== undefined,
+    );
+  return nearestTo(given, candidates)?.label.name;
+}
+
+export function unknownLabelWarning(label: string, known: readonly KnownLabel[]): string {
+  const given = nameOf(label);
+  const byWord = known.find(({ otherWords }) => otherWords?.includes(given));
+  // `skep.timezone` lacks only the middle of `skep.cron.timezone`.
+  const byEnd = known.find(({ name }) => lettersOf(name.split(".").pop() ?? "") === given);
+  const meant = nearMissOf(label, known) ?? (byWord ?? byEnd)?.name;
+  const hint = meant === undefined ? "" : `. Did you mean ${meant}?`;
+  return `Skep does not know this label, so it has no effect${hint}`;
+}

@@ -1,0 +1,39 @@
+/** Tells from a node's status what the managers know about the tasks of a node that is down. */
+import type { Node, Task } from "../objects.ts";
+import { isOnNode } from "../task-state.ts";
+
+/** The status messages of nodes that said, or of which the managers know, why they are down. */
+export const DOWN_BECAUSE = {
+  shutdown: "the machine or its container engine shuts down",
+  left: "node has left the swarm",
+  restored: "was a manager until the swarm was restored from a backup: it must join again",
+  lost: "was declared off for good with `skep recover`",
+} as const;
+
+export type Absence =
+  /** The managers hear nothing of the node. Its containers may run on. */
+  | "silent"
+  /** The node said that its containers end. It may come back. */
+  | "stopping"
+  /** The node will not come back under this id. */
+  | "gone";
+
+/** Undefined for a node that is not down. */
+export function absenceOf(node: Pick<Node, "status"> | undefined): Absence | undefined {
+  if (node === undefined) return "gone";
+  const { state, message } = node.status;
+  if (state !== "down") return undefined;
+  const { left, restored, lost } = DOWN_BECAUSE;
+  if (message === left || message === restored || message === lost) return "gone";
+  return message === DOWN_BECAUSE.shutdown ? "stopping" : "silent";
+}
+
+/** True if no agent will stop a task on this node. */
+export function isUnreachable(node: Node | undefined): boolean {
+  return node === undefined || node.status.state === "down";
+}
+
+/** True if the task's node has the task and can still stop it. */
+export function mustStop(task: Task, nodes: ReadonlyMap<string, Node>): boolean {
+  return isOnNode(task) && !isUnreachable(nodes.get(task.nodeId));
+}

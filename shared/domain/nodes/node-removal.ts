@@ -1,0 +1,10 @@
+/** Words the commands that remove a node, for the reasons of tasks and moves that wait for it. */
+
+import type { Node } from "../objects.ts";
+
+/** The cluster refuses to remove a manager. The id is safe in a shell, and names only one node. */
+export function removalOf(node: Node): string {
+  const force = node.status.state === "ready" ? " --force" : "";
+  const remove = `\`skep node rm${force} ${node.id}\``;
+  return node.role === "manager" ? `\`skep node demote ${node.id}\`, then ${remove}` : remove;
+}

@@ -1,0 +1,38 @@
+/** The order in which a service's tasks are replaced. */
+import { hasRoutes } from "../../features/sites/labels.ts";
+import { hasFixedAddress } from "../network/fixed-addresses.ts";
+import { DEFAULTS, type ServiceSpec, type UpdateConfig } from "../spec.ts";
+
+type Order = NonNullable<UpdateConfig["Order"]>;
+
+/** A site starts its new task first unless its spec says otherwise, so that no request waits. */
+export function defaultOrderOf(spec: ServiceSpec): Order {
+  return hasRoutes(spec) && mayRunTwice(spec) ? "start-first" : DEFAULTS.update.Order;
+}
+
+export function orderOf(spec: ServiceSpec, field: "UpdateConfig" | "RollbackConfig"): Order {
+  return spec[field]?.Order ?? defaultOrderOf(spec);
+}
+
+/** True if updates or rollbacks start a new task before the old one stops, where they can. */
+export function mayStartFirst(spec: ServiceSpec): boolean {
+  return [orderOf(spec, "UpdateConfig"), orderOf(spec, "RollbackConfig")].includes("start-first");
+}
+
+/** True if the spec itself names start-first. Only then is stop-first worth a warning. */
+export function asksToStartFirst({ UpdateConfig, RollbackConfig }: ServiceSpec): boolean {
+  return UpdateConfig?.Order === "start-first" || RollbackConfig?.Order === "start-first";
+}
+
+/** False if two tasks of one slot could write the same files, or would need the same thing. */
+function mayRunTwice(spec: ServiceSpec): boolean {
+  const { Mounts = [], FromLabels } = spec.TaskTemplate?.ContainerSpec ?? {};
+  const { Devices = [], Gpus = [], EngineOptions } = FromLabels ?? {};
+  return (
+    Mounts.every(({ Source, ReadOnly }) => !Source || ReadOnly === true) &&
+    !spec.EndpointSpec?.Ports?.some((port) => port.PublishMode === "host" && port.PublishedPort) &&
+    Devices.length + Gpus.length === 0 &&
+    EngineOptions === undefined &&
+    !hasFixedAddress(spec)
+  );
+}

@@ -1,0 +1,15 @@
+/** Compares task statuses as the leader does before it stores one. */
+import type { TaskStatus } from "../objects.ts";
+
+/** Ignores the time and the ports, which the leader may have corrected. */
+export function isSameStatus(a: TaskStatus, b: TaskStatus): boolean {
+  return (
+    a.state === b.state &&
+    a.message === b.message &&
+    a.err === b.err &&
+    a.withdrawn === b.withdrawn &&
+    a.container?.containerId === b.container?.containerId &&
+    a.container?.pid === b.container?.pid &&
+    a.container?.exitCode === b.container?.exitCode
+  );
+}

@@ -1,0 +1,116 @@
+/**
+ * An engine gives each container a new anonymous volume at each `VOLUME` of its image. A *lasting*
+ * mount puts a named volume there instead. manager/features/image-volumes decides who gets one.
+ */
+
+import { parseEngineOptions } from "../../features/devices/engine-options.ts";
+import { isUnnamed, mountsOf, targetOf } from "../../features/migration/kept-mounts.ts";
+import { LABELS } from "../gen/labels.ts";
+import { labelOf } from "../labels/label-values.ts";
+import { type Label, oneOf } from "../labels/service-labels.ts";
+import type { Mount, ServiceSpec } from "../spec.ts";
+import { hasOneTask } from "../specs/replica-range.ts";
+
+const LEVEL = 4;
+
+export const IMAGE_VOLUMES_LABEL: Label<"keep" | "discard"> = {
+  name: "skep.image-volumes",
+  level: LEVEL,
+  ...oneOf("keep", "discard"),
+  otherWords: ["anonymousvolumes", "anonvolumes"],
+  about:
+    "With `discard`, the data in [an image's `VOLUME`](../guides/volumes.md#an-images-volume) end with " +
+    "their task, as in Swarm.",
+};
+
+/** @param level the feature level of a node, or the lowest one among the managers */
+export function keepsImageVolumes(level: number): boolean {
+  return level >= LEVEL;
+}
+
+export const DISCARD_ADVICE: string = `For a cache, add the label ${IMAGE_VOLUMES_LABEL.name}=discard`;
+
+/** A label among a lasting mount's volume options. Its value is the `Origin`. */
+export const LASTING_LABEL = "skep.lasting";
+
+/** Who asks for the volume: the image's `VOLUME`, or an anonymous volume in the file. */
+export type Origin = "image" | "file";
+
+export function originOf({ VolumeOptions }: Mount): string | undefined {
+  return VolumeOptions?.Labels?.[LASTING_LABEL];
+}
+
+export function isLasting(mount: Mount): boolean {
+  return originOf(mount) !== undefined;
+}
+
+export function hasLastingMounts(spec: ServiceSpec): boolean {
+  return mountsOf(spec).some(isLasting);
+}
+
+/** The name of the volume that a lasting mount gives to a single replica. */
+export function firstNameOf({ Source = "" }: Mount): string {
+  return Source.replace("{{.Task.Slot}}", "1").replace(/\{\{.*?\}\}/g, "");
+}
+
+/** True for the name that an engine gives to an anonymous volume. */
+export function isEngineName(name: string): boolean {
+  return /^[0-9a-f]{64}$/.test(name);
+}
+
+export function discardsImageVolumes(spec: ServiceSpec): boolean {
+  return labelOf(spec, IMAGE_VOLUMES_LABEL) === "discard";
+}
+
+export function isSingleReplica(spec: ServiceSpec): boolean {
+  return hasOneTask(spec) && spec.Mode?.ReplicatedJob === undefined;
+}
+
+/** No image has a use for more, and the list may come from a node. */
+const MAX_PATHS = 32;
+const PATH = /^\/[^\p{C}]{1,255}$/u;
+
+/** Returns the absolute paths among `values`, in one spelling. */
+export function parseVolumePaths(values: readonly unknown[]): readonly string[] {
+  const paths = values
+    .filter((value): value is string => typeof value === "string" && PATH.test(value))
+    .map((Target) => targetOf({ Target }))
+    .filter((path) => path !== "/" && !/\/\.\.?(?:\/|$)/.test(path));
+  return [...new Set(paths)].sort().slice(0, MAX_PATHS);
+}
+
+/**
+ * True if the spec puts something other than an anonymous volume at this very path. A mount inside
+ * or around the path does not count: the engine still makes its anonymous volume.
+ */
+export function covers(spec: ServiceSpec, path: string): boolean {
+  const { Secrets = [], Configs = [] } = spec.TaskTemplate?.ContainerSpec ?? {};
+  const options = parseEngineOptions(spec.Labels?.[LABELS.engineOptions.name] ?? "{}");
+  const targets = [
+    ...mountsOf(spec).flatMap((mount) => (isUnnamed(mount) ? [] : (mount.Target ?? []))),
+    ...[...Secrets, ...Configs].flatMap(({ File }) => File?.Name ?? []),
+    ...Object.keys(("Tmpfs" in options && options.Tmpfs) || {}),
+  ];
+  return targets.some((Target) => targetOf({ Target }) === path);
+}
+
+/**
+ * Warns of the data that end with their task.
+ * @param paths those of the image's `VOLUME`
+ */
+export function unkeptWarnings(spec: ServiceSpec, paths: readonly string[]): readonly string[] {
+  if (discardsImageVolumes(spec)) return [];
+  const isSingle = isSingleReplica(spec);
+  const ofFirst = mountsOf(spec).filter((mount) => !isSingle && originOf(mount) === "image");
+  const keeps = isSingle
+    ? "To keep them, mount a volume there, or deploy with skep up to managers of 0.4.0 or later"
+    : "To keep them, mount a volume there";
+  return paths.flatMap((path) => {
+    const isKeptOnce = ofFirst.some((mount) => targetOf(mount) === path);
+    if (covers(spec, path) && !isKeptOnce) return [];
+    const whose = isKeptOnce ? "in all replicas but the first, the data" : "the data";
+    return [
+      `${whose} in the image's VOLUME ${path} end with their task. ${keeps}. ${DISCARD_ADVICE}`,
+    ];
+  });
+}

@@ -1,0 +1,100 @@
+/**
+ * An identity tells a volume from a later one of the same name. The home's agent reports it with
+ * the first task that runs, and checks it for each later one.
+ *
+ * - `task:ID`: Skep made the volume for this task, and marked it with a label.
+ * - `created:MS`: somebody else made it, at this time.
+ * - `unmarked`: somebody else made it, and the node does not know when.
+ * - `external`: somebody made it with a plugin or with mount options, so it needs no home.
+ *
+ * A folder has one of these, or is `unmarked` if skepd may not look at it:
+ *
+ * - `empty:BIRTH`, `filled:BIRTH`: it lies on this machine, without or with content.
+ * - `shared`: it lies on a network's file system, or is a socket or a device.
+ */
+
+import type { VolumeCheck } from "../objects.ts";
+import { shownName, titleOf } from "./folders.ts";
+import type { PathReport } from "./path-report.ts";
+
+export const MISSING = "";
+export const UNMARKED = "unmarked";
+export const EXTERNAL = "external";
+export const CREATOR_LABEL = "skep.created-for";
+export const SHARED = "shared";
+/** Only in a check: the task has left its home, and needs a node that has the folder too. */
+export const AS_AT_HOME = "as-at-home";
+const MARKED = "task:";
+const EMPTY = "empty:";
+const FILLED = "filled:";
+
+export function folderIdentity({ Kind, HasContent, IsShared }: PathReport, birth: string): string {
+  if (Kind === "missing") return MISSING;
+  if (Kind === "unknown") return UNMARKED;
+  if (Kind === "other" || IsShared) return SHARED;
+  return `${HasContent ? FILLED : EMPTY}${birth}`;
+}
+
+/** What to expect of a folder on another node: content, unless it is the very folder that was empty. */
+export function expectedElsewhere(identity: string): string {
+  return identity === "" || identity === UNMARKED ? FILLED : identity;
+}
+
+export function markedIdentity(taskId: string): string {
+  return `${MARKED}${taskId}`;
+}
+
+export function isMarked(identity: string): boolean {
+  return identity.startsWith(MARKED);
+}
+
+export function createdIdentity(createdMs: number): string {
+  return `created:${Math.floor(createdMs)}`;
+}
+
+/** @param expected empty if any volume of the name will do */
+export function isSameVolume(expected: string, found: string): boolean {
+  if (found === MISSING) return false;
+  if (expected === "" || expected === found) return true;
+  // People replace folders, as with a backup or a checkout. Only an empty one has lost the data.
+  if (found === SHARED || found.startsWith(FILLED)) return true;
+  if (found.startsWith(EMPTY)) return [UNMARKED, found.replace(EMPTY, FILLED)].includes(expected);
+  // A newer engine knows the time of a volume that was unmarked before.
+  const both = [expected, found];
+  return both.includes(UNMARKED) && !both.some(isMarked);
+}
+
+export type VolumeFault = "missing" | "replaced";
+
+export function faultOf(check: VolumeCheck, found: string): VolumeFault | undefined {
+  if (!check.mustExist || isSameVolume(check.identity, found)) return undefined;
+  return found === MISSING ? "missing" : "replaced";
+}
+
+/**
+ * Why a task does not start, and the ways out.
+ *
+ * @param advice whole sentences about other copies and backups, which come before an empty start
+ * @param others the task's other volumes that have a fault
+ */
+export function faultText(
+  name: string,
+  fault: string,
+  hostname: string,
+  advice?: string,
+  others: readonly string[] = [],
+): string {
+  const forget = `\`skep volume forget ${[name, ...others].map(shownName).join(" ")}\``;
+  const [what, last] =
+    fault === "missing"
+      ? [`is gone from ${hostname}`, "Bring it back, or start on an empty one"]
+      : [
+          `on ${hostname} is not the one that had the data`,
+          "Bring that one back, or start on this one",
+        ];
+  return [`${titleOf(name)} ${what}.`, advice, `${last} with ${forget}`].filter(Boolean).join(" ");
+}
+
+export function isFaultText(text: string): boolean {
+  return /^(volume|folder) .+? (is gone from|on \S+ is not the one that had the data)/.test(text);
+}
