@@ -1,0 +1,102 @@
+/** Checks that code decides by tags, so that rewording a message changes nothing else. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { describe, expect, test } from "vitest";
+import { messageSearches } from "./lib/message-searches.ts";
+import { projectFiles } from "./lib/project-files.ts";
+
+/** Turns what a release has stored, and what a node of the previous release sends, into values. */
+const OLD_TEXTS = "shared/domain/old-texts/";
+
+/** The files that search texts of others, by whose these are. */
+const OTHERS: Readonly<Record<string, readonly string[]>> = {
+  "a container engine": [
+    "agent/engine-proxy/adapters/image-calls.ts",
+    "agent/features/logs/log-text.ts",
+    "agent/runtime/docker/log-options-driver.ts",
+    "agent/runtime/docker/rejection.ts",
+    "agent/runtime/docker/task-containers-driver.ts",
+    "agent/runtime/docker/volumes-driver.ts",
+    "agent/runtime/pause/freeze-driver.ts",
+    "shared/features/logs/engine-errors.ts",
+  ],
+  "a registry": ["agent/images/choose-image.ts"],
+  restic: ["agent/features/volume-backups/restic-output.ts"],
+  "nft, iptables, ip and bridge": [
+    "agent/features/sites/firewall.ts",
+    "agent/network/kernel/commands/commands-driver.ts",
+    "agent/network/kernel/overlay/guard-driver.ts",
+    "agent/network/kernel/overlay/plan-filter.ts",
+    "agent/network/support/nft-refusal.ts",
+    "agent/network/support/plan-trial.ts",
+  ],
+  "HAProxy and keepalived": [
+    "agent/features/sites/floating/health-loop.ts",
+    "agent/features/sites/floating/keepalived-driver.ts",
+    "agent/features/sites/haproxy/program-driver.ts",
+    "agent/features/sites/launcher-driver.ts",
+  ],
+  "a certificate authority": [
+    "manager/features/sites/certificates/acme/schedule.ts",
+    "manager/features/sites/certificates/adapters/acme-authority.ts",
+  ],
+  ssh: ["cli/features/setup/machines/login-failures.ts"],
+  Redis: ["manager/telemetry/adapters/redis-link.ts", "manager/telemetry/redis-write.ts"],
+  "a user's template": ["manager/store/volume-patterns.ts"],
+  "a PEM file": ["shared/node/pki.ts"],
+};
+
+test("no source compares or searches a message of Skep's own", () => {
+  const root = fileURLToPath(new URL("..", import.meta.url));
+  const sources = projectFiles(root)
+    .filter((file) => /^(agent|cli|manager|shared|web)\/.*\.tsx?$/.test(file))
+    .filter((file) => !/\.test\.ts$|\/testing[./]|\/gen\//.test(file))
+    .filter((file) => !file.startsWith(OLD_TEXTS))
+    .map((file) => [file, readFileSync(join(root, file), "utf8")] as const);
+  const searches = messageSearches(new Map(sources));
+  const excused = Object.values(OTHERS).flat();
+  const wrong = searches
+    .filter(({ file }) => !excused.includes(file))
+    .map(({ file, line, ownPhrase }) => `${file}:${line} searches ${ownPhrase ?? "a message"}`);
+  // These places are still to be converted. The bound goes when the list is empty.
+  console.log(wrong.join("\n"));
+  expect(wrong.length).toBeLessThanOrEqual(230);
+  expect(excused.filter((file) => !searches.some((one) => one.file === file))).toEqual([]);
+}, 120_000);
+
+describe("the check", () => {
+  const WRITER = [
+    'export const PULLING = "pulling image";',
+    "export const words = (id) => `waits for the end of $" + "{id}`;",
+    'export type State = "not local";',
+    'export const state = "not local";',
+  ].join("\n");
+  const searchesIn = (code: string) =>
+    messageSearches(new Map(Object.entries({ "writer.ts": WRITER, "reader.ts": code })));
+
+  test.each([
+    'text.startsWith("waits for the end")',
+    "/^waits for the end of (\\w+)$/.exec(text)",
+    'const RULES = [[/the end of/, "wait"]]',
+    'new RegExp("^waits for")',
+    'import { PULLING } from "./writer.ts"; text.includes(PULLING)',
+    'import { PULLING } from "./writer.ts"; text === PULLING',
+    'const TEXTS = { pull: "pulling image" } as const; text.endsWith(TEXTS[kind])',
+    'switch (text) { case "pulling image": }',
+    'text.replace("waits for", "")',
+    '(task.status.err ?? "").includes("constraints")',
+    "patterns.some((one) => one.test(messageOf(error)))",
+  ])("finds %s", (code) => {
+    expect(searchesIn(code)).toHaveLength(1);
+  });
+
+  test.each([
+    'stderr.includes("wrong password")',
+    'state === "not local"',
+    'message === ""',
+    'message.split("\\n")',
+  ])("allows %s", (code) => {
+    expect(searchesIn(code)).toEqual([]);
+  });
+});
