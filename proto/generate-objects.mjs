@@ -184,7 +184,7 @@ function writeImports(fields) {
     [/Id$/, "../../util/ids.ts"],
     [/Spec$/, "../spec.ts"],
     [{ test: (name) => numbered.includes(name) }, "../task-state.ts"],
-    [/^(ProblemKind|Severity)$/, "../../features/problems/problem.ts"],
+    [/^(ProblemKind|Severity)$/, "../verdict/problem.ts"],
     [/^(MessageFormat|News)$/, "../../features/notify/message.ts"],
     [/./, "../objects.ts"],
   ];

@@ -3,6 +3,7 @@
  * here are drawn again when it changes, and no others.
  */
 import { batch, type Signal, signal } from "@preact/signals";
+import type { ProblemList } from "../shared/domain/verdict/problem.ts";
 import type { LiveMaps } from "../shared/features/live/live-tables.ts";
 import type {
   LiveNode,
@@ -12,7 +13,6 @@ import type {
   Usage,
   UsageTotals,
 } from "../shared/features/live/protocol.ts";
-import type { ProblemList } from "../shared/features/problems/problem.ts";
 import type { Instant } from "../shared/util/clock.ts";
 import type { ChangedIds } from "./live-state.ts";
 import { LiveTable } from "./live-table.ts";

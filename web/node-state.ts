@@ -1,6 +1,7 @@
 /** Says in one word how a node is doing. */
+
+import type { Problem } from "../shared/domain/verdict/problem.ts";
 import type { LiveNode } from "../shared/features/live/protocol.ts";
-import type { Problem } from "../shared/features/problems/problem.ts";
 import type { Tone } from "./service-state.ts";
 
 export interface NodeState {

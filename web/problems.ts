@@ -1,6 +1,6 @@
 /** The problems and the verdicts at the shown moment, as signals. The managers decide what a problem is. */
 import { computed, type ReadonlySignal } from "@preact/signals";
-import { type Problem, SEVERITIES } from "../shared/features/problems/problem.ts";
+import { type Problem, SEVERITIES } from "../shared/domain/verdict/problem.ts";
 import { moment } from "./address-client.ts";
 import { connection, hasLeader, nodes, past, problemList, services, shownAt } from "./cluster.ts";
 import type { ServiceRow } from "./service-state.ts";

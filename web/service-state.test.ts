@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { HELD_REASON } from "../shared/features/migration/stage.ts";
+import { HELD_REASON } from "../shared/domain/specs/migration-stage.ts";
 import { serviceRow, standingOf, stateText, worstTone } from "./service-state.ts";
 import { liveNode, liveService, liveTask } from "./testing.ts";
 

@@ -1,12 +1,12 @@
 /** Gives a service's verdict a word and a tone. The rules are in shared/domain/verdict. */
 
 import { LABELS } from "../shared/domain/gen/labels.ts";
+import { HELD_REASON } from "../shared/domain/specs/migration-stage.ts";
 import type { ServiceFacts, ServiceRole } from "../shared/domain/verdict/facts.ts";
+import type { Problem } from "../shared/domain/verdict/problem.ts";
 import { type NodeOf, type Replicas, replicasOf } from "../shared/domain/verdict/replicas.ts";
 import { type Verdict, verdictOf } from "../shared/domain/verdict/verdict.ts";
 import type { LiveService, LiveTask } from "../shared/features/live/protocol.ts";
-import { HELD_REASON } from "../shared/features/migration/stage.ts";
-import type { Problem } from "../shared/features/problems/problem.ts";
 
 /** From the worst to the most harmless. `busy` is on its way, and `idle` runs nothing on purpose. */
 export const TONES = ["critical", "warning", "busy", "good", "idle"] as const;

@@ -2,9 +2,9 @@
 import { computed, type ReadonlySignal } from "@preact/signals";
 import { nodeFrom } from "../shared/domain/specs/api-node.ts";
 import { awaitedBy, type NodeFacts } from "../shared/domain/verdict/facts.ts";
+import type { Problem } from "../shared/domain/verdict/problem.ts";
 import { countOwedNodes } from "../shared/domain/verdict/replicas.ts";
 import type { LiveNode, LiveService, LiveTask } from "../shared/features/live/protocol.ts";
-import type { Problem } from "../shared/features/problems/problem.ts";
 import { cached } from "../shared/util/cached.ts";
 import { nodes, services, tasks } from "./cluster.ts";
 import { type ServiceRow, type Standing, serviceRow, standingOf } from "./service-state.ts";

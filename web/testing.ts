@@ -1,6 +1,7 @@
 /** Builds objects of the live state for tests. A test gives only the fields that matter to it. */
+
+import type { Problem } from "../shared/domain/verdict/problem.ts";
 import type { LiveNode, LiveService, LiveTask } from "../shared/features/live/protocol.ts";
-import type { Problem } from "../shared/features/problems/problem.ts";
 
 export function liveNode(fields: Partial<LiveNode> = {}): LiveNode {
   return {

@@ -1,5 +1,6 @@
 /** Sums the cluster up in a few words, and says where the page tells more about each problem. */
 
+import type { Problem, ProblemKind, Severity } from "../shared/domain/verdict/problem.ts";
 import {
   type Headline,
   headlineOf,
@@ -7,7 +8,6 @@ import {
   type Verdict,
 } from "../shared/domain/verdict/verdict.ts";
 import type { LiveNode } from "../shared/features/live/protocol.ts";
-import type { Problem, ProblemKind, Severity } from "../shared/features/problems/problem.ts";
 import type { Instant } from "../shared/util/clock.ts";
 import { formatCount } from "./format.ts";
 import type { Tone } from "./service-state.ts";

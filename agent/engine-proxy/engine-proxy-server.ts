@@ -14,7 +14,7 @@ import {
   type VersionedPath,
 } from "../../shared/domain/api/docker-api.ts";
 import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
-import { liveSocketOf } from "../../shared/features/live/live-socket.ts";
+import { liveSocketOf } from "../../shared/domain/nodes/live-socket.ts";
 import { abortWith } from "../../shared/node/abort-with.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
 import { writeSocketOf } from "../../shared/node/write-channel.ts";

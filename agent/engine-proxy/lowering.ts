@@ -6,7 +6,7 @@ import {
   formatApiVersion,
   isBefore,
 } from "../../shared/domain/api/docker-api.ts";
-import { OLD_COPY_LABEL } from "../../shared/features/volume-copies/copy-names.ts";
+import { OLD_COPY_LABEL } from "../../shared/domain/volumes/copy-names.ts";
 import {
   type Filters,
   givenFiltersOf,

@@ -1,9 +1,9 @@
 /** Carries out one task's steps, with the runtime, the network and the task's volumes. */
 
+import { ownDevicesOf } from "../../shared/domain/devices/node-devices.ts";
 import { hostPortsOfTask } from "../../shared/domain/network/port-bindings.ts";
 import type { Port, TaskStatus } from "../../shared/domain/objects.ts";
 import type { ContainerHook, ContainerSpec } from "../../shared/domain/spec.ts";
-import { ownDevicesOf } from "../../shared/features/devices/node-devices.ts";
 import { hasRoutes } from "../../shared/features/sites/labels.ts";
 import { abortWith } from "../../shared/node/abort-with.ts";
 import type { LeasedSlots } from "../../shared/node/leased-slots.ts";

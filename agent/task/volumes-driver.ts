@@ -4,6 +4,7 @@
  */
 
 import { isBind } from "../../shared/domain/labels/api-access.ts";
+import { stackOrRunsStack } from "../../shared/domain/labels/run-label.ts";
 import type { FoundVolume, Task, VolumeCheck } from "../../shared/domain/objects.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
 import { parseFolderName, titleOf } from "../../shared/domain/volumes/folders.ts";
@@ -18,7 +19,6 @@ import {
   MISSING,
 } from "../../shared/domain/volumes/volume-identity.ts";
 import { SWARM_RUNS_IT } from "../../shared/features/migration/swarm-volumes.ts";
-import { stackOrRunsStack } from "../../shared/features/run/label.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import type { TaskId } from "../../shared/util/ids.ts";

@@ -3,14 +3,14 @@
  * Works without managers.
  */
 
+import { deviceNeedsOf, ownDevicesOf } from "../../shared/domain/devices/node-devices.ts";
+import { ownerOfStep } from "../../shared/domain/labels/step-label.ts";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { DEFAULTS, type Mount, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { DEFAULT_LOG_LIMIT } from "../../shared/domain/specs/log-limit.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { isEngineName } from "../../shared/domain/volumes/image-volumes.ts";
 import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
-import { deviceNeedsOf, ownDevicesOf } from "../../shared/features/devices/node-devices.ts";
-import { ownerOfStep } from "../../shared/features/run/step.ts";
 import { LeasedSlots } from "../../shared/node/leased-slots.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";

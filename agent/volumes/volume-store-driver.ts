@@ -8,19 +8,19 @@
  */
 
 import type { ChosenCopy } from "../../shared/domain/objects.ts";
-import { isEngineName } from "../../shared/domain/volumes/image-volumes.ts";
-import {
-  CREATOR_LABEL,
-  EXTERNAL,
-  isSameVolume,
-} from "../../shared/domain/volumes/volume-identity.ts";
 import {
   INCOMING_LABEL,
   OLD_COPY_LABEL,
   oldCopyName,
   parseCopyName,
   stagingName,
-} from "../../shared/features/volume-copies/copy-names.ts";
+} from "../../shared/domain/volumes/copy-names.ts";
+import { isEngineName } from "../../shared/domain/volumes/image-volumes.ts";
+import {
+  CREATOR_LABEL,
+  EXTERNAL,
+  isSameVolume,
+} from "../../shared/domain/volumes/volume-identity.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import {
   type NewVolume,

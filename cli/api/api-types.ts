@@ -79,3 +79,10 @@ export interface ApiTask {
   };
   readonly DesiredState: string;
 }
+
+/** A line of `skep network doctor`. */
+export interface Finding {
+  readonly level: "ok" | "warning" | "problem";
+  readonly subject: string;
+  readonly message: string;
+}

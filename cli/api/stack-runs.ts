@@ -1,5 +1,5 @@
 /** Finds a stack's one-off runs. They lack the stack's label, so that no deploy counts or prunes them. */
-import { RUN_LABEL, runOf } from "../../shared/features/run/label.ts";
+import { RUN_LABEL, runOf } from "../../shared/domain/labels/run-label.ts";
 import { type CliContext, filtersQuery } from "../context/context.ts";
 import type { ApiService } from "./api-types.ts";
 

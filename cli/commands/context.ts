@@ -2,14 +2,10 @@
 import type { Command } from "commander";
 import { factLines } from "../base/output.ts";
 import { readContext } from "../connection/docker-context.ts";
-import {
-  choiceText,
-  chooseEndpoint,
-  type GlobalOptions,
-  SKEPS_DEFAULT,
-} from "../connection/endpoint.ts";
+import { choiceText, chooseEndpoint, type GlobalOptions } from "../connection/endpoint.ts";
 import { readKnownClusters, updateKnownClusters } from "../connection/known-clusters.ts";
-import { type CliContext, warn } from "../context/context.ts";
+import type { CliContext } from "../context/context.ts";
+import { warnIfOverridden } from "../context/default-context.ts";
 
 export function registerContext(program: Command, context: CliContext): void {
   const { env } = process;
@@ -47,11 +43,4 @@ export function registerContext(program: Command, context: CliContext): void {
       await updateKnownClusters(env, (known) => ({ ...known, default: undefined }));
       show();
     });
-}
-
-/** Warns if a plain `skep` does not go to its default, which is the context `name`. */
-export function warnIfOverridden(context: CliContext, name: string): void {
-  const choice = chooseEndpoint({}, process.env);
-  if (choice.source === SKEPS_DEFAULT || choice.context === name) return;
-  warn(context, `${choice.source} overrides skep's default here. Use \`skep --context ${name}\``);
 }

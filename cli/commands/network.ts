@@ -8,17 +8,12 @@ import {
   type IngressAccess,
   ingressAccessOf,
 } from "../../shared/domain/network/ingress-access.ts";
-import type { ApiNode } from "../api/api-types.ts";
+import type { ApiNode, Finding } from "../api/api-types.ts";
 import { readSwarm, setClusterLabel } from "../api/cluster-label.ts";
+import { managerWithoutEncryption } from "../api/node-calls.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type OutputOptions, renderRows } from "../base/output.ts";
 import { type CliContext, withOutput } from "../context/context.ts";
-
-export interface Finding {
-  readonly level: "ok" | "warning" | "problem";
-  readonly subject: string;
-  readonly message: string;
-}
 
 const COLUMNS = { Level: "", Subject: "WHAT", Message: "FINDING" };
 
@@ -46,14 +41,6 @@ export function registerNetwork(program: Command, context: CliContext): void {
     .description("Print or set whether new overlay networks are encrypted by default")
     .addArgument(new Argument("[state]").choices(["on", "off"]))
     .action((wanted: string | undefined) => encryption(context, wanted));
-}
-
-/** A manager that would ignore the default for encryption while it leads. */
-export function managerWithoutEncryption(nodes: readonly ApiNode[]): ApiNode | undefined {
-  return nodes.find(
-    ({ Spec, FeatureLevel = 0 }) =>
-      Spec.Role === "manager" && FeatureLevel < DEFAULT_ENCRYPTION_LEVEL,
-  );
 }
 
 async function encryption(context: CliContext, wanted: string | undefined): Promise<void> {

@@ -1,8 +1,8 @@
 /** `skep node` manages the cluster's machines. */
 
 import type { Command } from "commander";
+import { EDGE_LABEL, edgeLabelWarning } from "../../shared/domain/nodes/edge-nodes.ts";
 import { sicknessIn } from "../../shared/domain/nodes/node-sickness.ts";
-import { EDGE_LABEL, edgeLabelWarning } from "../../shared/features/sites/edge-nodes.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import type { ApiNode } from "../api/api-types.ts";
 import { getNode, selfId, updateNode } from "../api/node-calls.ts";

@@ -7,7 +7,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import type { ApiService } from "../api/api-types.ts";
-import { type GuardOptions, guarded, requireGuards, withGuards } from "../api/guard-driver.ts";
+import { guarded, requireGuards, withGuards } from "../api/guard-driver.ts";
 import { withImageProgress } from "../api/image-progress.ts";
 import { NEW_IMAGE_TIMEOUT_MS } from "../api/stack-api.ts";
 import { addTasks, imageText, portsText } from "../api/task-rows.ts";
@@ -15,7 +15,7 @@ import { CliError, EXIT } from "../base/exit.ts";
 import type { OutputRow } from "../base/output.ts";
 import { parseCount, usageError } from "../base/units.ts";
 import type { CallOptions } from "../connection/api-client.ts";
-import { type CliContext, gather, parsed, warn } from "../context/context.ts";
+import { type CliContext, gather, warn } from "../context/context.ts";
 import { registerServiceLogs } from "../features/logs/command.ts";
 import type { FlagValues } from "../flags/apply-flags.ts";
 import {
@@ -28,7 +28,7 @@ import { readAsDocker } from "../flags/docker-arguments.ts";
 import { withEnvironment, withFileIds, withNetworkNames } from "../flags/lookups-driver.ts";
 import { LIST_FLAGS, SINGLE_FLAGS } from "../flags/service-flags.ts";
 import { loginFor } from "../project/logins-driver.ts";
-import { waitUntilConverged } from "../waiting/converge.ts";
+import { act, getService, settle, type WaitOptions, withWait } from "../waiting/service-action.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 import { registerHistory } from "./service-history.ts";
 
@@ -40,13 +40,6 @@ const COLUMNS = {
   Image: "IMAGE",
   Ports: "PORTS",
 };
-
-export interface WaitOptions extends GuardOptions {
-  readonly detach?: boolean;
-  readonly quiet?: boolean;
-  /** Nanoseconds. */
-  readonly timeout?: number;
-}
 
 interface WriteOptions extends WaitOptions {
   /** True asks for the login that docker has stored. */
@@ -105,15 +98,6 @@ export function registerService(program: Command, context: CliContext): void {
       for (const name of names) await act(context, name, "restart", options);
     });
   addRemove(service, context, "/services").description("Remove services").argument("<service...>");
-}
-
-export function withWait(command: Command): Command {
-  return command
-    .option("-d, --detach", "Return at once instead of waiting until it converged")
-    .option("-q, --quiet", "No progress")
-    .addOption(
-      parsed("--timeout <duration>", "Wait at most this long; the change itself continues"),
-    );
 }
 
 function addFlags(command: Command, names: "create" | "update"): Command {
@@ -303,41 +287,6 @@ async function scale(
   for (const before of scaled) await settle(context, before, options);
 }
 
-/** @param body the action's arguments */
-export async function act(
-  context: CliContext,
-  name: string,
-  action: string,
-  options: WaitOptions,
-  body: object = {},
-): Promise<void> {
-  const before = await getService(context, name);
-  const { ID, Spec } = before;
-  await requireGuards(context, options);
-  // An older manager answers with no body.
-  const answer = await guarded(context, options, (guard) =>
-    context.api().call<{ Warnings?: string[] } | undefined>(`/skep/v1/services/${ID}/${action}`, {
-      method: "POST",
-      query: { warnings: 1, ...guard },
-      body,
-    }),
-  );
-  for (const warning of answer?.Warnings ?? []) warn(context, warning);
-  context.write(`${Spec.Name}\n`);
-  const resumesRollback =
-    action === "resume-update" && before.UpdateStatus?.State === "rollback_paused";
-  await settle(
-    context,
-    before,
-    options,
-    resumesRollback || ["rollback", "abort-update"].includes(action),
-  );
-}
-
-function getService(context: CliContext, name: string): Promise<ApiService> {
-  return context.api().call<ApiService>(`/services/${encodeURIComponent(name)}`);
-}
-
 async function write(
   context: CliContext,
   path: string,
@@ -368,16 +317,4 @@ async function write(
     else warn(context, line);
   }
   return answer;
-}
-
-async function settle(
-  context: CliContext,
-  { ID, UpdateStatus: earlier }: Pick<ApiService, "ID" | "UpdateStatus">,
-  options: WaitOptions,
-  goesBack = false,
-): Promise<void> {
-  // Set by `skep plan`, where the end is reached at once, or never.
-  if (options.detach === true || process.env["SKEP_PLAN"] !== undefined) return;
-  const { quiet = false, timeout = Number.POSITIVE_INFINITY } = options;
-  await waitUntilConverged(context, ID, { quiet, timeoutMs: timeout / 1e6, earlier, goesBack });
 }

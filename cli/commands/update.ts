@@ -1,7 +1,7 @@
 /** `skep update` decides how a service's update goes on. */
 import type { Command } from "commander";
 import type { CliContext } from "../context/context.ts";
-import { act, type WaitOptions, withWait } from "./service.ts";
+import { act, type WaitOptions, withWait } from "../waiting/service-action.ts";
 
 const DECISIONS = {
   promote: "Update the remaining tasks after a canary",

@@ -1,5 +1,6 @@
 /** Plans the local cluster and the example service. */
 import { join } from "node:path";
+import { CONTROL_PORT, METRICS_PORT, RAFT_PORT } from "../../shared/domain/nodes/default-ports.ts";
 import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
 
 export interface LocalNode {
@@ -41,10 +42,6 @@ export interface LocalOptions {
   /** undefined: no example service. */
   readonly servicePort: number | undefined;
 }
-
-export const CONTROL_PORT = 2377;
-export const RAFT_PORT = 7946;
-export const METRICS_PORT = 9323;
 
 export function planLocal(options: LocalOptions): LocalPlan {
   const nodes: LocalNode[] = [];

@@ -19,7 +19,7 @@ import { registerRaft } from "../commands/raft.ts";
 import { registerService } from "../commands/service.ts";
 import { registerTaskLimit } from "../commands/task-limit.ts";
 import { registerTrace } from "../commands/trace.ts";
-import { registerUi } from "../commands/ui/ui.ts";
+import { registerUi } from "../commands/ui.ts";
 import { registerUpdate } from "../commands/update.ts";
 import { registerCompletion } from "../completion/command.ts";
 import type { CliContext } from "../context/context.ts";

@@ -1,8 +1,8 @@
 /** Waits until the services of a deploy run, and shows their progress. waiting/README.md has the rules. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StackResult } from "../../shared/domain/api/stack.ts";
-import type { Problem } from "../../shared/features/problems/problem.ts";
-import { stoppedText } from "../../shared/features/stop/stopped.ts";
+import { stoppedText } from "../../shared/domain/specs/stopped.ts";
+import type { Problem } from "../../shared/domain/verdict/problem.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type CliContext, warn } from "../context/context.ts";

@@ -2,8 +2,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { NOT_RUN_AGAIN } from "../../shared/domain/labels/start-condition.ts";
+import type { Problem } from "../../shared/domain/verdict/problem.ts";
 import { verdictOf } from "../../shared/domain/verdict/verdict.ts";
-import type { Problem } from "../../shared/features/problems/problem.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import type { ApiNode, ApiService } from "../api/api-types.ts";
 import { isJob, nodesAmong, serviceFacts } from "../api/api-verdict.ts";

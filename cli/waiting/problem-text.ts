@@ -5,7 +5,7 @@ import {
   type Problem,
   type Severity,
   versionText,
-} from "../../shared/features/problems/problem.ts";
+} from "../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { formatAge } from "../../shared/util/duration.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";

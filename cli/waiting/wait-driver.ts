@@ -1,7 +1,7 @@
 /** Reads the cluster's problems for a command that waits for services. wait-rules.ts decides. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Problem, ProblemList } from "../../shared/features/problems/problem.ts";
+import type { Problem, ProblemList } from "../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import { asCliError, type CliError, EXIT } from "../base/exit.ts";

@@ -6,6 +6,7 @@
  */
 
 import { fixedAddressesOf, hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
+import { isEdge } from "../../shared/domain/nodes/edge-nodes.ts";
 import type {
   Network,
   NetworkAttachment,
@@ -19,7 +20,6 @@ import { publishedPorts } from "../../shared/domain/specs/published-ports.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { predecessorIdOf } from "../../shared/domain/tasks/successor.ts";
 import { holdsAddresses, isNetworkAttachment } from "../../shared/domain/tasks/task-networks.ts";
-import { isEdge } from "../../shared/features/sites/edge-nodes.ts";
 import { hasRoutes } from "../../shared/features/sites/labels.ts";
 import {
   type NetworkId,

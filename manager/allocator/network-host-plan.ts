@@ -3,8 +3,8 @@
  * service publishes a port. An edge is also on the ingress network while any service has routes.
  */
 
+import { isEdge } from "../../shared/domain/nodes/edge-nodes.ts";
 import type { NetworkAttachment, Node } from "../../shared/domain/objects.ts";
-import { isEdge } from "../../shared/features/sites/edge-nodes.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
 import type { AllocatorView } from "./allocator-view.ts";

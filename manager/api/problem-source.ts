@@ -1,6 +1,7 @@
 /** How a feature reads the list of problems. */
+
+import type { ProblemList } from "../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../shared/domain/verdict/verdict.ts";
-import type { ProblemList } from "../../shared/features/problems/problem.ts";
 import type { Subscription } from "../store/types.ts";
 import type { DutyView } from "../topics/duty-views.ts";
 

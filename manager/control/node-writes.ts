@@ -1,11 +1,11 @@
 /** Changes and removes nodes. */
 
 import { BUILDER_LABEL } from "../../shared/domain/labels/service-labels.ts";
+import { EDGE_LABEL } from "../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import { DOWN_BECAUSE } from "../../shared/domain/nodes/node-absence.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import { NODE_SPEC, type NodeSpec } from "../../shared/domain/spec.ts";
-import { EDGE_LABEL } from "../../shared/features/sites/edge-nodes.ts";
 import { lifeOf } from "../../shared/node/pki.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { checkLabels, conform, refuse } from "../../shared/util/document.ts";

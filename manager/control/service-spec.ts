@@ -3,6 +3,7 @@
  * match on them.
  */
 
+import { stackOrRunsStack } from "../../shared/domain/labels/run-label.ts";
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import {
   DEFAULTS,
@@ -18,7 +19,6 @@ import {
 import { parseConstraints } from "../../shared/domain/specs/constraint.ts";
 import { countActions, expandSpec } from "../../shared/domain/specs/expand-spec.ts";
 import { TemplateError } from "../../shared/domain/specs/template.ts";
-import { stackOrRunsStack } from "../../shared/features/run/label.ts";
 import { checkLabels, conform, refuse, show } from "../../shared/util/document.ts";
 import { checkContainer } from "./container-rules.ts";
 import { checkServiceLabels } from "./label-rules.ts";

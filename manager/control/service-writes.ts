@@ -3,7 +3,7 @@
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isSameSpec } from "../../shared/domain/specs/same-spec.ts";
-import { isStopped, stoppedText } from "../../shared/features/stop/stopped.ts";
+import { isStopped, stoppedText } from "../../shared/domain/specs/stopped.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { type ServiceId, specRevisionId } from "../../shared/util/ids.ts";

@@ -1,6 +1,7 @@
 /** Tracks the nodes from which tasks accept connections to their routed ports. */
+
+import { isEdge } from "../../shared/domain/nodes/edge-nodes.ts";
 import type { Node } from "../../shared/domain/objects.ts";
-import { isEdge } from "../../shared/features/sites/edge-nodes.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 

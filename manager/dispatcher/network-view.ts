@@ -7,6 +7,7 @@
  */
 
 import { ingressAccessOf } from "../../shared/domain/network/ingress-access.ts";
+import { isEdge } from "../../shared/domain/nodes/edge-nodes.ts";
 import type {
   Cluster,
   Network,
@@ -15,7 +16,6 @@ import type {
   Service,
   Task,
 } from "../../shared/domain/objects.ts";
-import { isEdge } from "../../shared/features/sites/edge-nodes.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { isSame } from "../../shared/util/is-same.ts";

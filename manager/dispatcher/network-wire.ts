@@ -5,6 +5,7 @@
 
 import type { skep } from "../../proto/messages.ts";
 import { encodeNetworkAttachment, encodePort } from "../../shared/domain/gen/objects.ts";
+import { stackOrRunsStack } from "../../shared/domain/labels/run-label.ts";
 import { isEncrypted } from "../../shared/domain/network/encrypted.ts";
 import { NETWORK_LABELS } from "../../shared/domain/network/labels.ts";
 import { boundAddresses } from "../../shared/domain/network/port-bindings.ts";
@@ -17,11 +18,13 @@ import type {
   Service,
   Task,
 } from "../../shared/domain/objects.ts";
+import {
+  leavesPortsToSwarm,
+  TAKES_PORTS_LABEL,
+} from "../../shared/domain/specs/migration-stage.ts";
 import { publishedSpec, servedSpec } from "../../shared/domain/specs/served-spec.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import { taskName } from "../../shared/domain/tasks/task-name.ts";
-import { leavesPortsToSwarm, TAKES_PORTS_LABEL } from "../../shared/features/migration/stage.ts";
-import { stackOrRunsStack } from "../../shared/features/run/label.ts";
 import { hasRoutes, taskPortsOf } from "../../shared/features/sites/labels.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { NetworkId, TaskId } from "../../shared/util/ids.ts";

@@ -1,8 +1,8 @@
 /** Validates a node's report of its devices. A name that no service can ask for is dropped. */
 
+import { isDevicePath } from "../../shared/domain/devices/device-names.ts";
+import { isCdiName, MAX_REPORTED } from "../../shared/domain/devices/node-devices.ts";
 import type { NodeDevices } from "../../shared/domain/objects.ts";
-import { isDevicePath } from "../../shared/features/devices/device-names.ts";
-import { isCdiName, MAX_REPORTED } from "../../shared/features/devices/node-devices.ts";
 import { refuse } from "../../shared/util/document.ts";
 
 const RUNTIME = /^[\w.+-]{1,128}$/;

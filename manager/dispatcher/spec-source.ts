@@ -4,7 +4,7 @@ import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import { isNodeLocal } from "../../shared/domain/network/node-local.ts";
 import type { SpecRevision } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { mountsOf } from "../../shared/features/migration/kept-mounts.ts";
+import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import type { NetworkId, SpecRevisionId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { networksOf } from "../allocator/needs.ts";

@@ -8,10 +8,10 @@ import {
   type TaskSpec,
   type UpdateConfig,
 } from "../../shared/domain/spec.ts";
+import { stoppedText } from "../../shared/domain/specs/stopped.ts";
 import { defaultOrderOf } from "../../shared/domain/specs/update-order.ts";
 import { shownSpec } from "../../shared/features/autoscale/count.ts";
 import { hasRoutes } from "../../shared/features/sites/labels.ts";
-import { stoppedText } from "../../shared/features/stop/stopped.ts";
 import { renderMeta, timestamp } from "../api/json.ts";
 import { describeSchedule } from "../features/cron/render-schedule.ts";
 import { restartRulesOf } from "../orchestrator/policy.ts";

@@ -3,7 +3,7 @@
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../shared/domain/spec.ts";
 import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
-import { isStopped } from "../../shared/features/stop/stopped.ts";
+import { isStopped } from "../../shared/domain/specs/stopped.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { ServiceStatus } from "./render-service.ts";
 

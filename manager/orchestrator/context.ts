@@ -2,9 +2,9 @@
 
 import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
+import { pinnedNodeOf } from "../../shared/domain/specs/migration-stage.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
-import { pinnedNodeOf } from "../../shared/features/migration/stage.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";

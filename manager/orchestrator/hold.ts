@@ -17,7 +17,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { portKey } from "../../shared/domain/specs/published-ports.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { isHeld, publishedSpec, servedSpec } from "../../shared/domain/specs/served-spec.ts";
-import { isStopped } from "../../shared/features/stop/stopped.ts";
+import { isStopped } from "../../shared/domain/specs/stopped.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { endpointOf, portsOf } from "../allocator/allocation.ts";
 import { nameKey } from "../store/schema.ts";

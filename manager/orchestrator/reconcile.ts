@@ -1,10 +1,10 @@
 /** Plans what one service needs, from the view alone. Repeating a plan is harmless. */
 
+import { runOf } from "../../shared/domain/labels/run-label.ts";
 import type { Service } from "../../shared/domain/objects.ts";
+import { isHeldForMigration } from "../../shared/domain/specs/migration-stage.ts";
+import { isStopped } from "../../shared/domain/specs/stopped.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
-import { isHeldForMigration } from "../../shared/features/migration/stage.ts";
-import { runOf } from "../../shared/features/run/label.ts";
-import { isStopped } from "../../shared/features/stop/stopped.ts";
 import { Plan, type PlanContext } from "./context.ts";
 import { planGlobal } from "./global.ts";
 import { unneededRevisions } from "./history.ts";

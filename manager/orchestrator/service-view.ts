@@ -6,9 +6,9 @@
 import type { Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
+import { isStopped } from "../../shared/domain/specs/stopped.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { hasUnseenExit, INTERRUPTED } from "../../shared/domain/tasks/interrupted.ts";
-import { isStopped } from "../../shared/features/stop/stopped.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import { tally } from "../../shared/util/tally.ts";

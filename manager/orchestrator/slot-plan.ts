@@ -5,6 +5,7 @@
 
 import { isUnreachable, mustStop } from "../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
+import { pinnedNodeOf } from "../../shared/domain/specs/migration-stage.ts";
 import {
   compareTaskStates,
   isOnNode,
@@ -14,7 +15,6 @@ import {
 import { INTERRUPTED } from "../../shared/domain/tasks/interrupted.ts";
 import { succeeds } from "../../shared/domain/tasks/successor.ts";
 import { foundPortTaken, PORT_WAIT_MS } from "../../shared/domain/tasks/taken-port.ts";
-import { pinnedNodeOf } from "../../shared/features/migration/stage.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { isLostRun } from "../features/cron/scheduled-job.ts";
 import { serviceForTask } from "./canary-plan.ts";

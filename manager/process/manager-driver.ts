@@ -3,12 +3,12 @@
 import { setMaxListeners } from "node:events";
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { parseUnlockKey } from "../../shared/domain/nodes/join-token.ts";
+import { liveSocketOf } from "../../shared/domain/nodes/live-socket.ts";
 import type {
   FromManager,
   ManagerStart,
   Successor,
 } from "../../shared/domain/nodes/manager-ipc.ts";
-import { liveSocketOf } from "../../shared/features/live/live-socket.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { ClusterId, NodeId } from "../../shared/util/ids.ts";

@@ -3,7 +3,7 @@ import {
   type DeviceNeeds,
   deviceNeedsOf,
   lackOf,
-} from "../../shared/features/devices/node-devices.ts";
+} from "../../shared/domain/devices/node-devices.ts";
 import type { Filter } from "./filters.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 

@@ -4,6 +4,7 @@
  * `runtime` and those after it are Skep's own.
  */
 
+import { GPU } from "../../shared/domain/devices/node-devices.ts";
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
 import { lacksAddress } from "../../shared/domain/nodes/data-address.ts";
 import { type Mount, TASK_SPEC, type TaskSpec } from "../../shared/domain/spec.ts";
@@ -14,7 +15,6 @@ import {
   parseConstraints,
 } from "../../shared/domain/specs/constraint.ts";
 import { type Platform, platformFits } from "../../shared/domain/specs/platform.ts";
-import { GPU } from "../../shared/features/devices/node-devices.ts";
 import { formatBytesRoundedDown } from "../../shared/util/size.ts";
 import { CONTAINER_FILTER, DEVICE_FILTER } from "./device-filters.ts";
 import { type GenericNeed, hasEnough } from "./generic-resources.ts";

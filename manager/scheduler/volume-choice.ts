@@ -1,5 +1,6 @@
 /** Decides where a task with local volumes or folders may run, or what it waits for. */
 
+import { runOf } from "../../shared/domain/labels/run-label.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import { removalOf } from "../../shared/domain/nodes/node-removal.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
@@ -7,7 +8,6 @@ import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { parseFolderName, shownName, titleOf } from "../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
-import { runOf } from "../../shared/features/run/label.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { recoveryAdvice } from "../volumes/advice.ts";
 import { earlierWriter, isKeeper, isSameSlot, type Need, renamedWriter } from "../volumes/claim.ts";

@@ -1,6 +1,7 @@
 /** Looks up the sites and the edges. Routes and certificates both start from them. */
+
+import { isEdge } from "../../shared/domain/nodes/edge-nodes.ts";
 import type { Node, Service } from "../../shared/domain/objects.ts";
-import { isEdge } from "../../shared/features/sites/edge-nodes.ts";
 import { EVERY_SITE } from "./schema.ts";
 import type { ReadTx } from "./types.ts";
 

@@ -2,12 +2,12 @@
 
 import { levelOf } from "../../shared/domain/feature-level.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
+import { runOf } from "../../shared/domain/labels/run-label.ts";
+import { ownerOfStep, STEP_LEVEL } from "../../shared/domain/labels/step-label.ts";
 import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { succeeds } from "../../shared/domain/tasks/successor.ts";
-import { runOf } from "../../shared/features/run/label.ts";
-import { ownerOfStep, STEP_LEVEL } from "../../shared/features/run/step.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { managersLevel } from "../store/managers-level.ts";
 import { KINDS } from "../store/schema.ts";

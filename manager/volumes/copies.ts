@@ -9,9 +9,9 @@ import type {
   VolumeHome,
   VolumeMove,
 } from "../../shared/domain/objects.ts";
+import { oldCopyName } from "../../shared/domain/volumes/copy-names.ts";
 import { isSameVolume, markedIdentity } from "../../shared/domain/volumes/volume-identity.ts";
 import { migrationObstacle } from "../../shared/features/migration/swarm-volumes.ts";
-import { oldCopyName } from "../../shared/features/volume-copies/copy-names.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { managersLevel } from "../store/managers-level.ts";
 import { newMeta } from "../store/new-meta.ts";

@@ -22,7 +22,7 @@ import {
   mountsOf,
   targetOf,
   withMounts,
-} from "../../shared/features/migration/kept-mounts.ts";
+} from "../../shared/domain/volumes/kept-mounts.ts";
 import { lastingName } from "../../shared/node/lasting-name.ts";
 
 export function mountAt(mounts: readonly Mount[], path: string): Mount | undefined {

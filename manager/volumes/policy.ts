@@ -26,8 +26,8 @@ import {
   isLasting,
   isSingleReplica,
 } from "../../shared/domain/volumes/image-volumes.ts";
+import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import { type LocalVolume, localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
-import { mountsOf } from "../../shared/features/migration/kept-mounts.ts";
 import type { ReadTx } from "../store/types.ts";
 import { VOLUME_LABEL } from "./labels.ts";
 

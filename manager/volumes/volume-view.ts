@@ -3,6 +3,7 @@
  * services cost it one lookup for each change. No I/O, no clock.
  */
 
+import { runOf } from "../../shared/domain/labels/run-label.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import type {
   AwaitedVolume,
@@ -25,7 +26,6 @@ import {
   mountsLocalVolume,
   withPlainVolumes,
 } from "../../shared/domain/volumes/local-volumes.ts";
-import { runOf } from "../../shared/features/run/label.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { compareNames } from "../../shared/util/compare-names.ts";

@@ -1,9 +1,9 @@
 /** The live state and its history, on real managers that are killed and restarted. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ApiClient, targetFrom } from "../../cli/connection/api-client.ts";
+import type { ProblemList } from "../../shared/domain/verdict/problem.ts";
 import type { LiveLine, LiveState, Timeline } from "../../shared/features/live/protocol.ts";
 import type { DiskList } from "../../shared/features/problems/disks-topic.ts";
-import type { ProblemList } from "../../shared/features/problems/problem.ts";
 import { TestCluster, type TestNode } from "../lib/cluster.ts";
 import { collectLines } from "../lib/live-lines.ts";
 import { unavailable } from "../lib/machine.ts";

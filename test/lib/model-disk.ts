@@ -4,17 +4,13 @@
  */
 
 import type { Rows } from "../../shared/domain/topic.ts";
+import { oldCopyName, parseCopyName, stagingName } from "../../shared/domain/volumes/copy-names.ts";
 import { markedIdentity } from "../../shared/domain/volumes/volume-identity.ts";
 import type {
   CopyOrder,
   CopyReportRow,
   FoundCopy,
 } from "../../shared/features/volume-copies/copies-topic.ts";
-import {
-  oldCopyName,
-  parseCopyName,
-  stagingName,
-} from "../../shared/features/volume-copies/copy-names.ts";
 import type {
   TransferAction,
   TransferOrder,

@@ -1,11 +1,11 @@
 /** Attacks a real cluster with a stolen node certificate or none. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { RAFT_PORT } from "../../cli/local/plan.ts";
 import type { Identity } from "../../manager/raft/log/stored-state.ts";
 import { dialPeer } from "../../manager/raft/peers/adapters/peer-dialer.ts";
 import type { PeerStream } from "../../manager/raft/peers/adapters/peer-stream.ts";
 import { SERVER_NAMES, type ServerName } from "../../shared/domain/api/caller.ts";
+import { RAFT_PORT } from "../../shared/domain/nodes/default-ports.ts";
 import { PROTOCOL_VERSION } from "../../shared/domain/version.ts";
 import { readCertificates } from "../../shared/node/certificate-files.ts";
 import { GrpcChannel } from "../../shared/node/grpc/channel.ts";

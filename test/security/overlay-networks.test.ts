@@ -4,7 +4,7 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { CONTROL_PORT } from "../../cli/local/plan.ts";
+import { CONTROL_PORT } from "../../shared/domain/nodes/default-ports.ts";
 import type { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import { WEB_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";

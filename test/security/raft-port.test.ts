@@ -2,10 +2,10 @@
 import { connect } from "node:tls";
 import { type Message, type MessageFields, MessageType, newMessage } from "raft-ts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { RAFT_PORT } from "../../cli/local/plan.ts";
 import { RAFT_ALPN } from "../../manager/raft/peers/adapters/peer-dialer.ts";
 import { toWire } from "../../manager/raft/peers/raft-messages.ts";
 import type { skep } from "../../proto/messages.ts";
+import { RAFT_PORT } from "../../shared/domain/nodes/default-ports.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
 import type { ClusterError } from "../../shared/util/errors.ts";
 import { TestCluster, type TestNode } from "../lib/cluster.ts";

@@ -7,7 +7,7 @@ import {
   type Problem,
   type RecentDeploy,
   versionText,
-} from "../../shared/features/problems/problem.ts";
+} from "../../shared/domain/verdict/problem.ts";
 import { formatDuration } from "../../shared/util/duration.ts";
 import { link } from "../address-client.ts";
 import { shownAt } from "../cluster.ts";

@@ -1,7 +1,7 @@
 /** What the lists of stacks, services, routes, volumes and schedules have in common. */
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
-import type { ProblemKind } from "../../shared/features/problems/problem.ts";
+import type { ProblemKind } from "../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { formatDuration } from "../../shared/util/duration.ts";
 import { link, moment, query } from "../address-client.ts";

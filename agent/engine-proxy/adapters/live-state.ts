@@ -1,6 +1,6 @@
 /** Passes requests to the manager's live thread, which starts a little later than the manager. */
 import { existsSync } from "node:fs";
-import { liveSocketOf } from "../../../shared/features/live/live-socket.ts";
+import { liveSocketOf } from "../../../shared/domain/nodes/live-socket.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";

@@ -1,7 +1,8 @@
 /** Says which tasks have a log, and what is recorded about them. */
+
+import { runOf, stackOrRunsStack } from "../../../shared/domain/labels/run-label.ts";
 import { isBeingRemoved, keepsNoLog } from "../../../shared/features/logs/engine-errors.ts";
 import type { LogTask } from "../../../shared/features/logs/search.ts";
-import { runOf, stackOrRunsStack } from "../../../shared/features/run/label.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { KnownTask } from "../../task/worker-loop.ts";
 

@@ -1,5 +1,5 @@
 /** Tells `skep migrate` whose published ports this node's kernel takes from the Swarm. */
-import { TAKES_PORTS_LABEL } from "../../../shared/features/migration/stage.ts";
+import { TAKES_PORTS_LABEL } from "../../../shared/domain/specs/migration-stage.ts";
 import type { Capability } from "../../capability/capability.ts";
 import type { NetworkChange } from "../../network/model.ts";
 import type { MigrationCalls } from "./calls-server.ts";

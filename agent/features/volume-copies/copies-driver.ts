@@ -1,18 +1,18 @@
 /** Lists, measures and deletes the copies of volumes on this node. */
 
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
+import {
+  INCOMING_LABEL,
+  isVolumeName,
+  OLD_COPY_LABEL,
+  parseCopyName,
+} from "../../../shared/domain/volumes/copy-names.ts";
 import { EXTERNAL, isSameVolume } from "../../../shared/domain/volumes/volume-identity.ts";
 import type {
   CopyAddress,
   CopyAnswer,
   FoundCopy,
 } from "../../../shared/features/volume-copies/copies-topic.ts";
-import {
-  INCOMING_LABEL,
-  isVolumeName,
-  OLD_COPY_LABEL,
-  parseCopyName,
-} from "../../../shared/features/volume-copies/copy-names.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { NamedVolume, RuntimeVolumes } from "../../runtime/runtime-volumes.ts";
 import type { Disk } from "../../volumes/disk.ts";

@@ -1,6 +1,6 @@
 /** Carries out each kind of order (shared/features/volume-moves/transfer-topic.ts). */
 
-import { oldCopyName, stagingName } from "../../../shared/features/volume-copies/copy-names.ts";
+import { oldCopyName, stagingName } from "../../../shared/domain/volumes/copy-names.ts";
 import type {
   FillSource,
   TransferAction,

@@ -1,5 +1,5 @@
 /** Reads from a spec of the Container Device Interface which devices it names, and what they need. */
-import { isCdiName } from "../../../shared/features/devices/node-devices.ts";
+import { isCdiName } from "../../../shared/domain/devices/node-devices.ts";
 import {
   conform,
   integer,

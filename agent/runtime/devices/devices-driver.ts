@@ -1,7 +1,5 @@
 /** Finds the devices that this node's engine can give to containers, and those for one task. */
 
-import type { NodeDevices, Task } from "../../../shared/domain/objects.ts";
-import type { FromLabels } from "../../../shared/domain/spec.ts";
 import {
   deviceNeedsOf,
   gpusNamed,
@@ -9,7 +7,9 @@ import {
   lackOf,
   MAX_REPORTED,
   ownDevicesOf,
-} from "../../../shared/features/devices/node-devices.ts";
+} from "../../../shared/domain/devices/node-devices.ts";
+import type { NodeDevices, Task } from "../../../shared/domain/objects.ts";
+import type { FromLabels } from "../../../shared/domain/spec.ts";
 import type { EngineInfo } from "../../engine/engine-types.ts";
 import { TaskRejected } from "../runtime.ts";
 import type { HostFiles } from "./host-files-driver.ts";

@@ -1,8 +1,8 @@
 /** Turns a node's CDI devices into generic resources, which the scheduler hands out one by one. */
 
+import { parseCdiName } from "../../../shared/domain/devices/device-names.ts";
+import { distinctDevices, GPU, isCdiName } from "../../../shared/domain/devices/node-devices.ts";
 import type { GenericResource } from "../../../shared/domain/objects.ts";
-import { parseCdiName } from "../../../shared/features/devices/device-names.ts";
-import { distinctDevices, GPU, isCdiName } from "../../../shared/features/devices/node-devices.ts";
 
 /**
  * Adds the devices to the operator's resources, with their class as the kind. Where the operator

@@ -1,6 +1,6 @@
 /** Places a task's secrets and configs so that its container can read them, however it is confined. */
 import { existsSync } from "node:fs";
-import { engineOptionsOf } from "../../../shared/features/devices/engine-options.ts";
+import { engineOptionsOf } from "../../../shared/domain/devices/engine-options.ts";
 import type { EngineClient } from "../../engine/client-driver.ts";
 import type { EngineContainer, EngineInfo } from "../../engine/engine-types.ts";
 import type { TaskFiles } from "../files-driver.ts";

@@ -1,9 +1,9 @@
 /** Translates what a service's labels ask for, and its devices, into fields of the engine's create request. */
 
+import { parseCdiName, parseDevicePath } from "../../../shared/domain/devices/device-names.ts";
+import { engineOptionsOf } from "../../../shared/domain/devices/engine-options.ts";
+import { GPU } from "../../../shared/domain/devices/node-devices.ts";
 import type { ContainerSpec } from "../../../shared/domain/spec.ts";
-import { parseCdiName, parseDevicePath } from "../../../shared/features/devices/device-names.ts";
-import { engineOptionsOf } from "../../../shared/features/devices/engine-options.ts";
-import { GPU } from "../../../shared/features/devices/node-devices.ts";
 import { securityOptions } from "./security-options.ts";
 
 type Document = Readonly<Record<string, unknown>>;

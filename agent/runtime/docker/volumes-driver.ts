@@ -4,6 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { plainPath } from "../../../shared/domain/labels/api-access.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { predecessorIdOf } from "../../../shared/domain/tasks/successor.ts";
+import { parseCopyName } from "../../../shared/domain/volumes/copy-names.ts";
 import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import { boundFolderOf, isLocalDriver } from "../../../shared/domain/volumes/local-volumes.ts";
 import {
@@ -14,7 +15,6 @@ import {
   markedIdentity,
   UNMARKED,
 } from "../../../shared/domain/volumes/volume-identity.ts";
-import { parseCopyName } from "../../../shared/features/volume-copies/copy-names.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import { backoffMs } from "../../../shared/util/backoff.ts";
 import { speaks } from "../../engine/address.ts";

@@ -4,7 +4,6 @@ import type { Command } from "commander";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import { usageError } from "../../base/units.ts";
-import { warnIfOverridden } from "../../commands/context.ts";
 import {
   DOCKERS_DEFAULT,
   hasContext,
@@ -13,6 +12,7 @@ import {
 } from "../../connection/docker-context.ts";
 import { updateKnownClusters } from "../../connection/known-clusters.ts";
 import type { CliContext } from "../../context/context.ts";
+import { warnIfOverridden } from "../../context/default-context.ts";
 import { type JobOptions, logInJob } from "./job-driver.ts";
 import { type LoginContext, unpackLogin } from "./login-file.ts";
 

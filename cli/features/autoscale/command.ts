@@ -5,8 +5,8 @@ import type { ScaleReport } from "../../../shared/features/autoscale/scale-repor
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { type OutputOptions, type OutputRow, renderRows } from "../../base/output.ts";
 import { parseCount } from "../../base/units.ts";
-import { act, type WaitOptions, withWait } from "../../commands/service.ts";
 import { type CliContext, withOutput } from "../../context/context.ts";
+import { act, type WaitOptions, withWait } from "../../waiting/service-action.ts";
 
 const COLUMNS = {
   Name: "NAME",

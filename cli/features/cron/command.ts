@@ -8,8 +8,8 @@ import { formatAge } from "../../../shared/util/duration.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, type OutputRow, renderRows } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
-import { act } from "../../commands/service.ts";
 import { type CliContext, withOutput } from "../../context/context.ts";
+import { act } from "../../waiting/service-action.ts";
 
 const COLUMNS = { Name: "NAME", Schedule: "SCHEDULE", NextRun: "NEXT RUN", LastRun: "LAST RUN" };
 const RUN_COLUMNS = { Due: "DUE", Started: "STARTED", Took: "TOOK", Result: "RESULT" };

@@ -1,6 +1,7 @@
 /** `skep notify` manages the webhooks that hear of the cluster's problems. */
 import { readFileSync } from "node:fs";
 import { type Command, Option } from "commander";
+import { SEVERITIES, type Severity } from "../../../shared/domain/verdict/problem.ts";
 import { MESSAGE_FORMATS, type MessageFormat } from "../../../shared/features/notify/message.ts";
 import {
   type AddedReceiver,
@@ -9,7 +10,6 @@ import {
   type ReceiverSettings,
   type TestReport,
 } from "../../../shared/features/notify/receiver-report.ts";
-import { SEVERITIES, type Severity } from "../../../shared/features/problems/problem.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../base/exit.ts";

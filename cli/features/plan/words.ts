@@ -11,13 +11,13 @@ import type {
   WhyReport,
 } from "../../../shared/domain/api/plan-report.ts";
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
+import { stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import type { ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
-import { stoppedText } from "../../../shared/features/stop/stopped.ts";
 import { formatGoDuration } from "../../../shared/util/duration.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { capital, escapedTexts, table } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
-import { backupWarnings, lastBackupText } from "../volume-backups/backup-words.ts";
+import { lastBackupText, volumeWarnings } from "../volume-backups/backup-words.ts";
 
 const MARKS = { create: "+", update: "~", remove: "-", none: " " } as const;
 const MAX_NAMES = 8;
@@ -238,14 +238,6 @@ function volumeText(volume: VolumeReport, now: number): string {
   const warnings = volumeWarnings(volume).map((warning) => `  ! ${warning}\n`);
   const backup = Backup === undefined ? "" : ` Last backup: ${lastBackupText(Backup, now)}.`;
   return `${noun} ${Name}${place}.${backup}\n${warnings.join("")}`;
-}
-
-export function volumeWarnings(volume: VolumeReport): string[] {
-  const { Name, Warning, StaysBecause, Move, Advice } = volume;
-  const failure = Move?.Error && `volume ${Name} did not get to ${Move.To}: ${Move.Error}`;
-  return [Warning, Advice, StaysBecause ?? failure, ...backupWarnings(volume)].flatMap(
-    (warning) => warning || [],
-  );
 }
 
 const PAST_COLUMNS = {

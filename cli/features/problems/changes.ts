@@ -1,6 +1,6 @@
 /** Says what has changed between two looks at a cluster, for `skep status --watch`. */
 
-import type { Problem } from "../../../shared/features/problems/problem.ts";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { problemLines, type Style } from "../../waiting/problem-text.ts";

@@ -1,7 +1,7 @@
 /** `skep status` says whether all is well, and if not, what is wrong and what to do next. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "commander";
-import { SEVERITIES, type Severity } from "../../../shared/features/problems/problem.ts";
+import { SEVERITIES, type Severity } from "../../../shared/domain/verdict/problem.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { joinLines, renderObject } from "../../base/output.ts";
 import type { CliContext } from "../../context/context.ts";

@@ -1,5 +1,5 @@
 /** Asks a manager how its cluster is. */
-import type { ProblemList } from "../../../shared/features/problems/problem.ts";
+import type { ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
 import { verdictsOf } from "../../api/api-verdict.ts";

@@ -1,5 +1,6 @@
 /** Words a cluster's status: the headline, the services that are not well, and the problems or a summary. */
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
+import { type ProblemList, SEVERITIES } from "../../../shared/domain/verdict/problem.ts";
 import {
   describeVerdict,
   headlineOf,
@@ -9,7 +10,6 @@ import {
   type Verdict,
 } from "../../../shared/domain/verdict/verdict.ts";
 import { coverageText } from "../../../shared/features/cluster-backups/coverage.ts";
-import { type ProblemList, SEVERITIES } from "../../../shared/features/problems/problem.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { ApiNode, ApiService } from "../../api/api-types.ts";
 import { isJob } from "../../api/api-verdict.ts";

@@ -2,11 +2,11 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { CliError, EXIT } from "../../base/exit.ts";
-import { warnIfOverridden } from "../../commands/context.ts";
 import { ApiClient, targetFrom } from "../../connection/api-client.ts";
 import { contextHosts, writeContext } from "../../connection/docker-context.ts";
 import { readKnownClusters, updateKnownClusters } from "../../connection/known-clusters.ts";
 import { type CliContext, warn } from "../../context/context.ts";
+import { warnIfOverridden } from "../../context/default-context.ts";
 import { chooseContext } from "./plan/context-name.ts";
 import type { MachinePlan, Plan } from "./plan/plan.ts";
 

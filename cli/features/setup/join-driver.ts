@@ -1,14 +1,14 @@
 /**
  * Founds a cluster and joins machines to it through skepd's API, so no process list shows a token.
  */
+
+import { CONTROL_PORT } from "../../../shared/domain/nodes/default-ports.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
-import type { ApiNode } from "../../api/api-types.ts";
+import type { ApiNode, Finding } from "../../api/api-types.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
-import type { Finding } from "../../commands/network.ts";
 import type { ApiClient } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
-import { CONTROL_PORT } from "../../local/plan.ts";
 import { type Machine, MachineError } from "./machines/machine.ts";
 import type { MachinePlan, Plan } from "./plan/plan.ts";
 import { type ApiSwarm, clusterNode, managerAddressesOf } from "./survey/facts-driver.ts";

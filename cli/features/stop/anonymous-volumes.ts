@@ -18,7 +18,7 @@ import {
   isSingleReplica,
   parseVolumePaths,
 } from "../../../shared/domain/volumes/image-volumes.ts";
-import { isUnnamed, mountsOf } from "../../../shared/features/migration/kept-mounts.ts";
+import { isUnnamed, mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
 import { isJob, managersLevel, nodesAmong } from "../../api/api-verdict.ts";

@@ -1,11 +1,11 @@
 /** Asks the managers to stop, start or restart services, and waits until they have. */
 
-import { isOnNode, isTerminal, type TaskState } from "../../../shared/domain/task-state.ts";
 import type {
   ChangedService,
   StopRequest,
   StopResult,
-} from "../../../shared/features/stop/stopped.ts";
+} from "../../../shared/domain/specs/stopped.ts";
+import { isOnNode, isTerminal, type TaskState } from "../../../shared/domain/task-state.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
 import { nodesAmong } from "../../api/api-verdict.ts";

@@ -1,4 +1,4 @@
-/** Describes a volume's backups in `skep volume ls` and `skep why`. */
+/** Describes a volume's backups and warnings in `skep volume ls` and `skep why`. */
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { BackupSummary } from "../../../shared/features/volume-backups/backup-report.ts";
 import { dropWarning, stopWarning } from "../../../shared/features/volume-backups/backup-words.ts";
@@ -13,7 +13,7 @@ export function lastBackupText(backup: BackupSummary, now: number): string {
   return [last, ...notes].filter(Boolean).join(", ");
 }
 
-export function backupWarnings({ Name, Backup, Advice }: VolumeReport): readonly string[] {
+function backupWarnings({ Name, Backup, Advice }: VolumeReport): readonly string[] {
   const { Error: error, Warning, Restore, Drop, Stopped } = Backup ?? {};
   return [
     Stopped && stopWarning(Name, Stopped, Backup?.Last !== undefined),
@@ -23,4 +23,12 @@ export function backupWarnings({ Name, Backup, Advice }: VolumeReport): readonly
     // The advice names the backup too, in its place among the copies.
     !Advice && Restore && `if the data of ${Name} are lost for good: \`${Restore}\``,
   ].flatMap((warning) => warning || []);
+}
+
+export function volumeWarnings(volume: VolumeReport): string[] {
+  const { Name, Warning, StaysBecause, Move, Advice } = volume;
+  const failure = Move?.Error && `volume ${Name} did not get to ${Move.To}: ${Move.Error}`;
+  return [Warning, Advice, StaysBecause ?? failure, ...backupWarnings(volume)].flatMap(
+    (warning) => warning || [],
+  );
 }

@@ -1,8 +1,8 @@
 /** Converts `devices`, `gpus` and the devices that a service reserves. */
 
+import { deviceNeedsOf, GPU, lackOf } from "../../../shared/domain/devices/node-devices.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { deviceNeedsOf, GPU, lackOf } from "../../../shared/features/devices/node-devices.ts";
 import type { Device, DeviceRequest } from "../read/model.ts";
 import type { Remark } from "../remark.ts";
 import type { FieldLabel, Part, ServiceScope } from "./scope.ts";

@@ -2,13 +2,13 @@
 
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import type { StartCondition } from "../../../shared/domain/labels/start-condition.ts";
+import { ownerOfStep } from "../../../shared/domain/labels/step-label.ts";
 import {
   DEFAULTS,
   type ServiceSpec,
   type TaskSpec,
   type UpdateConfig,
 } from "../../../shared/domain/spec.ts";
-import { ownerOfStep } from "../../../shared/features/run/step.ts";
 import type { Changes, Dependency, Project, Service } from "../read/model.ts";
 import {
   defined,

@@ -1,8 +1,8 @@
 /** Converts the limits on a container's CPU, memory, processes and disks. */
 
+import { GPU } from "../../../shared/domain/devices/node-devices.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import type { ResourceRequirements, Ulimit } from "../../../shared/domain/spec.ts";
-import { GPU } from "../../../shared/features/devices/node-devices.ts";
 import type { Amount, BlockLimits, BlockRate, Service } from "../read/model.ts";
 import {
   byText,

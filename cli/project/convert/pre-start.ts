@@ -4,8 +4,8 @@
  */
 import { createHash } from "node:crypto";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
+import { STEP_LABEL, stepName } from "../../../shared/domain/labels/step-label.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { STEP_LABEL, stepName } from "../../../shared/features/run/step.ts";
 import type { Project, Service, Step } from "../read/model.ts";
 import type { Remark } from "../remark.ts";
 import { hasSeveralTasks } from "./lifecycle.ts";

@@ -1,5 +1,5 @@
 /** Chooses the task that a command reaches when it gets a service's name. */
-import { stoppedText } from "../../../shared/features/stop/stopped.ts";
+import { stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";

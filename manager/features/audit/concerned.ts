@@ -1,8 +1,8 @@
 /** Finds the stacks that a record concerns, and so who may read it. */
 
+import { stackOrRunsStack } from "../../../shared/domain/labels/run-label.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { AuditRecord, Service } from "../../../shared/domain/objects.ts";
-import { stackOrRunsStack } from "../../../shared/features/run/label.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 

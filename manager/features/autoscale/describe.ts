@@ -6,8 +6,8 @@ import {
   type SignalName,
   wantedReplicas,
 } from "../../../shared/domain/specs/replica-range.ts";
+import { isStopped, stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import type { ScaleReport, SignalState } from "../../../shared/features/autoscale/scale-report.ts";
-import { isStopped, stoppedText } from "../../../shared/features/stop/stopped.ts";
 import { formatMebibytes } from "../../../shared/util/size.ts";
 import { timestamp } from "../../api/json.ts";
 import type { ReadTx } from "../../store/types.ts";

@@ -5,7 +5,7 @@
 
 import type { Service } from "../../../shared/domain/objects.ts";
 import { rangeOf, wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { ActingPorts } from "../../api/feature.ts";

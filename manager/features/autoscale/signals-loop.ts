@@ -1,5 +1,6 @@
 /** On the leader: gives the nodes their orders, asks outside servers, and keeps what is fresh. */
 
+import { isEdge } from "../../../shared/domain/nodes/edge-nodes.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import {
   type Answer,
@@ -10,7 +11,6 @@ import {
   type TaskUsage,
   usageKey,
 } from "../../../shared/features/autoscale/signals-topic.ts";
-import { isEdge } from "../../../shared/features/sites/edge-nodes.ts";
 import type { LoadReport } from "../../../shared/features/sites/sites-topic.ts";
 import {
   ANSWER_MS,

@@ -1,7 +1,7 @@
 /** The writes of `skep cron run`, `pause` and `resume`. */
 
 import type { JobSchedule, Service } from "../../../shared/domain/objects.ts";
-import { isStopped, stoppedText } from "../../../shared/features/stop/stopped.ts";
+import { isStopped, stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import { object, refuse } from "../../../shared/util/document.ts";
 import { type ActionContext, type ServiceAction, serviceAction } from "../../api/action.ts";
 import type { WriteTx } from "../../store/types.ts";

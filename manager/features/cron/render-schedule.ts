@@ -3,7 +3,7 @@
 import type { Schedule, ScheduledRun } from "../../../shared/domain/api/service-report.ts";
 import type { JobRun, JobSchedule, Service } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { timestamp } from "../../api/json.ts";
 import { scheduleRulesOf } from "./schedule.ts";

@@ -1,12 +1,12 @@
 /** Refuses options that no engine would take together, and warns where a label does less or more. */
 
+import { parseDevicePath } from "../../../shared/domain/devices/device-names.ts";
+import { engineOptionsOf } from "../../../shared/domain/devices/engine-options.ts";
+import { deviceNeedsOf, GPU } from "../../../shared/domain/devices/node-devices.ts";
 import { isHostImage } from "../../../shared/domain/images/host-image.ts";
 import { apiAccessOf } from "../../../shared/domain/labels/api-access.ts";
 import type { Label } from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { parseDevicePath } from "../../../shared/features/devices/device-names.ts";
-import { engineOptionsOf } from "../../../shared/features/devices/engine-options.ts";
-import { deviceNeedsOf, GPU } from "../../../shared/features/devices/node-devices.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import { dormantLabels, fromLabelsOf } from "./from-labels.ts";
 import { DEVICE_LABEL, ENGINE_OPTIONS_LABEL, GPUS_LABEL, PRIVILEGED_LABEL } from "./labels.ts";

@@ -1,15 +1,15 @@
 /** The labels for what a container may have and a Swarm's spec can't say. */
 
-import { type Label, SIZE, SWITCH } from "../../../shared/domain/labels/service-labels.ts";
 import {
   devicePathText,
   parseCdiName,
   parseDevicePath,
-} from "../../../shared/features/devices/device-names.ts";
+} from "../../../shared/domain/devices/device-names.ts";
 import {
   type EngineOptions,
   parseEngineOptions,
-} from "../../../shared/features/devices/engine-options.ts";
+} from "../../../shared/domain/devices/engine-options.ts";
+import { type Label, SIZE, SWITCH } from "../../../shared/domain/labels/service-labels.ts";
 import { parseSwitch, respellList } from "../../../shared/util/typed-text.ts";
 
 export const PRIVILEGED_LABEL: Label<"on" | "off"> = {

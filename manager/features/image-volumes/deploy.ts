@@ -24,7 +24,7 @@ import {
   mountsOf,
   targetOf,
   withMounts,
-} from "../../../shared/features/migration/kept-mounts.ts";
+} from "../../../shared/domain/volumes/kept-mounts.ts";
 import { lastingName } from "../../../shared/node/lasting-name.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { compareSpecs } from "../../orchestrator/dirty.ts";

@@ -1,7 +1,7 @@
 /** Adopts a container's anonymous volumes without a deploy, before a command ends that container. */
 
 import { isSingleReplica, parseVolumePaths } from "../../../shared/domain/volumes/image-volumes.ts";
-import { mountsOf } from "../../../shared/features/migration/kept-mounts.ts";
+import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { map, object, refuse, string } from "../../../shared/util/document.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { type ServiceAction, serviceAction } from "../../api/action.ts";

@@ -1,13 +1,13 @@
 /** Notes the volumes of a removed service, so that a new service of its name finds them. */
 
+import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import {
   firstNameOf,
   isLasting,
   keepsImageVolumes,
 } from "../../../shared/domain/volumes/image-volumes.ts";
-import { mountsOf, targetOf } from "../../../shared/features/migration/kept-mounts.ts";
-import { runOf } from "../../../shared/features/run/label.ts";
+import { mountsOf, targetOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { managersLevel } from "../../store/managers-level.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { WriteTx } from "../../store/types.ts";

@@ -17,8 +17,8 @@ import {
 } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import type { TimelineEvent } from "../../../shared/features/live/protocol.ts";
-import type { Problem } from "../../../shared/features/problems/problem.ts";
 import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
 import type { Ciphers } from "../../raft/log/cipher.ts";
 import type { KeptProblems } from "../problems/source.ts";

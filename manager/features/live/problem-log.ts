@@ -1,6 +1,6 @@
 /** Remembers the problems of the past week, for the timeline. */
 
-import type { Problem } from "../../../shared/features/problems/problem.ts";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { problemsFor } from "../access/reads/own-problems.ts";
 import type { Rights } from "../access/rights.ts";

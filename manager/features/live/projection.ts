@@ -12,6 +12,7 @@ import {
 import { servicePortTexts } from "../../../shared/domain/network/port-bindings.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
 import type { Labels } from "../../../shared/domain/spec.ts";
+import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { publishedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import type {
   LiveChanges,
@@ -22,7 +23,6 @@ import type {
   LiveUpdate,
   Patch,
 } from "../../../shared/features/live/protocol.ts";
-import { HELD_REASON, isHeldForMigration } from "../../../shared/features/migration/stage.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import { bareAddress } from "../../api/json.ts";
 import type { Change, FrozenTx } from "../../store/types.ts";

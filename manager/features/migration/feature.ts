@@ -1,12 +1,13 @@
 /** Holds the services that `skep migrate` imports from a Docker Swarm, and releases them. */
+
+import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
+import { withKeptMounts } from "../../../shared/domain/volumes/kept-mounts.ts";
 import {
   MIGRATING_PATH,
   type MigratingService,
   STAGES_PATH,
 } from "../../../shared/features/migration/api.ts";
 import { withKeptFolders } from "../../../shared/features/migration/kept-folders.ts";
-import { withKeptMounts } from "../../../shared/features/migration/kept-mounts.ts";
-import { HELD_REASON, isHeldForMigration } from "../../../shared/features/migration/stage.ts";
 import { acting } from "../../api/ask-leader.ts";
 import { changeOf } from "../../api/event.ts";
 import type { ManagerFeature } from "../../api/feature.ts";

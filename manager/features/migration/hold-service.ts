@@ -1,7 +1,7 @@
 /** Creates a service that starts no task, or replaces the spec of one that is still held. */
 
 import type { Migration, Service } from "../../../shared/domain/objects.ts";
-import { HELD_REASON } from "../../../shared/features/migration/stage.ts";
+import { HELD_REASON } from "../../../shared/domain/specs/migration-stage.ts";
 import {
   anything,
   boolean,

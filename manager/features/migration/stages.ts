@@ -8,8 +8,8 @@ import {
   type MigrationStage,
   type Service,
 } from "../../../shared/domain/objects.ts";
+import { isStopped, stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import type { FoundHome } from "../../../shared/features/migration/api.ts";
-import { isStopped, stoppedText } from "../../../shared/features/stop/stopped.ts";
 import {
   boolean,
   choice,

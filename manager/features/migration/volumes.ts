@@ -2,9 +2,9 @@
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../shared/domain/objects.ts";
+import { isVolumeName } from "../../../shared/domain/volumes/copy-names.ts";
 import type { FoundHome, SeenHome } from "../../../shared/features/migration/api.ts";
 import { volumesOfSlots } from "../../../shared/features/migration/swarm-volumes.ts";
-import { isVolumeName } from "../../../shared/features/volume-copies/copy-names.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { WriteTx } from "../../store/types.ts";

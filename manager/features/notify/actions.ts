@@ -1,9 +1,9 @@
 /** The leader's actions for `skep notify`. */
 import { createHash } from "node:crypto";
 import type { Receiver } from "../../../shared/domain/objects.ts";
+import { SEVERITIES } from "../../../shared/domain/verdict/problem.ts";
 import { MESSAGE_FORMATS, type MessageFormat } from "../../../shared/features/notify/message.ts";
 import type { AddedReceiver } from "../../../shared/features/notify/receiver-report.ts";
-import { SEVERITIES } from "../../../shared/features/problems/problem.ts";
 import {
   boolean,
   choice,

@@ -1,5 +1,5 @@
 /** Decides whether this manager tells the receivers that it has no quorum. */
-import { type Problem, QUORUM_LOST } from "../../../shared/features/problems/problem.ts";
+import { type Problem, QUORUM_LOST } from "../../../shared/domain/verdict/problem.ts";
 import type { RaftStatus } from "../../raft/consensus.ts";
 
 /** After a power cut, the other managers' machines may need this long to boot. */

@@ -4,9 +4,9 @@
  */
 
 import type { Deploy, Outbox, TrackedProblem } from "../../../shared/domain/objects.ts";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import { isUnexplained, type Verdict } from "../../../shared/domain/verdict/verdict.ts";
 import type { EndedProblem, News } from "../../../shared/features/notify/message.ts";
-import type { Problem } from "../../../shared/features/problems/problem.ts";
 import { backoffMs } from "../../../shared/util/backoff.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { type Due, dueOf, GROUP_MS, headOf, reachOf, track } from "./tracking.ts";

@@ -1,7 +1,7 @@
 /** Chooses what a receiver may know of the cluster's problems and deploys. */
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Deploy, Outbox, Receiver, SpecRevision } from "../../../shared/domain/objects.ts";
-import type { Problem } from "../../../shared/features/problems/problem.ts";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { changedFields } from "../../orchestrator/spec-changes.ts";

@@ -4,8 +4,8 @@ import { createServer, type IncomingHttpHeaders, type ServerResponse } from "nod
 import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { onTestFinished } from "vitest";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import type { News } from "../../../shared/features/notify/message.ts";
-import type { Problem } from "../../../shared/features/problems/problem.ts";
 
 /** Problems whose ids differ only after the `@` are occurrences of one trouble. */
 export function problem(id: string, given: Partial<Problem> = {}): Problem {

@@ -1,7 +1,7 @@
 /** Follows the list of problems for one receiver, and says what is due about each problem. */
 import { createHash } from "node:crypto";
 import type { Outbox, TrackedProblem } from "../../../shared/domain/objects.ts";
-import type { Problem, ProblemKind } from "../../../shared/features/problems/problem.ts";
+import type { Problem, ProblemKind } from "../../../shared/domain/verdict/problem.ts";
 import { backoffMs } from "../../../shared/util/backoff.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";

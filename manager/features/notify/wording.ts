@@ -1,12 +1,12 @@
 /** Words a message for people. The formats add their own markup, and escape every text. */
 
-import { describeVerdict } from "../../../shared/domain/verdict/verdict.ts";
-import type { DeployNews, EndedProblem, News } from "../../../shared/features/notify/message.ts";
 import {
   type Problem,
   type Severity,
   versionText,
-} from "../../../shared/features/problems/problem.ts";
+} from "../../../shared/domain/verdict/problem.ts";
+import { describeVerdict } from "../../../shared/domain/verdict/verdict.ts";
+import type { DeployNews, EndedProblem, News } from "../../../shared/features/notify/message.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { abridgedLine, plainLine } from "../../../shared/util/plain-text.ts";

@@ -2,9 +2,9 @@
 
 import type { NodeAnswer, WaitingTasks } from "../../../shared/domain/api/plan-report.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
+import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import { compareTaskStates, isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
-import { HELD_REASON, isHeldForMigration } from "../../../shared/features/migration/stage.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";

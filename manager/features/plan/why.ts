@@ -3,9 +3,9 @@
 import type { PastTask, WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import { timestamp } from "../../api/json.ts";

@@ -1,5 +1,5 @@
 /** Says why a task failed, and what to do about that. */
-import type { NextStep } from "../../../shared/features/problems/problem.ts";
+import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { formatRoundedDuration } from "../../../shared/util/duration.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { stackOf } from "../stacks/members.ts";

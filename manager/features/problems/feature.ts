@@ -1,5 +1,11 @@
 /** Offers the list of problems and the nodes' disks. README.md has the picture. */
 
+import {
+  PROBLEM_KINDS,
+  type Problem,
+  type ProblemList,
+  SEVERITIES,
+} from "../../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
 import {
   LOCAL_BACKUPS_TOPIC,
@@ -11,12 +17,6 @@ import {
   SILENT_MOUNTS_TOPIC,
   type SilentMount,
 } from "../../../shared/features/problems/mounts-topic.ts";
-import {
-  PROBLEM_KINDS,
-  type Problem,
-  type ProblemList,
-  SEVERITIES,
-} from "../../../shared/features/problems/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { conform, object, string } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";

@@ -2,7 +2,7 @@
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../shared/domain/objects.ts";
-import type { Problem, ProblemKind, Subject } from "../../../shared/features/problems/problem.ts";
+import type { Problem, ProblemKind, Subject } from "../../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { commonOwner } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";

@@ -1,8 +1,8 @@
 /** Runs all checks on the cluster's state, and keeps the ledger. It reads no clock and does no I/O. */
 
+import { runOf } from "../../../shared/domain/labels/run-label.ts";
+import { isEdge } from "../../../shared/domain/nodes/edge-nodes.ts";
 import { isNearlyFull, type NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
-import { runOf } from "../../../shared/features/run/label.ts";
-import { isEdge } from "../../../shared/features/sites/edge-nodes.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";

@@ -3,14 +3,14 @@
  * ledger and the other managers copy it, so the next leader goes on with the same problems.
  */
 
-import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import {
   type Consequence,
   type Evidence,
   type Problem,
   type ProblemKind,
   SEVERITIES,
-} from "../../../shared/features/problems/problem.ts";
+} from "../../../shared/domain/verdict/problem.ts";
+import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { type Finding, keyFor } from "./finding.ts";

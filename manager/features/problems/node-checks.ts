@@ -1,9 +1,9 @@
 /** Finds silent engines, broken edges and mixed versions. */
 
+import { EDGE_LABEL } from "../../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
-import { EDGE_LABEL } from "../../../shared/features/sites/edge-nodes.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";

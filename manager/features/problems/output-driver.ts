@@ -1,7 +1,7 @@
 /** Fetches what failed tasks and their health checks have printed. */
 
 import { setMaxListeners } from "node:events";
-import type { Problem } from "../../../shared/features/problems/problem.ts";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";

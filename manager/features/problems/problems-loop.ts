@@ -4,15 +4,15 @@
  */
 
 import { clusterNameOf } from "../../../shared/domain/cluster-name.ts";
-import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
-import type { BackupCoverage } from "../../../shared/features/cluster-backups/coverage.ts";
-import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
+import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import {
   type Problem,
   type ProblemList,
   QUORUM_LOST,
-} from "../../../shared/features/problems/problem.ts";
-import { runOf } from "../../../shared/features/run/label.ts";
+} from "../../../shared/domain/verdict/problem.ts";
+import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
+import type { BackupCoverage } from "../../../shared/features/cluster-backups/coverage.ts";
+import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";

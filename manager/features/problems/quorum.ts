@@ -1,10 +1,6 @@
 /** Finds managers that Raft misses, and words the loss of the quorum. */
 
-import {
-  type Problem,
-  QUORUM_LOST,
-  type Subject,
-} from "../../../shared/features/problems/problem.ts";
+import { type Problem, QUORUM_LOST, type Subject } from "../../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { RaftMember, RaftStatus } from "../../raft/consensus.ts";
 import type { ReadTx } from "../../store/types.ts";

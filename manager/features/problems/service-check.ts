@@ -1,8 +1,8 @@
 /** Checks one service. Of all that is wrong with it, the most telling becomes its one trouble. */
 
 import type { Service, VolumeHome } from "../../../shared/domain/objects.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { isJob } from "../../orchestrator/policy.ts";
 import { homedVolumesOf } from "../../volumes/policy.ts";

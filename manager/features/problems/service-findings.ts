@@ -1,10 +1,6 @@
 /** Joins the troubles of services that have one cause, and adds their evidence. */
 
-import type {
-  Consequence,
-  Evidence,
-  ProblemKind,
-} from "../../../shared/features/problems/problem.ts";
+import type { Consequence, Evidence, ProblemKind } from "../../../shared/domain/verdict/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";

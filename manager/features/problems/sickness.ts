@@ -2,12 +2,12 @@
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { type Sickness, sicknessOf } from "../../../shared/domain/nodes/node-sickness.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import {
   fullnessOf,
   NOTICEABLE_BYTES,
   type NodeDisk,
 } from "../../../shared/features/problems/disks-topic.ts";
-import type { Problem } from "../../../shared/features/problems/problem.ts";
 import { namesOf } from "./wording.ts";
 
 /** How long a symptom must last. An engine may restart while its containers run. */

@@ -2,9 +2,9 @@
 
 import type { Task } from "../../../shared/domain/objects.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
+import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { isAtOrIn } from "../../../shared/domain/volumes/folders.ts";
 import type { SilentMount } from "../../../shared/features/problems/mounts-topic.ts";
-import type { NextStep } from "../../../shared/features/problems/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";

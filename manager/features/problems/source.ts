@@ -1,7 +1,7 @@
 /** What a manager keeps of the problems, and how it gets them from the leader. */
 
+import type { ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
-import type { ProblemList } from "../../../shared/features/problems/problem.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ProblemSource } from "../../api/problem-source.ts";
 import type { DutyView } from "../../topics/duty-views.ts";

@@ -1,6 +1,6 @@
 /** Says what takes a full disk's space, and what to do about the largest user. */
 
-import type { NextStep } from "../../../shared/features/problems/problem.ts";
+import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import type { SpaceKind, SpaceUser } from "../../../shared/features/problems/space-users.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";

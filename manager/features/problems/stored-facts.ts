@@ -2,15 +2,15 @@
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
+import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { isHeld, servedSpec } from "../../../shared/domain/specs/served-spec.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import {
   type NodeFacts,
   roleOf,
   type ServiceFacts,
   type TaskFacts,
 } from "../../../shared/domain/verdict/facts.ts";
-import { isHeldForMigration } from "../../../shared/features/migration/stage.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import { isPerNode, modeOf, replicasOf } from "../../orchestrator/policy.ts";
 
 /** @param isAwaited another service waits for this one to complete */

@@ -1,7 +1,7 @@
 /** What is wrong with one service, before services with one cause become one finding. */
 
 import type { Service } from "../../../shared/domain/objects.ts";
-import type { Evidence, NextStep, ProblemKind } from "../../../shared/features/problems/problem.ts";
+import type { Evidence, NextStep, ProblemKind } from "../../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import type { Scene } from "./finding.ts";

@@ -2,12 +2,12 @@
 
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Service, StackVersion } from "../../../shared/domain/objects.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import {
   type NextStep,
   type RecentDeploy,
   versionText,
-} from "../../../shared/features/problems/problem.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
+} from "../../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import { plainLine, shellWord } from "../../../shared/util/plain-text.ts";

@@ -2,6 +2,7 @@
 
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
 import { awaitedBy, type ServiceFacts } from "../../../shared/domain/verdict/facts.ts";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import {
   countOwedNodes,
   type NodeOf,
@@ -9,7 +10,6 @@ import {
   replicasOf,
 } from "../../../shared/domain/verdict/replicas.ts";
 import { type Verdict, verdictOf } from "../../../shared/domain/verdict/verdict.ts";
-import type { Problem } from "../../../shared/features/problems/problem.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
 import { isPerNode } from "../../orchestrator/policy.ts";

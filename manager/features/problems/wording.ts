@@ -1,6 +1,6 @@
 /** Builds the parts of sentences and commands that all kinds of problems share. */
 
-import type { Evidence } from "../../../shared/features/problems/problem.ts";
+import type { Evidence } from "../../../shared/domain/verdict/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { abridgedLine, plainLine } from "../../../shared/util/plain-text.ts";
 

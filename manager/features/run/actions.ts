@@ -1,12 +1,17 @@
 /** The leader's writes for runs. */
 
 import { isHostImage } from "../../../shared/domain/images/host-image.ts";
+import {
+  RUN_ENDS,
+  RUN_ID_LENGTH,
+  RUN_LABEL,
+  runOf,
+} from "../../../shared/domain/labels/run-label.ts";
 import { MOUNT_SPEC } from "../../../shared/domain/spec.ts";
+import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
-import { isHeldForMigration } from "../../../shared/features/migration/stage.ts";
 import type { CreatedRun, RunRequest } from "../../../shared/features/run/api.ts";
-import { RUN_ENDS, RUN_ID_LENGTH, RUN_LABEL, runOf } from "../../../shared/features/run/label.ts";
 import {
   boolean,
   choice,

@@ -1,6 +1,6 @@
 /** Runs a command once, in a copy of a service (README.md). */
 
-import { RUN_LABEL, runOf } from "../../../shared/features/run/label.ts";
+import { RUN_LABEL, runOf } from "../../../shared/domain/labels/run-label.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { ManagerFeature, ServiceCheck } from "../../api/feature.ts";
 import { RUN_ACTIONS } from "./actions.ts";

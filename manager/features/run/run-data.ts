@@ -12,8 +12,8 @@ import {
   type PathNotes,
   parseFolderName,
 } from "../../../shared/domain/volumes/folders.ts";
+import { mountsOf, targetOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
-import { mountsOf, targetOf } from "../../../shared/features/migration/kept-mounts.ts";
 import type { RunRequest } from "../../../shared/features/run/api.ts";
 import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";

@@ -2,12 +2,12 @@
 
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import { isHostImage } from "../../../shared/domain/images/host-image.ts";
+import { RUN_LABEL, type Run, runName } from "../../../shared/domain/labels/run-label.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import type { ContainerSpec, Labels, ServiceSpec, TaskSpec } from "../../../shared/domain/spec.ts";
 import { PATHS_LABEL } from "../../../shared/domain/volumes/folders.ts";
 import type { RunRequest } from "../../../shared/features/run/api.ts";
-import { RUN_LABEL, type Run, runName } from "../../../shared/features/run/label.ts";
 import { VOLUME_LABEL } from "../../volumes/labels.ts";
 import type { RunData } from "./run-data.ts";
 

@@ -1,6 +1,7 @@
 /** The leader's duty: ends the runs whose client is gone, whose time is up or whose node is drained. */
+
+import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
-import { runOf } from "../../../shared/features/run/label.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";

@@ -1,10 +1,10 @@
 /** Finds runs in the store, and says how far they are. */
 
+import { type Run, runOf } from "../../../shared/domain/labels/run-label.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { compareTaskStates, isWanted } from "../../../shared/domain/task-state.ts";
 import { INTERRUPTED } from "../../../shared/domain/tasks/interrupted.ts";
 import type { RunStatus } from "../../../shared/features/run/api.ts";
-import { type Run, runOf } from "../../../shared/features/run/label.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";

@@ -1,9 +1,9 @@
 /** Says which edges serve, and what keeps the others from it. */
 
 import { levelOf, releasesWith, runsVersion } from "../../../shared/domain/feature-level.ts";
+import { EDGE_LABEL } from "../../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
-import { EDGE_LABEL } from "../../../shared/features/sites/edge-nodes.ts";
 import type { EdgeStatus } from "../../../shared/features/sites/http-report.ts";
 import { HTTP_LABEL } from "../../../shared/features/sites/labels.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";

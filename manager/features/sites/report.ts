@@ -3,6 +3,7 @@
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { wakes } from "../../../shared/domain/specs/replica-range.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
+import { isStopped, stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
 import type { HostName } from "../../../shared/features/sites/host-name.ts";
@@ -10,7 +11,6 @@ import type { HttpReport, RouteReport } from "../../../shared/features/sites/htt
 import { redirectsOf, routesOf, taskPortsOf } from "../../../shared/features/sites/labels.ts";
 import { ROOT_PATH } from "../../../shared/features/sites/route.ts";
 import { placeOf } from "../../../shared/features/sites/route-text.ts";
-import { isStopped, stoppedText } from "../../../shared/features/stop/stopped.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { edgesIn, sitesIn } from "../../store/sites.ts";

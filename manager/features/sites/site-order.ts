@@ -7,6 +7,7 @@ import type { Service, Task } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { rangeOf, wakes, wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { STRIP_LABEL, WAIT_LABEL } from "../../../shared/features/sites/application-labels.ts";
 import {
@@ -17,7 +18,6 @@ import {
 import type { HttpRoute } from "../../../shared/features/sites/route.ts";
 import { placeOf } from "../../../shared/features/sites/route-text.ts";
 import type { Detour, SiteOrder } from "../../../shared/features/sites/sites-topic.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";

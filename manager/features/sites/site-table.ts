@@ -1,11 +1,11 @@
 /** Keeps the edges' orders, and plans only the services that a change concerns. */
 
 import { levelOf } from "../../../shared/domain/feature-level.ts";
+import { isEdge } from "../../../shared/domain/nodes/edge-nodes.ts";
 import { isUnreachable } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Node, Service } from "../../../shared/domain/objects.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
-import { isEdge } from "../../../shared/features/sites/edge-nodes.ts";
 import { placesOf } from "../../../shared/features/sites/labels.ts";
 import { placeOf } from "../../../shared/features/sites/route-text.ts";
 import { RULES_LEVEL } from "../../../shared/features/sites/rule-labels.ts";

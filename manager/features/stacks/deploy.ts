@@ -9,9 +9,9 @@ import {
   networksOf,
   withFileIds,
 } from "../../../shared/domain/specs/spec-parts.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { keepsImageVolumes } from "../../../shared/domain/volumes/image-volumes.ts";
-import { withMounts } from "../../../shared/features/migration/kept-mounts.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
+import { withMounts } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { conform, refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { ClusterAct } from "../../api/action.ts";

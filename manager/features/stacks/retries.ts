@@ -4,9 +4,9 @@
  * other services await are up to ../start-order.
  */
 
+import { ownerOfStep } from "../../../shared/domain/labels/step-label.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
-import { ownerOfStep } from "../../../shared/features/run/step.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { isOneOffJob } from "../../orchestrator/policy.ts";
 import { withStatus } from "../../orchestrator/update-status.ts";

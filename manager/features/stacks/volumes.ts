@@ -4,6 +4,7 @@
  */
 
 import type { StackVolume, StackVolumes } from "../../../shared/domain/api/stack-volumes.ts";
+import { stackOrRunsStack } from "../../../shared/domain/labels/run-label.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
@@ -11,10 +12,9 @@ import type { Mount } from "../../../shared/domain/spec.ts";
 import { isFolderVolume } from "../../../shared/domain/volumes/folder-volumes.ts";
 import { parseFolderName, shownName } from "../../../shared/domain/volumes/folders.ts";
 import { isEngineName, isLasting } from "../../../shared/domain/volumes/image-volumes.ts";
+import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import { isMarked } from "../../../shared/domain/volumes/volume-identity.ts";
-import { mountsOf } from "../../../shared/features/migration/kept-mounts.ts";
-import { stackOrRunsStack } from "../../../shared/features/run/label.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { boolean, conform, list, object, string } from "../../../shared/util/document.ts";
 import type { ClusterAction } from "../../api/action.ts";

@@ -4,9 +4,9 @@ import {
   awaitsCompletion,
   updateDependenciesOf,
 } from "../../../shared/domain/labels/after-labels.ts";
+import { ownerOfStep } from "../../../shared/domain/labels/step-label.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { ownerOfStep } from "../../../shared/features/run/step.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import type { ServiceWrite } from "../../api/feature.ts";

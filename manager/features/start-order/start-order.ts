@@ -11,8 +11,8 @@ import type { Dependency, StartCondition } from "../../../shared/domain/labels/s
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { rangeOf, wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { isWanted, type TaskState } from "../../../shared/domain/task-state.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import { participation } from "../../orchestrator/global.ts";
 import { placeOf } from "../../orchestrator/hold.ts";
 import { isSkipped } from "../../orchestrator/one-shot.ts";

@@ -4,6 +4,7 @@
  * rules stop that task once the step could start, and bring it back if the step fails.
  */
 
+import { ownerOfStep, stepName } from "../../../shared/domain/labels/step-label.ts";
 import type { Hold, Service, Task } from "../../../shared/domain/objects.ts";
 import { isHeld, servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import {
@@ -13,7 +14,6 @@ import {
   isWanted,
 } from "../../../shared/domain/task-state.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
-import { ownerOfStep, stepName } from "../../../shared/features/run/step.ts";
 import { isJob, modeOf } from "../../orchestrator/policy.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { clusterWaits, hasOneWriter, homedVolumesOf } from "../../volumes/policy.ts";

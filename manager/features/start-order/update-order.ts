@@ -6,7 +6,7 @@ import type { Dependency } from "../../../shared/domain/labels/start-condition.t
 import type { Hold, Service, Task } from "../../../shared/domain/objects.ts";
 import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
-import { isStopped, stoppedText } from "../../../shared/features/stop/stopped.ts";
+import { isStopped, stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import { chainOf, released, withHold } from "../../orchestrator/hold.ts";

@@ -1,16 +1,16 @@
 /** What the leader does for `skep stop`, `start` and `restart`. Each request is one entry. */
 
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
+import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
+import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
-import { isWanted } from "../../../shared/domain/task-state.ts";
-import { HELD_REASON, isHeldForMigration } from "../../../shared/features/migration/stage.ts";
-import { runOf } from "../../../shared/features/run/label.ts";
 import {
   type ChangedService,
   isStopped,
   type StopResult,
-} from "../../../shared/features/stop/stopped.ts";
+} from "../../../shared/domain/specs/stopped.ts";
+import { isWanted } from "../../../shared/domain/task-state.ts";
 import { boolean, conform, list, object, refuse, string } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { ClusterAction, ClusterActionContext } from "../../api/action.ts";

@@ -1,5 +1,5 @@
 /** Stops services without changing their specs, and starts and restarts them in their order. */
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { asking } from "../../api/ask-leader.ts";
 import { changeOf } from "../../api/event.ts";
 import type { ManagerFeature } from "../../api/feature.ts";

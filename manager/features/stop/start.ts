@@ -2,10 +2,10 @@
 
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { KILLED } from "../../../shared/domain/tasks/interrupted.ts";
 import { awaitedBy, roleOf } from "../../../shared/domain/verdict/facts.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";

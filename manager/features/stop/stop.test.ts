@@ -1,7 +1,7 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { StopResult } from "../../../shared/domain/specs/stopped.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
-import type { StopResult } from "../../../shared/features/stop/stopped.ts";
 import { member, OrderCluster } from "../../../test/lib/order-cluster.ts";
 import { DutyViews } from "../../topics/duty-views.ts";
 import { SCHEDULE_ACTIONS } from "../cron/actions.ts";

@@ -1,8 +1,8 @@
 /** What the leader does for `skep volume backup` and `skep volume snapshots`. */
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import type {
   BackupProgress,
   BackupStart,

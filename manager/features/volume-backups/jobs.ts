@@ -4,6 +4,8 @@ import { levelOf, releasesWith, runsVersion } from "../../../shared/domain/featu
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
+import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import { succeeds } from "../../../shared/domain/tasks/successor.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
@@ -13,8 +15,6 @@ import {
   localVolumesOf,
   withPlainVolumes,
 } from "../../../shared/domain/volumes/local-volumes.ts";
-import { isHeldForMigration } from "../../../shared/features/migration/stage.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import type {
   BackupOrder,
   KeepRule,

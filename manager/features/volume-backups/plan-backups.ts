@@ -1,7 +1,7 @@
 /** Decides which backups start and end, and which node has which order. No I/O, no clock. */
 
 import type { BackupRun, Service, VolumeBackup } from "../../../shared/domain/objects.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import type {
   BackupOrder,
   BackupReport,

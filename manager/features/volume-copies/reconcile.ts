@@ -7,6 +7,7 @@
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, VolumeCopy } from "../../../shared/domain/objects.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
+import { parseCopyName } from "../../../shared/domain/volumes/copy-names.ts";
 import { isMarked } from "../../../shared/domain/volumes/volume-identity.ts";
 import {
   type CopyReportRow,
@@ -14,7 +15,6 @@ import {
   HOLDING,
   type Holding,
 } from "../../../shared/features/volume-copies/copies-topic.ts";
-import { parseCopyName } from "../../../shared/features/volume-copies/copy-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";

@@ -1,8 +1,8 @@
 /** Finds the nodes and the copies that a person's command names. */
 
 import type { Node, VolumeCopy } from "../../../shared/domain/objects.ts";
+import { isVolumeName } from "../../../shared/domain/volumes/copy-names.ts";
 import { meansFolder } from "../../../shared/domain/volumes/folders.ts";
-import { isVolumeName } from "../../../shared/features/volume-copies/copy-names.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import { checkManagersKnow } from "../../store/managers-level.ts";

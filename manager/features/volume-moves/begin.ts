@@ -8,6 +8,7 @@ import type {
   VolumeHome,
   VolumeMove,
 } from "../../../shared/domain/objects.ts";
+import { isVolumeName } from "../../../shared/domain/volumes/copy-names.ts";
 import { meansFolder } from "../../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import { EXTERNAL, faultText } from "../../../shared/domain/volumes/volume-identity.ts";
@@ -15,7 +16,6 @@ import {
   awaitsNewHome,
   migrationObstacle,
 } from "../../../shared/features/migration/swarm-volumes.ts";
-import { isVolumeName } from "../../../shared/features/volume-copies/copy-names.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";

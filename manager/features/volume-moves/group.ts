@@ -1,5 +1,6 @@
 /** Finds what must move together with a volume, and what keeps that from moving. */
 
+import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
@@ -8,7 +9,6 @@ import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import { type LocalVolume, localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
-import { runOf } from "../../../shared/features/run/label.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import { changeSince } from "../../orchestrator/dirty.ts";

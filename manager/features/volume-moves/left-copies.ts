@@ -1,7 +1,7 @@
 /** Records what a move has left on its nodes, and which copy has all writes of each. */
 
 import type { VolumeCopy, VolumeMove } from "../../../shared/domain/objects.ts";
-import { stagingName } from "../../../shared/features/volume-copies/copy-names.ts";
+import { stagingName } from "../../../shared/domain/volumes/copy-names.ts";
 import { newId } from "../../../shared/util/ids.ts";
 import type { Rng } from "../../../shared/util/rng.ts";
 import type { WriteTx } from "../../store/types.ts";

@@ -1,11 +1,11 @@
 /** Derives the nodes' orders from a stored move. */
 
 import { utf8Text } from "../../../shared/domain/api/json-bytes.ts";
+import { deviceNeedsOf } from "../../../shared/domain/devices/node-devices.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { TaskNeed } from "../../../shared/domain/needs-topic.ts";
 import type { MovedVolume, MoveStep, VolumeMove } from "../../../shared/domain/objects.ts";
 import { isSystemPath } from "../../../shared/domain/volumes/folders.ts";
-import { deviceNeedsOf } from "../../../shared/features/devices/node-devices.ts";
 import {
   type FillSource,
   type TransferOrder,

@@ -5,9 +5,9 @@
  * the scheduler commits no placement of such a task until the move lets go (../../volumes/moving.ts).
  */
 
+import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import type { Task, VolumeCopy, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
-import { runOf } from "../../../shared/features/run/label.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import type { Rng } from "../../../shared/util/rng.ts";

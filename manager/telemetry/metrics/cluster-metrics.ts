@@ -5,9 +5,9 @@
 
 import { NODE_STATES, type Service, type Task } from "../../../shared/domain/objects.ts";
 import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { isTerminal, TASK_STATES, type TaskState } from "../../../shared/domain/task-state.ts";
 import { isOwnFailure } from "../../../shared/domain/tasks/interrupted.ts";
-import { isStopped } from "../../../shared/features/stop/stopped.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";

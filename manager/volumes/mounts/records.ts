@@ -3,16 +3,16 @@
  * `MountRecord` only for data that a service has left, or whose service is gone.
  */
 
+import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
+import { ownerOfStep } from "../../../shared/domain/labels/step-label.ts";
 import type { MountRecord, Node, Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
+import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { overlap, parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import { covers } from "../../../shared/domain/volumes/image-volumes.ts";
-import { isHeldForMigration } from "../../../shared/features/migration/stage.ts";
-import { runOf } from "../../../shared/features/run/label.ts";
-import { ownerOfStep } from "../../../shared/features/run/step.ts";
 import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
 import { managersLevel } from "../../store/managers-level.ts";
 import { newMeta } from "../../store/new-meta.ts";

@@ -5,7 +5,7 @@ import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { FOLDER_LABEL, whySplit } from "../../../shared/domain/volumes/folder-volumes.ts";
-import { mountsOf } from "../../../shared/features/migration/kept-mounts.ts";
+import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds, isAt, isOnEveryNode, type NodeOf } from "../home.ts";
 import { clusterWaits, homedVolumesOf, needsHome, waitsFor } from "../policy.ts";

@@ -11,13 +11,13 @@ import {
   shownName,
 } from "../../../shared/domain/volumes/folders.ts";
 import { originOf } from "../../../shared/domain/volumes/image-volumes.ts";
+import { mountsOf, targetOf, withMounts } from "../../../shared/domain/volumes/kept-mounts.ts";
 import {
   boundFolderOf,
   isLocalDriver,
   type LocalVolume,
   localVolumesOf,
 } from "../../../shared/domain/volumes/local-volumes.ts";
-import { mountsOf, targetOf, withMounts } from "../../../shared/features/migration/kept-mounts.ts";
 import { cached } from "../../../shared/util/cached.ts";
 
 export type Described = Pick<Service, "id" | "spec">;

@@ -4,7 +4,7 @@ import type { Instant } from "../../util/clock.ts";
 import type { NodeId, ServiceId, TaskId, NetworkId, ClusterId, SecretId, ConfigId, SpecRevisionId, VolumeId } from "../../util/ids.ts";
 import type { NodeSpec, ServiceSpec, TaskSpec, NetworkSpec, SwarmSpec, SecretSpec, ConfigSpec, EndpointSpec } from "../spec.ts";
 import type { DesiredState, TaskState } from "../task-state.ts";
-import type { Severity, ProblemKind } from "../../features/problems/problem.ts";
+import type { Severity, ProblemKind } from "../verdict/problem.ts";
 import type { MessageFormat, News } from "../../features/notify/message.ts";
 import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, CopyRole, CopyFate, AccessRole, MountState, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, MigrationStage, Heading, MigrationWay, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
 import { type Draft, copyBytes, decodeList, intern, decodeDesiredState, encodeDesiredState, decodeTaskState, encodeTaskState } from "../codec.ts";
@@ -3414,7 +3414,7 @@ export function decodePlugin(wire: skep.v1.Plugin.$Properties): Plugin {
   return value;
 }
 
-/** What a node's engine can give to containers. See shared/features/devices/node-devices.ts. */
+/** What a node's engine can give to containers. See shared/domain/devices/node-devices.ts. */
 export interface NodeDevices {
   /** the devices, links and folders below /dev */
   readonly paths: readonly string[];

@@ -5,10 +5,11 @@
  * The setting is a label of the cluster's spec. Every release stores those, so an operator can set
  * it before the upgrade that would close the network.
  */
-import { isEdge } from "../../features/sites/edge-nodes.ts";
+
 import { refuse, show } from "../../util/document.ts";
 import { levelOf, releasesWith, runsVersion } from "../feature-level.ts";
 import { isHostImage } from "../images/host-image.ts";
+import { isEdge } from "../nodes/edge-nodes.ts";
 import { hostnameOf } from "../nodes/hostname.ts";
 import type { Node } from "../objects.ts";
 import type { ServiceSpec, SwarmSpec } from "../spec.ts";

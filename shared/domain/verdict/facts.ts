@@ -1,10 +1,10 @@
 /** What a verdict needs to know. The store, the live state and Docker's API can each tell it. */
 
-import { runOf } from "../../features/run/label.ts";
 import { HTTP_LABEL } from "../../features/sites/labels.ts";
 import type { Instant } from "../../util/clock.ts";
 import { dependenciesOf } from "../labels/after-labels.ts";
 import { labelOf } from "../labels/label-values.ts";
+import { runOf } from "../labels/run-label.ts";
 import { isInStack } from "../labels/service-labels.ts";
 import type { NodeState, UpdateState } from "../objects.ts";
 import { DEFAULTS, type ServiceSpec } from "../spec.ts";

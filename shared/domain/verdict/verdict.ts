@@ -5,11 +5,11 @@
  * INVARIANT: a service with fewer ready tasks than it should have is never as it should be.
  */
 
-import { HELD_REASON } from "../../features/migration/stage.ts";
-import type { Problem, ProblemKind } from "../../features/problems/problem.ts";
 import { abridgedLine, plainLine } from "../../util/plain-text.ts";
+import { HELD_REASON } from "../specs/migration-stage.ts";
 import { isTerminal } from "../task-state.ts";
 import type { ServiceFacts } from "./facts.ts";
+import type { Problem, ProblemKind } from "./problem.ts";
 import { describeGap, type NodeOf, type Replicas } from "./replicas.ts";
 
 /** From the worst to the best. */

@@ -3,13 +3,13 @@
  * mount puts a named volume there instead. manager/features/image-volumes decides who gets one.
  */
 
-import { parseEngineOptions } from "../../features/devices/engine-options.ts";
-import { isUnnamed, mountsOf, targetOf } from "../../features/migration/kept-mounts.ts";
+import { parseEngineOptions } from "../devices/engine-options.ts";
 import { LABELS } from "../gen/labels.ts";
 import { labelOf } from "../labels/label-values.ts";
 import { type Label, oneOf } from "../labels/service-labels.ts";
 import type { Mount, ServiceSpec } from "../spec.ts";
 import { hasOneTask } from "../specs/replica-range.ts";
+import { isUnnamed, mountsOf, targetOf } from "./kept-mounts.ts";
 
 const LEVEL = 4;
 

@@ -1,9 +1,9 @@
 /** Finds the named volumes and the folders of a spec whose data lie on the task's node. */
 
-import { runOf } from "../../features/run/label.ts";
-import { ownerOfStep } from "../../features/run/step.ts";
 import { cached } from "../../util/cached.ts";
 import { labelOf } from "../labels/label-values.ts";
+import { runOf } from "../labels/run-label.ts";
+import { ownerOfStep } from "../labels/step-label.ts";
 import type { Mount, ServiceSpec } from "../spec.ts";
 import { expandSpec } from "../specs/expand-spec.ts";
 import { TemplateError } from "../specs/template.ts";

@@ -6,8 +6,8 @@
 import type { NodeRole, NodeState, UpdateState } from "../../domain/objects.ts";
 import type { DesiredState, TaskState } from "../../domain/task-state.ts";
 import type { ServiceRole } from "../../domain/verdict/facts.ts";
+import type { Problem, ProblemList } from "../../domain/verdict/problem.ts";
 import type { Instant } from "../../util/clock.ts";
-import type { Problem, ProblemList } from "../problems/problem.ts";
 
 export interface LiveNode {
   readonly id: string;

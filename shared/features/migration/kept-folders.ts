@@ -3,7 +3,7 @@
 import { labelOf } from "../../domain/labels/label-values.ts";
 import type { ServiceSpec } from "../../domain/spec.ts";
 import { PATHS_LABEL } from "../../domain/volumes/folders.ts";
-import { mountsOf } from "./kept-mounts.ts";
+import { mountsOf } from "../../domain/volumes/kept-mounts.ts";
 
 /**
  * `docker stack deploy` sends only the labels of its file. Without the note of a folder that it

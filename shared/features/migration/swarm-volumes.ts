@@ -1,9 +1,9 @@
 /** Says which volumes a Docker Swarm may use. Skep can't stop its tasks, so it leaves those alone. */
 
 import type { Service } from "../../domain/objects.ts";
+import { mountsOf } from "../../domain/volumes/kept-mounts.ts";
 import { localVolumesOf } from "../../domain/volumes/local-volumes.ts";
 import type { NodeId } from "../../util/ids.ts";
-import { mountsOf } from "./kept-mounts.ts";
 
 /** Part of the error of a task that waits for the end of a Swarm's container. */
 export const SWARM_RUNS_IT = "A Docker Swarm runs it.";

@@ -1,7 +1,8 @@
 /** What a receiver of notifications gets. Users' programs read it, so its fields must stay. */
+
+import type { Problem } from "../../domain/verdict/problem.ts";
 import type { Verdict } from "../../domain/verdict/verdict.ts";
 import type { Instant } from "../../util/clock.ts";
-import type { Problem } from "../problems/problem.ts";
 
 export const MESSAGE_FORMATS = ["json", "ntfy", "slack", "discord"] as const;
 export type MessageFormat = (typeof MESSAGE_FORMATS)[number];

@@ -1,5 +1,5 @@
 /** The documents of `/skep/v1/receivers`. No answer holds any part of a receiver's URL. */
-import type { Severity } from "../problems/problem.ts";
+import type { Severity } from "../../domain/verdict/problem.ts";
 import type { MessageFormat } from "./message.ts";
 
 export const RECEIVERS_PATH = "/skep/v1/receivers";

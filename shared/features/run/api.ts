@@ -1,9 +1,9 @@
 /** The requests and answers of `skep run`. */
 
 import type { StackDeploy, StackResult } from "../../domain/api/stack.ts";
+import type { RunEnd } from "../../domain/labels/run-label.ts";
 import type { Labels, Mount } from "../../domain/spec.ts";
 import type { TaskState } from "../../domain/task-state.ts";
-import type { RunEnd } from "./label.ts";
 
 export const RUNS_PATH = "/skep/v1/runs";
 

@@ -8,6 +8,7 @@
 
 import type { CopyRole, CopySize } from "../../domain/objects.ts";
 import type { Topic } from "../../domain/topic.ts";
+import { isVolumeName, parseCopyName } from "../../domain/volumes/copy-names.ts";
 import {
   boolean,
   choice,
@@ -19,7 +20,6 @@ import {
   string,
 } from "../../util/document.ts";
 import { plainLine } from "../../util/plain-text.ts";
-import { isVolumeName, parseCopyName } from "./copy-names.ts";
 
 /** Says which of a node's copies an order means. */
 export interface CopyAddress {

@@ -5,7 +5,7 @@ import { type ManagerExit, ManagerProcess } from "../../../agent/node/adapters/m
 import { joinCluster } from "../../../agent/node/join-driver.ts";
 import { Supervisor } from "../../../agent/supervisor/supervisor-loop.ts";
 import { ApiClient, targetFrom } from "../../../cli/connection/api-client.ts";
-import { CONTROL_PORT, RAFT_PORT } from "../../../cli/local/plan.ts";
+import { CONTROL_PORT, RAFT_PORT } from "../../../shared/domain/nodes/default-ports.ts";
 import type { FromManager, ManagerStart } from "../../../shared/domain/nodes/manager-ipc.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { HandedStreams } from "../../../shared/node/direct-streams/handed-streams.ts";

@@ -1,6 +1,6 @@
 /** Web pages that follow the live state while tasks come and go. */
 import { type ClientRequest, request } from "node:http";
-import { liveSocketOf } from "../../../shared/features/live/live-socket.ts";
+import { liveSocketOf } from "../../../shared/domain/nodes/live-socket.ts";
 import type { BenchManager } from "../cluster/managers.ts";
 
 const REPLICAS = 5_000;

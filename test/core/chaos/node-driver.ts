@@ -15,8 +15,8 @@ import {
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { ApiClient, type CallOptions, targetFrom } from "../../../cli/connection/api-client.ts";
-import { CONTROL_PORT } from "../../../cli/local/plan.ts";
 import { kill } from "../../../cli/local/processes.ts";
+import { CONTROL_PORT } from "../../../shared/domain/nodes/default-ports.ts";
 import type { Station } from "../../lib/hosts/lan.ts";
 import { eventually } from "../../lib/wait.ts";
 

@@ -17,7 +17,7 @@ import {
 import { SERVICE_LABELS } from "../../../manager/process/features.ts";
 import { SERVICE_SPEC } from "../../../shared/domain/spec.ts";
 import { expandSpec } from "../../../shared/domain/specs/expand-spec.ts";
-import { withMounts } from "../../../shared/features/migration/kept-mounts.ts";
+import { withMounts } from "../../../shared/domain/volumes/kept-mounts.ts";
 
 const GRANTS = [
   "path=/srv/shop",

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished } from "vitest";
 import type { ApiNode } from "../../../cli/api/api-types.ts";
-import type { Problem } from "../../../shared/features/problems/problem.ts";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import { type ClusterOptions, TestCluster, type TestNode } from "../../lib/cluster.ts";
 import { eventually } from "../../lib/wait.ts";
 

@@ -8,7 +8,7 @@ import { FEATURES } from "../../../manager/process/features.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
 import { withLastingMounts, withPresentVolumes } from "../../../manager/volumes/lasting-mounts.ts";
 import { firstNameOf } from "../../../shared/domain/volumes/image-volumes.ts";
-import { mountsOf } from "../../../shared/features/migration/kept-mounts.ts";
+import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { lastingName } from "../../../shared/node/lasting-name.ts";
 import { newId } from "../../../shared/util/ids.ts";
 import { seededRng } from "../../../shared/util/rng.ts";

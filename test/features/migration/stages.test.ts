@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { serviceRow } from "../../../manager/dispatcher/network-wire.ts";
 import { holdService } from "../../../manager/features/migration/hold-service.ts";
 import { changeStages } from "../../../manager/features/migration/stages.ts";
-import { TAKES_PORTS_LABEL } from "../../../shared/features/migration/stage.ts";
+import { TAKES_PORTS_LABEL } from "../../../shared/domain/specs/migration-stage.ts";
 import { MoveCluster } from "../../lib/move-cluster.ts";
 import { member, OrderCluster } from "../../lib/order-cluster.ts";
 import { mounting } from "../../lib/volume-cluster.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { childrenOf } from "../../../agent/runtime/process/task-folder-driver.ts";
 import { silentPathIn } from "../../../shared/domain/nodes/silent-path.ts";
-import type { Problem, ProblemList } from "../../../shared/features/problems/problem.ts";
+import type { Problem, ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import { BUSYBOX_IMAGE } from "../../lib/engine.ts";
 import { type Host, type Hosts, startHosts } from "../../lib/hosts.ts";
 import { eventually } from "../../lib/wait.ts";

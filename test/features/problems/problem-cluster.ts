@@ -7,7 +7,7 @@ import { newService } from "../../../manager/orchestrator/next-spec.ts";
 import type { RaftStatus } from "../../../manager/raft/consensus.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import type { Problem } from "../../../shared/features/problems/problem.ts";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import { MoveCluster } from "../../lib/move-cluster.ts";
 

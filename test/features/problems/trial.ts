@@ -1,7 +1,7 @@
 /** Stages troubles, and compares what the page, `skep status` and the webhook say about them. */
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
-import type { Problem } from "../../../shared/features/problems/problem.ts";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import { eventually } from "../../lib/wait.ts";
 import { pictureTrouble } from "./pictures.ts";
 import type { Trouble } from "./troubles.ts";

@@ -1,7 +1,7 @@
 /** Each trouble: how it is caused and healed, and what an operator must learn about it. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Problem, ProblemKind } from "../../../shared/features/problems/problem.ts";
+import type { Problem, ProblemKind } from "../../../shared/domain/verdict/problem.ts";
 import { eventually } from "../../lib/wait.ts";
 import { type TroubleWorld, WAIT_MS } from "./world.ts";
 

@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Browser, Page } from "playwright-core";
-import type { ProblemList } from "../../../shared/features/problems/problem.ts";
+import type { ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import { SKEP } from "../../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../../lib/engine.ts";
 import { loadProgramImage } from "../../lib/hosts/program-image.ts";

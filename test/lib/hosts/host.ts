@@ -2,7 +2,8 @@
 import type { ChildProcess } from "node:child_process";
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type LocalNode, METRICS_PORT } from "../../../cli/local/plan.ts";
+import type { LocalNode } from "../../../cli/local/plan.ts";
+import { METRICS_PORT } from "../../../shared/domain/nodes/default-ports.ts";
 import { type CommandResult, runCommand, TestNode } from "../cluster.ts";
 import { commandPid } from "../command-pid.ts";
 import { launchDaemon, terminate } from "../engine.ts";

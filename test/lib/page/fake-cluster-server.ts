@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type WebSocket, WebSocketServer } from "ws";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import {
   type LiveChanges,
   type LiveLine,
@@ -15,7 +16,6 @@ import {
   type Timeline,
   type TimelineEvent,
 } from "../../../shared/features/live/protocol.ts";
-import type { Problem } from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { answerGet, fakeLogs, fakeSearch, logLine } from "./fake-api.ts";
 import { FakeCluster, fakeHistory } from "./fake-cluster.ts";

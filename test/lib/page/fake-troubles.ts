@@ -1,7 +1,7 @@
 /** Troubles for a FakeCluster: what each does to the live state, and the problem that tells it. */
 
+import type { Problem, Subject } from "../../../shared/domain/verdict/problem.ts";
 import type { LiveChanges, LiveNode } from "../../../shared/features/live/protocol.ts";
-import type { Problem, Subject } from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
 

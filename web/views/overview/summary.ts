@@ -1,8 +1,8 @@
 /** Sums the cluster up for the overview: its stacks with their health, and its totals. */
 
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import { SERVICE_STATES } from "../../../shared/domain/verdict/verdict.ts";
 import type { LiveNode, LiveTask, TimelineEvent } from "../../../shared/features/live/protocol.ts";
-import type { Problem } from "../../../shared/features/problems/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { type NodeState, nodeState } from "../../node-state.ts";

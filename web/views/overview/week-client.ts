@@ -1,7 +1,7 @@
 /** Fetches the last week's events and problems once, and adds what the page learns after that. */
 import { useMemo } from "preact/hooks";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import type { Timeline, TimelineEvent } from "../../../shared/features/live/protocol.ts";
-import type { Problem } from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { connection, now, recentEvents } from "../../cluster.ts";
 import { formatWhen } from "../../format.ts";

@@ -1,6 +1,6 @@
 /** Draws each problem of the shown period as a bar from its start to its end. */
 import type { JSX } from "preact";
-import type { Problem } from "../../../shared/features/problems/problem.ts";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
 import { formatAddress } from "../../address.ts";
 import { moment } from "../../address-client.ts";

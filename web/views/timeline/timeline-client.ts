@@ -1,7 +1,7 @@
 /** Fetches the timeline of the shown period, and adds live events to it. */
 import { computed, effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
+import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import type { Timeline } from "../../../shared/features/live/protocol.ts";
-import type { Problem } from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { moment, setParams } from "../../address-client.ts";
 import { api, session } from "../../api-client.ts";

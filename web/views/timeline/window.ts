@@ -1,11 +1,11 @@
 /** Computes the period that the timeline shows, and the events and gaps in that period. */
 
+import type { Problem, ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import type {
   Timeline,
   TimelineEvent,
   TimelineKind,
 } from "../../../shared/features/live/protocol.ts";
-import type { Problem, ProblemList } from "../../../shared/features/problems/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 
 export const RANGES = ["15 minutes", "hour", "day", "week"] as const;

@@ -1,7 +1,8 @@
 /** Adds up what was measured on the engine's disk, by kind and service. */
+
+import { parseCopyName } from "../../../../shared/domain/volumes/copy-names.ts";
 import { isAtOrIn, overlap } from "../../../../shared/domain/volumes/folders.ts";
 import { largestUsers, type SpaceUser } from "../../../../shared/features/problems/space-users.ts";
-import { parseCopyName } from "../../../../shared/features/volume-copies/copy-names.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
 
 export interface ListedContainer {

@@ -1,6 +1,6 @@
 /** Applies the plan of published ports: see plan-mesh.ts. */
 
-import { TAKES_PORTS_LABEL } from "../../../../shared/features/migration/stage.ts";
+import { TAKES_PORTS_LABEL } from "../../../../shared/domain/specs/migration-stage.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
 import {
   isListening,

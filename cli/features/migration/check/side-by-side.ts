@@ -5,7 +5,7 @@ import {
   findOverlaps,
   flagsOf,
 } from "../../../../shared/domain/network/beside-swarm.ts";
-import { CONTROL_PORT, RAFT_PORT } from "../../../local/plan.ts";
+import { CONTROL_PORT, RAFT_PORT } from "../../../../shared/domain/nodes/default-ports.ts";
 import { poolsOf } from "../swarm/network-spec.ts";
 import type { SwarmNode, SwarmSnapshot } from "../swarm/snapshot.ts";
 

@@ -4,12 +4,8 @@ import type { Migration } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isPerNode } from "../../../../shared/domain/specs/service-mode.ts";
 import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
+import { isKept, mountsOf, withKeptMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import type { FoundHome } from "../../../../shared/features/migration/api.ts";
-import {
-  isKept,
-  mountsOf,
-  withKeptMounts,
-} from "../../../../shared/features/migration/kept-mounts.ts";
 import { type Facts, type Member, type NodeFacts, nodeOf } from "./facts.ts";
 import { faultOfHome, holdersOf, homeOf, hostnamesOf, lastNodeOf, storesOf } from "./homes.ts";
 import { withoutKeptVolumes } from "./kept-volumes.ts";

@@ -3,13 +3,13 @@
 import type { KeptVolume, MigrationPlace } from "../../../../shared/domain/objects.ts";
 import { type ConstrainedNode, nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
 import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
-import { localVolumesOf } from "../../../../shared/domain/volumes/local-volumes.ts";
 import {
   isUnnamed,
   mountsOf,
   targetOf,
   withMounts,
-} from "../../../../shared/features/migration/kept-mounts.ts";
+} from "../../../../shared/domain/volumes/kept-mounts.ts";
+import { localVolumesOf } from "../../../../shared/domain/volumes/local-volumes.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
 import { type Facts, type Member, nodeOf, wantedTasks } from "./facts.ts";
 import {

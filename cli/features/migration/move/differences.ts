@@ -3,7 +3,7 @@
 import { taggedImage } from "../../../../shared/domain/images/image-name.ts";
 import { type Mount, SERVICE_SPEC, type ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { differences } from "../../../../shared/domain/specs/same-spec.ts";
-import { mountsOf, targetOf } from "../../../../shared/features/migration/kept-mounts.ts";
+import { mountsOf, targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import type { Shape } from "../../../../shared/util/document.ts";
 import { shareDataOrRoutes } from "../swarm/groups.ts";
 import { isPredefined, stackOf } from "../swarm/snapshot.ts";

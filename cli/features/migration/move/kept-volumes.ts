@@ -14,7 +14,7 @@ import {
   mountsOf,
   targetOf,
   withMounts,
-} from "../../../../shared/features/migration/kept-mounts.ts";
+} from "../../../../shared/domain/volumes/kept-mounts.ts";
 
 /** Marks a kept mount of a spec whose updates were start-first. */
 const ORDER_LABEL = "skep.migrate.was-start-first";

@@ -3,11 +3,7 @@
 import type { KeptVolume, MigrationPlace } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isSystemPath, PATHS_LABEL } from "../../../../shared/domain/volumes/folders.ts";
-import {
-  isUnnamed,
-  mountsOf,
-  targetOf,
-} from "../../../../shared/features/migration/kept-mounts.ts";
+import { isUnnamed, mountsOf, targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
 import type { ApiTask } from "../../../api/api-types.ts";
 import {

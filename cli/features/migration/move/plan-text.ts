@@ -1,6 +1,6 @@
 /** Tells a person what a move, or the way back, is about to do with each service. */
 import type { Migration } from "../../../../shared/domain/objects.ts";
-import { isKept, mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
+import { isKept, mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { BACKUP_LABEL_NAME } from "../../../../shared/features/volume-backups/backup-secrets.ts";
 import { isLive } from "../swarm/snapshot.ts";
 import { leftInSkep } from "./differences.ts";

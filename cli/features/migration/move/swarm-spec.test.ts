@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { mountsOf, withKeptMounts } from "../../../../shared/features/migration/kept-mounts.ts";
+import { mountsOf, withKeptMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { obstaclesOf } from "../swarm/obstacles.ts";
 import { service, swarmOf } from "../swarm/testing.ts";
 import { withKeptVolumes } from "./kept-volumes.ts";

@@ -4,7 +4,7 @@
  * the node that had none. `faults` lists every broken promise.
  */
 import { expandSpec } from "../../../../shared/domain/specs/expand-spec.ts";
-import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
+import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { SERVICE_ID_LABEL } from "./facts.ts";
 import { KEEPER_LABEL } from "./places.ts";

@@ -10,7 +10,7 @@ import {
   replicasOf,
 } from "../../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../../shared/domain/verdict/verdict.ts";
-import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
+import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import type { ApiTask } from "../../../api/api-types.ts";
 import { serviceFacts, versionedFacts } from "../../../api/api-verdict.ts";
 import { isLive } from "../swarm/snapshot.ts";

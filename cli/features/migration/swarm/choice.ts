@@ -1,7 +1,7 @@
 /** Decides whether a service may run in both clusters at once, and what gap its users will see. */
 
 import { DEFAULTS } from "../../../../shared/domain/spec.ts";
-import { targetOf } from "../../../../shared/features/migration/kept-mounts.ts";
+import { targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import {
   isEngineSocket,
   isJob,

@@ -1,6 +1,7 @@
 /** Decides from their facts which machines can't be used. Each reason has a cause and a fix. */
+
+import { METRICS_PORT } from "../../../../shared/domain/nodes/default-ports.ts";
 import { formatGoDuration } from "../../../../shared/util/duration.ts";
-import { METRICS_PORT } from "../../../local/plan.ts";
 import { architectureOf } from "../packages/layout.ts";
 import type { Facts } from "../survey/facts.ts";
 import { type ClusterFacts, nodeOf, type Surveyed } from "../survey/survey.ts";

@@ -1,6 +1,6 @@
 /** Says which ports the machines need, and whose fault it is if one is closed. */
 import { DEFAULT_DATA_PATH } from "../../../../shared/domain/network/beside-swarm.ts";
-import { CONTROL_PORT } from "../../../local/plan.ts";
+import { CONTROL_PORT } from "../../../../shared/domain/nodes/default-ports.ts";
 import type { Facts } from "../survey/facts.ts";
 import type { ClusterFacts, Probe } from "../survey/survey.ts";
 

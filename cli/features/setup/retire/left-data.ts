@@ -1,6 +1,7 @@
 /** Finds the data on a node that no move takes along. */
 
 import type { Mount } from "../../../../shared/domain/spec.ts";
+import { parseCopyName } from "../../../../shared/domain/volumes/copy-names.ts";
 import { isSystemPath } from "../../../../shared/domain/volumes/folders.ts";
 import {
   IMAGE_VOLUMES_LABEL,
@@ -9,7 +10,6 @@ import {
 import { boundFolderOf, isLocalDriver } from "../../../../shared/domain/volumes/local-volumes.ts";
 import { CREATOR_LABEL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import { CLUSTER_REPOSITORY } from "../../../../shared/features/volume-backups/repository.ts";
-import { parseCopyName } from "../../../../shared/features/volume-copies/copy-names.ts";
 import { shellWord } from "../../../../shared/util/plain-text.ts";
 import type { ApiService } from "../../../api/api-types.ts";
 import { isJob } from "../../../api/api-verdict.ts";

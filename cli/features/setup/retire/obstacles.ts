@@ -4,8 +4,8 @@ import { levelOfVersion, releasesWith } from "../../../../shared/domain/feature-
 import { LABELS } from "../../../../shared/domain/gen/labels.ts";
 import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
 import { nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
+import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
-import type { ProblemList } from "../../../../shared/features/problems/problem.ts";
 import { shellWord } from "../../../../shared/util/plain-text.ts";
 import type { ApiNode, ApiService } from "../../../api/api-types.ts";
 import { isJob } from "../../../api/api-verdict.ts";

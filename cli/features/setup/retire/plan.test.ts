@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { PlannedService } from "../../../../shared/domain/api/plan-report.ts";
+import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
-import type { ProblemList } from "../../../../shared/features/problems/problem.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import { DOWN, manager, problem, service, task, UNREACHABLE, worker } from "../upgrade/testing.ts";
 import { awaitedAfterDrain, baselineOf, unwellServices } from "./awaited.ts";

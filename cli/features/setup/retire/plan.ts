@@ -1,6 +1,7 @@
 /** Decides whether a node can be retired, and words the plan or the refusal. */
+
+import { EDGE_LABEL } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
-import { EDGE_LABEL } from "../../../../shared/features/sites/edge-nodes.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";

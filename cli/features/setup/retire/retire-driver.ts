@@ -3,9 +3,9 @@
  * record of its own, so a second run goes on where the first one has ended.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { EDGE_LABEL } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
-import type { ProblemList } from "../../../../shared/features/problems/problem.ts";
-import { EDGE_LABEL } from "../../../../shared/features/sites/edge-nodes.ts";
+import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { getNode, updateNode } from "../../../api/node-calls.ts";

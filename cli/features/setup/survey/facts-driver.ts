@@ -9,7 +9,7 @@ import { bareHost } from "../../../../shared/util/host-port.ts";
 import { isLoopback, parseCidr, parseIpAddress } from "../../../../shared/util/ip.ts";
 import { parseHostname, plainLine } from "../../../../shared/util/plain-text.ts";
 import type { ApiNode } from "../../../api/api-types.ts";
-import { managerWithoutEncryption } from "../../../commands/network.ts";
+import { managerWithoutEncryption } from "../../../api/node-calls.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
 import { type CliContext, filtersQuery } from "../../../context/context.ts";
 import type { MachineAddress } from "../machines/address.ts";

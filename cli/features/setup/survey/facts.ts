@@ -1,8 +1,9 @@
 /** The script that describes a machine, and the parser of its output, which is hostile text. */
+
+import { RAFT_PORT } from "../../../../shared/domain/nodes/default-ports.ts";
 import { type IpNetwork, parseCidr, parseIpAddress } from "../../../../shared/util/ip.ts";
 import { parseHostname, plainLine } from "../../../../shared/util/plain-text.ts";
 import { SKEPD_SOCKET } from "../../../connection/docker-context.ts";
-import { RAFT_PORT } from "../../../local/plan.ts";
 import { INSTALLED } from "../packages/layout.ts";
 
 export interface HostAddress {

@@ -1,6 +1,6 @@
 /** Reads the cluster from whichever manager answers, because each one restarts in turn. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ProblemList } from "../../../../shared/features/problems/problem.ts";
+import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
 import { verdictsOf } from "../../../api/api-verdict.ts";

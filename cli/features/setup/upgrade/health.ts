@@ -1,7 +1,7 @@
 /** Judges a node after its upgrade, by comparing the cluster with how it was just before. */
 import { SICKNESSES, sicknessIn } from "../../../../shared/domain/nodes/node-sickness.ts";
+import type { Problem } from "../../../../shared/domain/verdict/problem.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
-import type { Problem } from "../../../../shared/features/problems/problem.ts";
 import type { ApiNode } from "../../../api/api-types.ts";
 import { isJob } from "../../../api/api-verdict.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";

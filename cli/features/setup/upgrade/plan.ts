@@ -1,7 +1,8 @@
 /** Decides whether a cluster can be upgraded, and in which order, and words the plan. */
+
+import type { Problem } from "../../../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
-import type { Problem } from "../../../../shared/features/problems/problem.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";

@@ -1,5 +1,5 @@
 /** The API's objects for the tests of upgrade/ and retire/. Each object's id is its name. */
-import type { Problem } from "../../../../shared/features/problems/problem.ts";
+import type { Problem } from "../../../../shared/domain/verdict/problem.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
 
 export function worker(name: string, more: Partial<ApiNode> = {}): ApiNode {

@@ -2,11 +2,11 @@
 
 import type { FoundVolumes } from "../../../../shared/domain/api/stack.ts";
 import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
+import { GPU } from "../../../../shared/domain/devices/node-devices.ts";
 import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { type DescribedNode, nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
 import { isLocalDriver } from "../../../../shared/domain/volumes/local-volumes.ts";
-import { GPU } from "../../../../shared/features/devices/node-devices.ts";
 import type { ApiNode, ApiService } from "../../../api/api-types.ts";
 import { managersLevel } from "../../../api/api-verdict.ts";
 import { isLimited } from "../../../api/is-limited.ts";

@@ -9,7 +9,7 @@ import type {
 } from "../../../../shared/domain/api/stack.ts";
 import { FEATURE_LEVEL } from "../../../../shared/domain/feature-level.ts";
 import { keepsImageVolumes } from "../../../../shared/domain/volumes/image-volumes.ts";
-import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
+import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { type GuardOptions, requireGuards } from "../../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { type CliContext, warn } from "../../../context/context.ts";

@@ -3,7 +3,7 @@
 import { basename } from "node:path";
 import { parseAllDocuments } from "yaml";
 import type { StackDeploy, StackSpec } from "../../../../shared/domain/api/stack.ts";
-import { ownerOfStep } from "../../../../shared/features/run/step.ts";
+import { ownerOfStep } from "../../../../shared/domain/labels/step-label.ts";
 import { CliError } from "../../../base/exit.ts";
 import { type ClusterFacts, fullName } from "../../../project/convert/scope.ts";
 import type { ResolvedProject } from "../../../project/read/project-driver.ts";

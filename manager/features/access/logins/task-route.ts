@@ -1,8 +1,9 @@
 /** Tells skepd which task a limited caller means, and whether the caller may use it that way. */
+
+import { runOf } from "../../../../shared/domain/labels/run-label.ts";
 import type { Task } from "../../../../shared/domain/objects.ts";
 import { taskName } from "../../../../shared/domain/tasks/task-name.ts";
 import { TASK_USES, TASKS_PATH, type TaskUse } from "../../../../shared/features/access/api.ts";
-import { runOf } from "../../../../shared/features/run/label.ts";
 import { choice, conform, refuse } from "../../../../shared/util/document.ts";
 import { invariant } from "../../../../shared/util/errors.ts";
 import type { GatewayPorts } from "../../../api/ports.ts";

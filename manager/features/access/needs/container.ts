@@ -1,4 +1,10 @@
 /** What the fields of a container need. agent/runtime/docker/container-plan.ts has their effects. */
+
+import { parseDevicePath } from "../../../../shared/domain/devices/device-names.ts";
+import {
+  type EngineOptions,
+  engineOptionsOf,
+} from "../../../../shared/domain/devices/engine-options.ts";
 import { LABELS } from "../../../../shared/domain/gen/labels.ts";
 import { isHostImage } from "../../../../shared/domain/images/host-image.ts";
 import type {
@@ -7,11 +13,6 @@ import type {
   FromLabels,
   Privileges,
 } from "../../../../shared/domain/spec.ts";
-import { parseDevicePath } from "../../../../shared/features/devices/device-names.ts";
-import {
-  type EngineOptions,
-  engineOptionsOf,
-} from "../../../../shared/features/devices/engine-options.ts";
 import { show } from "../../../../shared/util/document.ts";
 import { containerLabels, labelField } from "./labels.ts";
 import {

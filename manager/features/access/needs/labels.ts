@@ -11,11 +11,11 @@ import {
   type Label,
   STACK_LABEL,
 } from "../../../../shared/domain/labels/service-labels.ts";
+import { STEP_LABEL } from "../../../../shared/domain/labels/step-label.ts";
 import { fixedAddressesOf } from "../../../../shared/domain/network/fixed-addresses.ts";
 import type { Labels, ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { imageOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import type { ServerUrl } from "../../../../shared/features/autoscale/server-url.ts";
-import { STEP_LABEL } from "../../../../shared/features/run/step.ts";
 import { redirectsOf, routesOf, TLS_LABEL } from "../../../../shared/features/sites/labels.ts";
 import { AUTH_LABEL } from "../../../../shared/features/sites/rule-labels.ts";
 import {

@@ -11,11 +11,11 @@ import type {
   Mount,
   SecretReference,
 } from "../../../../shared/domain/spec.ts";
+import { isVolumeName } from "../../../../shared/domain/volumes/copy-names.ts";
 import { FOLDER_LABEL } from "../../../../shared/domain/volumes/folder-volumes.ts";
 import { LASTING_LABEL } from "../../../../shared/domain/volumes/image-volumes.ts";
+import { KEPT_LABEL } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { READ_ONLY } from "../../../../shared/features/access/grants.ts";
-import { KEPT_LABEL } from "../../../../shared/features/migration/kept-mounts.ts";
-import { isVolumeName } from "../../../../shared/features/volume-copies/copy-names.ts";
 import type { ConfigId, SecretId } from "../../../../shared/util/ids.ts";
 import { patternOf } from "../../../store/volume-patterns.ts";
 import { otherLabels } from "./labels.ts";

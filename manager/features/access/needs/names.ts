@@ -1,7 +1,8 @@
 /** Decides which names a stack may take, and whose objects the names in a spec mean. */
+
+import { stackOrRunsStack } from "../../../../shared/domain/labels/run-label.ts";
 import { fullNamesOf } from "../../../../shared/domain/labels/service-labels.ts";
 import { networksOf } from "../../../../shared/domain/specs/spec-parts.ts";
-import { stackOrRunsStack } from "../../../../shared/features/run/label.ts";
 import { show } from "../../../../shared/util/document.ts";
 import type { NetworkId } from "../../../../shared/util/ids.ts";
 import { nameKey } from "../../../store/schema.ts";

@@ -1,10 +1,10 @@
 /** Decides which volumes a stack has, and which ones it may claim. */
 
 import type { Mount, ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { parseCopyName } from "../../../../shared/domain/volumes/copy-names.ts";
 import { isEngineName, isLasting } from "../../../../shared/domain/volumes/image-volumes.ts";
+import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
-import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
-import { parseCopyName } from "../../../../shared/features/volume-copies/copy-names.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";

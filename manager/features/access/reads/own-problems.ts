@@ -1,10 +1,11 @@
 /** Tells a limited caller its own problems, and of the others only what concerns its stacks. */
-import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
+
 import type {
   Problem,
   ProblemKind,
   ProblemList,
-} from "../../../../shared/features/problems/problem.ts";
+} from "../../../../shared/domain/verdict/problem.ts";
+import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
 import { namesOf } from "../../problems/wording.ts";
 import { type Rights, sees } from "../rights.ts";
 

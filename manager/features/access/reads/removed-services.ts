@@ -1,6 +1,7 @@
 /** Remembers the ids of a team's removed services, because their tasks and logs outlive them. */
+
+import { runOf } from "../../../../shared/domain/labels/run-label.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
-import { runOf } from "../../../../shared/features/run/label.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import type { Rights } from "../rights.ts";
 

@@ -1,14 +1,15 @@
 /** `skep access hand-over`: gives an existing stack, with its volumes, to the logins that name it. */
+
+import { runOf, stackOrRunsStack } from "../../../../shared/domain/labels/run-label.ts";
 import type { OwnedStack } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { isVolumeName } from "../../../../shared/domain/volumes/copy-names.ts";
 import { isGranted } from "../../../../shared/features/access/grants.ts";
 import {
   HAND_OVER_PATH,
   type HandOverReport,
   type ServiceNeed,
 } from "../../../../shared/features/access/hand-over.ts";
-import { runOf, stackOrRunsStack } from "../../../../shared/features/run/label.ts";
-import { isVolumeName } from "../../../../shared/features/volume-copies/copy-names.ts";
 import { conform, list, object, refuse, show, string } from "../../../../shared/util/document.ts";
 import type { ClusterAction } from "../../../api/action.ts";
 import { asking } from "../../../api/ask-leader.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import { firstNameOf } from "../../../../shared/domain/volumes/image-volumes.ts";
-import { mountsOf } from "../../../../shared/features/migration/kept-mounts.ts";
+import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import { inFirstSlot, usualNameOf } from "../../../volumes/lasting-mounts.ts";

@@ -2,6 +2,7 @@
 
 import { isHostImage } from "../../../../shared/domain/images/host-image.ts";
 import { taggedImage } from "../../../../shared/domain/images/image-name.ts";
+import { runOf, stackOrRunsStack } from "../../../../shared/domain/labels/run-label.ts";
 import { HOOK_LABEL_NAMES } from "../../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
 import { type Mount, SERVICE_SPEC, type ServiceSpec } from "../../../../shared/domain/spec.ts";
@@ -9,12 +10,7 @@ import { isSameSpec } from "../../../../shared/domain/specs/same-spec.ts";
 import { asUpdateOf, imageOf, withReplicasOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { isAtOrIn } from "../../../../shared/domain/volumes/folders.ts";
 import { hasLastingMounts, isLasting } from "../../../../shared/domain/volumes/image-volumes.ts";
-import {
-  mountsOf,
-  targetOf,
-  withMounts,
-} from "../../../../shared/features/migration/kept-mounts.ts";
-import { runOf, stackOrRunsStack } from "../../../../shared/features/run/label.ts";
+import { mountsOf, targetOf, withMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { conform, show } from "../../../../shared/util/document.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { recordOfVolume } from "../../../store/volume-patterns.ts";

@@ -1,10 +1,10 @@
 /** Gives new objects and volumes their owner, also when an admin writes them. */
 
+import { stackOrRunsStack } from "../../../../shared/domain/labels/run-label.ts";
 import type { Config, Secret, Service } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isEngineName, isLasting } from "../../../../shared/domain/volumes/image-volumes.ts";
-import { isKept, targetOf } from "../../../../shared/features/migration/kept-mounts.ts";
-import { stackOrRunsStack } from "../../../../shared/features/run/label.ts";
+import { isKept, targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";

@@ -1,4 +1,6 @@
 /** Describes a restored state for skepd, which reads the repositories. Pure. */
+
+import { CONTROL_PORT } from "../../../../shared/domain/nodes/default-ports.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type {
   AwaitedVolume,
@@ -28,7 +30,6 @@ import { backupOf } from "../record.ts";
 import { mountersOf, unsavedMounts } from "./nodes-data.ts";
 import { standingOf, wasManager } from "./old-nodes.ts";
 
-const CONTROL_PORT = 2377;
 /** Each try is a process of restic. */
 const MAX_BORROWED = 4;
 

@@ -1,9 +1,9 @@
 /** The leader's duty: gets each routed host its certificate, and gives the edges them all. */
 
+import { isEdge } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import type { Node, Service } from "../../../../shared/domain/objects.ts";
 import { isHeld } from "../../../../shared/domain/specs/served-spec.ts";
 import { CERTIFICATES_TOPIC } from "../../../../shared/features/sites/certificates-topic.ts";
-import { isEdge } from "../../../../shared/features/sites/edge-nodes.ts";
 import { type HostName, isWildcard } from "../../../../shared/features/sites/host-name.ts";
 import { hasRoutes } from "../../../../shared/features/sites/labels.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";

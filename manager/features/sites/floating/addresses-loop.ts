@@ -1,5 +1,5 @@
 /** Sends the edges the floating addresses and their peers, and publishes what they report. */
-import { isEdge } from "../../../../shared/features/sites/edge-nodes.ts";
+import { isEdge } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import { ADDRESSES_TOPIC } from "../../../../shared/features/sites/floating/addresses-topic.ts";
 import type { ActingPorts } from "../../../api/feature.ts";
 import { runDuty } from "../../../store/duty.ts";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { METRICS_PORT } from "../../../../cli/local/plan.ts";
+import { METRICS_PORT } from "../../../../shared/domain/nodes/default-ports.ts";
 import { WEB_IMAGE } from "../../../lib/engine.ts";
 import { loadProgramImage } from "../../../lib/hosts/program-image.ts";
 import type { Host } from "../../../lib/hosts.ts";

@@ -5,7 +5,7 @@ import {
   type DeployOptions,
   deployProject,
 } from "../../../../../cli/features/stacks/compose/deploy-driver.ts";
-import { mountsOf } from "../../../../../shared/features/migration/kept-mounts.ts";
+import { mountsOf } from "../../../../../shared/domain/volumes/kept-mounts.ts";
 import { DataCluster } from "../data-cluster.ts";
 import type { Host } from "../host.ts";
 import { Operator, STACK } from "../operator.ts";

@@ -4,11 +4,11 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
-import { SELF_PATH, type SelfReport } from "../../../shared/features/access/api.ts";
-import { CliError, EXIT } from "../../base/exit.ts";
-import { parseCount, usageError } from "../../base/units.ts";
-import type { CliContext } from "../../context/context.ts";
-import { openPage } from "./page.ts";
+import { SELF_PATH, type SelfReport } from "../../shared/features/access/api.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import { parseCount, usageError } from "../base/units.ts";
+import type { CliContext } from "../context/context.ts";
+import { openPage } from "../page/page.ts";
 import { registerUiToken } from "./ui-token.ts";
 
 interface UiOptions {

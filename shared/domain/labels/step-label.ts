@@ -1,5 +1,5 @@
 /** Marks the jobs that stand for the steps of Compose's `pre_start` (cli/project/convert/pre-start.ts). */
-import type { ServiceSpec } from "../../domain/spec.ts";
+import type { ServiceSpec } from "../spec.ts";
 
 /** A label of the step's container, with the full name of the service that the step belongs to. */
 export const STEP_LABEL = "skep.step-of";

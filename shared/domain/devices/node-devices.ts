@@ -1,8 +1,8 @@
 /** Tells from a node's report whether the node has the devices that a task asks for. */
 
-import type { NodeDevices, Task } from "../../domain/objects.ts";
-import type { FromLabels } from "../../domain/spec.ts";
 import { groupBy } from "../../util/group-by.ts";
+import type { NodeDevices, Task } from "../objects.ts";
+import type { FromLabels } from "../spec.ts";
 import { parseCdiName, parseDevicePath } from "./device-names.ts";
 import { engineOptionsOf } from "./engine-options.ts";
 

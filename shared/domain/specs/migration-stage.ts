@@ -1,6 +1,7 @@
 /** Says what the stage of a service's migration from a Docker Swarm means for the core. */
-import type { Service } from "../../domain/objects.ts";
+
 import type { NodeId } from "../../util/ids.ts";
+import type { Service } from "../objects.ts";
 
 type Migrating = Pick<Service, "migration">;
 

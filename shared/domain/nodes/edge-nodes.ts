@@ -1,7 +1,8 @@
 /** Decides which nodes are edges. An edge gets the keys and the traffic of all sites. */
-import { certifiedRole } from "../../domain/nodes/certified-role.ts";
-import type { Node } from "../../domain/objects.ts";
+
 import { parseSwitch } from "../../util/typed-text.ts";
+import type { Node } from "../objects.ts";
+import { certifiedRole } from "./certified-role.ts";
 
 /** A label of nodes: `on` makes a worker an edge, and `off` keeps a manager from being one. */
 export const EDGE_LABEL = "skep.edge";

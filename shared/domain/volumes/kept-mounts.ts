@@ -1,5 +1,5 @@
 /** Marks the mounts by which a migration names volumes that were anonymous. */
-import type { Mount, ServiceSpec } from "../../domain/spec.ts";
+import type { Mount, ServiceSpec } from "../spec.ts";
 
 /** A label among the mount's volume options. Its value says who asked for the volume. */
 export const KEPT_LABEL = "skep.migrate.kept";

@@ -1,5 +1,5 @@
 /** What managers and clients share about `skep stop`, `start` and `restart`. */
-import type { Service } from "../../domain/objects.ts";
+import type { Service } from "../objects.ts";
 
 /** The body of the three routes. */
 export interface StopRequest {

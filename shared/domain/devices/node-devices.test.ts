@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { NodeDevices } from "../../domain/objects.ts";
-import type { FromLabels } from "../../domain/spec.ts";
+import type { NodeDevices } from "../objects.ts";
+import type { FromLabels } from "../spec.ts";
 import { deviceNeedsOf, distinctDevices, gpusNamed, lackOf } from "./node-devices.ts";
 
 const nvidia = (ids: string): readonly string[] =>

@@ -1,7 +1,8 @@
 /** The label that makes a job a one-off run of another service (manager/features/run/README.md). */
-import { labelOf } from "../../domain/labels/label-values.ts";
-import { type Label, STACK_LABEL } from "../../domain/labels/service-labels.ts";
-import type { ServiceSpec } from "../../domain/spec.ts";
+
+import type { ServiceSpec } from "../spec.ts";
+import { labelOf } from "./label-values.ts";
+import { type Label, STACK_LABEL } from "./service-labels.ts";
 
 /** A run is removed when its client is gone, when its command has ended, or a day after that. */
 export const RUN_ENDS = ["client", "command", "day"] as const;

@@ -2,13 +2,13 @@
 
 import { createHash, randomBytes } from "node:crypto";
 import type { Command } from "commander";
-import { ACCESS_ROLES, MAX_UI_TOKEN_MS, UI_ROLES } from "../../../shared/domain/objects.ts";
-import { LOGINS_PATH, type WrittenLogin } from "../../../shared/features/access/api.ts";
-import { formatAge, parseDurationWithDays } from "../../../shared/util/duration.ts";
-import { factLines, type OutputOptions, type OutputRow, renderRows } from "../../base/output.ts";
-import { formatAgo, usageError } from "../../base/units.ts";
-import { type CliContext, gather, warn, withOutput } from "../../context/context.ts";
-import { stacksIn } from "../../features/access/rights.ts";
+import { ACCESS_ROLES, MAX_UI_TOKEN_MS, UI_ROLES } from "../../shared/domain/objects.ts";
+import { LOGINS_PATH, type WrittenLogin } from "../../shared/features/access/api.ts";
+import { formatAge, parseDurationWithDays } from "../../shared/util/duration.ts";
+import { factLines, type OutputOptions, type OutputRow, renderRows } from "../base/output.ts";
+import { formatAgo, usageError } from "../base/units.ts";
+import { type CliContext, gather, warn, withOutput } from "../context/context.ts";
+import { stacksIn } from "../features/access/rights.ts";
 
 interface Token {
   readonly ID: string;

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { CliError } from "../../base/exit.ts";
-import { targetFrom } from "../../connection/api-client.ts";
+import { CliError } from "../base/exit.ts";
+import { targetFrom } from "../connection/api-client.ts";
 import { openPage } from "./page.ts";
 
 test("names a port that is taken, or is none", async () => {

@@ -2,9 +2,10 @@
  * The cluster's problems, as the page, `skep status`, notifications and the metric all show them.
  * Every text may hold what a user or a task wrote, so a reader must show it as text.
  */
-import type { Verdict } from "../../domain/verdict/verdict.ts";
+
+import type { BackupCoverage } from "../../features/cluster-backups/coverage.ts";
 import type { Instant } from "../../util/clock.ts";
-import type { BackupCoverage } from "../cluster-backups/coverage.ts";
+import type { Verdict } from "./verdict.ts";
 
 export const PROBLEM_KINDS = [
   "crash-loop",
