@@ -98,7 +98,7 @@ async function move(
 }
 
 /** Like `node-1 (6 days left)`. */
-export function oldCopiesText(copies: readonly OldCopyReport[], now: number): string {
+export function oldCopyText(copy: OldCopyReport, now: number): string {
   const stateOf = ({ Name, KeptUntil, IsUnique }: OldCopyReport): string => {
     if (Name === undefined) return "not yet set aside";
     if (IsUnique) return KeptUntil ? "while the home is out of reach" : "until you delete it";
@@ -106,5 +106,5 @@ export function oldCopiesText(copies: readonly OldCopyReport[], now: number): st
     const leftMs = Date.parse(KeptUntil) - now;
     return leftMs > 0 ? `${formatAge(leftMs)} left` : "until the home confirms its data";
   };
-  return copies.map((copy) => `${copy.Node} (${stateOf(copy)})`).join(", ");
+  return `${copy.Node} (${stateOf(copy)})`;
 }

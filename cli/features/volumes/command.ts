@@ -4,18 +4,18 @@ import { Argument, type Command } from "commander";
 import type { VolumePolicy, VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import { surveyCopies } from "../../api/survey.ts";
 import { CliError } from "../../base/exit.ts";
-import { type OutputOptions, renderRows } from "../../base/output.ts";
+import type { OutputOptions } from "../../base/output.ts";
 import { type CliContext, warn, withOutput } from "../../context/context.ts";
 import { fullVolumeNames } from "../../project/names/volume-names.ts";
 import { registerBackup } from "../volume-backups/backup.ts";
 import { lastBackupText, volumeWarnings } from "../volume-backups/backup-words.ts";
 import { registerRestore } from "../volume-backups/restore.ts";
 import { copyText, registerCopies } from "../volume-copies/command.ts";
-import { oldCopiesText, registerMoves } from "../volume-moves/command.ts";
+import { oldCopyText, registerMoves } from "../volume-moves/command.ts";
 import { registerImport } from "./import-driver.ts";
+import { volumeList } from "./list-text.ts";
 
 const PATH = "/skep/v1/volumes";
-const COLUMNS = { Name: "NAME", Node: "HOME", State: "STATE", Services: "SERVICES" };
 
 export function registerVolume(program: Command, context: CliContext): void {
   const volume = program
@@ -28,23 +28,19 @@ export function registerVolume(program: Command, context: CliContext): void {
       .description("List volumes and folders, their nodes, their services and their copies"),
   ).action(async (options: OutputOptions) => {
     const volumes = await listVolumes(context, options);
+    const now = context.now();
     const rows = volumes.map(({ Name, Node, State, Services, OldCopies, Backup, Copies }) => ({
-      ID: Name,
       Name,
       Node,
       State,
       Services: Services.join(", "),
-      Backup: Backup === undefined ? "" : lastBackupText(Backup, context.now()),
-      OldCopies: oldCopiesText(OldCopies ?? [], context.now()),
-      Copies: (Copies ?? []).map((copy) => copyText(copy, context.now())).join(", "),
+      Backup: Backup === undefined ? [] : [lastBackupText(Backup, now)],
+      OldCopies: (OldCopies ?? []).map((copy) => oldCopyText(copy, now)),
+      Copies: (Copies ?? []).map((copy) => copyText(copy, now)),
     }));
-    const columns = {
-      ...COLUMNS,
-      ...(volumes.some(({ Backup }) => Backup !== undefined) && { Backup: "LAST BACKUP" }),
-      ...(volumes.some(({ OldCopies }) => OldCopies !== undefined) && { OldCopies: "OLD COPIES" }),
-      ...(volumes.some(({ Copies = [] }) => Copies.length > 0) && { Copies: "COPIES" }),
-    };
-    context.write(renderRows(rows, columns, volumes, options));
+    const { table, below } = volumeList(rows, volumes, options);
+    context.write(table);
+    context.note(below);
     for (const warning of volumes.flatMap(volumeWarnings)) warn(context, warning);
   });
   registerMoves(volume, context);
