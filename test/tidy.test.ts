@@ -115,6 +115,18 @@ const LAYERS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ["daemon"],
     ["main.ts"],
   ],
+  cli: [
+    ["base"],
+    ["connection"],
+    ["context", "page"],
+    ["api", "completion", "flags"],
+    ["errors", "local", "project", "waiting"],
+    ["features"],
+    ["commands"],
+    ["program"],
+    ["daily.ts", "skep.ts"],
+  ],
+  shared: [["raft-ts", "util"], ["domain"], ["features"], ["node"]],
 };
 
 /** The imports that run upward, each with its reason. */
@@ -131,14 +143,64 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
     "the docker CLI would wait for a scheduled job unless its update status says when it runs",
 };
 
+/**
+ * The files of shared/features that code outside the features may import, each with its reason. The
+ * page and the CLI's commands are no core: they put features together.
+ */
+const FOR_THE_CORE: Readonly<Record<string, string>> = {
+  "access/api.ts": "skepd's page takes logins, and the CLI asks what its login may do",
+  "access/port-topic.ts": "a port of the features' interface carries these reports",
+  "access/uploads.ts": "the agent's store of images keeps each team's apart",
+  "audit/api.ts": "skepd notes the commands that its proxy passes to the engine",
+  "autoscale/count.ts": "a new spec and its number of replicas are one write",
+  "autoscale/scale-report.ts": "a part of the report of `skep why`",
+  "autoscale/secret-labels.ts": "a Compose project sends the secrets that labels name",
+  "autoscale/signals-topic.ts": "managers and nodes share the clients that answer its questions",
+  "cluster-backups/coverage.ts": "a part of the list of problems",
+  "cluster-backups/local-backup.ts": "managers and skepd share the code that keeps these files",
+  "cluster-backups/recovery.ts": "skepd's proxy passes this route to the feature",
+  "live/activity.ts": "telemetry counts the requests that the page shows",
+  "live/protocol.ts": "telemetry sums up the usage that the page shows",
+  "live/usage-lines.ts": "telemetry draws the charts that the page shows",
+  "logs/search.ts": "the default of an option of skepd",
+  "migration/api.ts": "skepd's proxy passes these routes to the feature",
+  "migration/swarm-volumes.ts": "no task and no copy may touch a volume that Swarm still uses",
+  "notify/receiver-report.ts": "the shell completes the names of receivers",
+  "sites/http-report.ts": "a deploy ends with the warnings of its sites",
+  "sites/labels.ts": "a service with routes gets addresses, and other rules for its updates",
+  "sites/listening.ts": "a site's task runs only once it listens, and a wait says why it does not",
+  "sites/route-text.ts": "a deploy ends with the addresses of its sites",
+  "sites/rule-labels.ts": "no update or rollback may open a site that its rules protect",
+  "volume-backups/backup-report.ts": "a volume's report names its last backup",
+  "volume-backups/backup-secrets.ts": "a volume's record and a Compose project name these secrets",
+  "volume-backups/backups-topic.ts": "advice on a lost volume names its snapshot",
+  "volume-backups/repository.ts": "backups, moves and recoveries open a volume's repository",
+  "volume-backups/size-drop.ts": "advice on a lost volume warns of a snapshot that shrank",
+  "volume-copies/copies-topic.ts": "a volume's record changes when a node has deleted a copy",
+  "volume-copies/copy-report.ts": "a volume's report lists its copies",
+  "volume-moves/transfer-topic.ts": "moves and restores fill a volume in the same way",
+};
+
+const ownImportsOf = (file: string): readonly string[] =>
+  importsOf(file)
+    .filter((specifier) => specifier.startsWith("."))
+    .map((specifier) => join(dirname(file), specifier));
+
+test("the core imports only the listed files of shared/features", () => {
+  const imported = product
+    .filter((file) => !/\/features\/|^web\/|^cli\/commands\//.test(file))
+    .flatMap(ownImportsOf)
+    .flatMap((target) => /^shared\/features\/(.+)/.exec(target)?.[1] ?? []);
+  expect([...new Set(imported)].sort()).toEqual(Object.keys(FOR_THE_CORE).sort());
+});
+
 describe.each(Object.entries(LAYERS))("the folders of %s", (program, rows) => {
   const own = product.filter((file) => file.startsWith(`${program}/`));
   const folderOf = (path: string): string => path.split("/")[1] ?? "";
   const rowOf = (path: string): number => rows.findIndex((names) => names.includes(folderOf(path)));
   const imports = own.flatMap((file) =>
-    importsOf(file)
-      .filter((specifier) => specifier.startsWith("."))
-      .map((specifier) => ({ file, target: join(dirname(file), specifier) }))
+    ownImportsOf(file)
+      .map((target) => ({ file, target }))
       .filter(({ target }) => target.startsWith(`${program}/`)),
   );
 
@@ -150,6 +212,7 @@ describe.each(Object.entries(LAYERS))("the folders of %s", (program, rows) => {
     const upwards = imports
       .filter(({ file, target }) => folderOf(target) !== folderOf(file))
       .filter(({ file, target }) => rowOf(target) >= rowOf(file))
+      .filter(({ target }) => !(target.replace("shared/features/", "") in FOR_THE_CORE))
       .map(({ file, target }) => `${program}/${folderOf(file)} imports ${target}`);
     const excused = Object.keys(EXCEPTIONS).filter((one) => one.startsWith(`${program}/`));
     expect([...new Set(upwards)].sort()).toEqual(excused.sort());

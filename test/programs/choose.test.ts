@@ -66,6 +66,8 @@ describe("owners.ts", () => {
     ["deploy/systemd/skepd.service", "packages setup"],
     ["manager/features/stacks/rollback.ts", "sites stacks"],
     ["manager/store/schema.ts", "core releases"],
+    ["cli/project/convert/ports.ts", "stacks"],
+    ["cli/waiting/await-stack.ts", "stacks"],
     ["README.md", "start"],
   ])("gives %s to %s", (path, owners) => {
     expect(choose([], [path], checkout).owners.join(" ")).toBe(owners);

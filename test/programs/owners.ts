@@ -27,7 +27,7 @@ const [e2e, sim, conformance, page, security] = [
 ].map(testsIn);
 
 const PACKAGES = ["deploy/package/", "deploy/systemd/"];
-const VOLUMES = ["manager/volumes/", "agent/volumes/"];
+const VOLUMES = ["manager/volumes/", "agent/volumes/", "shared/domain/volumes/"];
 const NETWORKS = ["agent/network/", "manager/allocator/"];
 const FORMATS = ["manager/store/", "proto/"];
 
@@ -58,7 +58,12 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     tests: [...e2e("schedules"), ...sim("schedules")],
   },
   daily: { onHosts: "daily-verbs", scenarios: ["daily", "stacks"] },
-  devices: { onHosts: "skep.device=", scenarios: ["stacks"], tests: e2e("modern-engine") },
+  devices: {
+    onHosts: "skep.device=",
+    scenarios: ["stacks"],
+    paths: ["shared/domain/devices/"],
+    tests: e2e("modern-engine"),
+  },
   "image-volumes": { onHosts: '"image-volume"', scenarios: ["stacks", "sequences"] },
   live: {
     onHosts: "[data-verdict",
@@ -69,6 +74,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   migration: {
     onHosts: '"migrate"',
     scenarios: ["migration", "migration-import", "migration-mesh"],
+    paths: ["shared/domain/specs/migration-stage.ts", "shared/domain/volumes/kept-mounts.ts"],
     tests: e2e("migrate"),
   },
   notify: { onHosts: '"notify", "add"', scenarios: ["problems"] },
@@ -76,13 +82,18 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   problems: {
     onHosts: "[data-problem]",
     scenarios: ["problems", "sim-verdict"],
+    paths: ["shared/domain/verdict/problem.ts"],
   },
   rebalance: {
     onHosts: '"rebalance"',
     scenarios: ["volume-moves"],
     tests: e2e("order-and-balance"),
   },
-  run: { onHosts: "skep run", scenarios: ["run"] },
+  run: {
+    onHosts: "skep run",
+    scenarios: ["run"],
+    paths: ["shared/domain/labels/run-label.ts", "shared/domain/labels/step-label.ts"],
+  },
   "secret-rollouts": { onHosts: '"secret", "set"', scenarios: ["sites"] },
   settings: { onHosts: '"diff", "--exit-code"', scenarios: ["stacks"], tests: e2e("plan") },
   setup: {
@@ -93,20 +104,29 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   sites: {
     onHosts: "skep.http",
     scenarios: ["sites"],
-    paths: ["manager/features/stacks/rollback.ts"],
+    paths: ["manager/features/stacks/rollback.ts", "shared/domain/nodes/edge-nodes.ts"],
     tests: [
       ...conformance("acme/pebble", "keepalived/keepalived"),
       ...testsIn("conformance/haproxy")("applications", "life", "proxies", "requests"),
       ...testsIn("conformance/haproxy")("rules", "sticky", "exceptions"),
     ],
   },
-  stacks: { onHosts: "project.up()", scenarios: ["stacks"], tests: sim("stacks") },
+  stacks: {
+    onHosts: "project.up()",
+    scenarios: ["stacks"],
+    paths: ["cli/project/", "cli/waiting/"],
+    tests: sim("stacks"),
+  },
   "start-order": {
     onHosts: '"migrate-again"',
     scenarios: ["stacks"],
     tests: [...e2e("order-and-balance"), ...sim("update-order")],
   },
-  stop: { onHosts: 'skepOk("stop")', scenarios: ["stacks", "daily"] },
+  stop: {
+    onHosts: 'skepOk("stop")',
+    scenarios: ["stacks", "daily"],
+    paths: ["shared/domain/specs/stopped.ts"],
+  },
   succession: { onHosts: "stop for a new cluster", scenarios: ["comeback"] },
   swarm: {
     onHosts: "passes input, output and the exit code",
