@@ -18,7 +18,7 @@ import { liveSocketOf } from "../../shared/domain/nodes/live-socket.ts";
 import { abortWith } from "../../shared/node/abort-with.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
 import { writeSocketOf } from "../../shared/node/write-channel.ts";
-import { ClusterError } from "../../shared/util/errors.ts";
+import { ClusterError, refusalOf } from "../../shared/util/errors.ts";
 import { containerCallOf } from "../engine/container-calls.ts";
 import { endToEnd, forward } from "../http/forward-driver.ts";
 import {
@@ -31,7 +31,7 @@ import {
   sendRefusal,
 } from "../http/messages-driver.ts";
 import { readUpgradeBody } from "../http/upgrade-body-driver.ts";
-import { describeFailure, forwardUpgrade } from "../http/upgrade-driver.ts";
+import { forwardUpgrade } from "../http/upgrade-driver.ts";
 import { Upstream } from "../http/upstream-driver.ts";
 import { refusalOfSwarmRoute } from "../membership/swarm-refusal.ts";
 import { answerAttachedCall } from "./adapters/attached-calls.ts";
@@ -149,7 +149,7 @@ function createProxyServer(parts: ProxyParts, choose: ChooseApi): Server {
   const whole: Api = { parts, answer, upgrade };
   const server = createServer(HTTP_LIMITS, (incoming, response) => {
     handle(whole, incoming, response, choose).catch((error: unknown) => {
-      parts.logger.warn({ error: describeFailure(error).message }, "a response was interrupted");
+      parts.logger.warn({ error: refusalOf(error).message }, "a response was interrupted");
       response.destroy();
     });
   });
@@ -157,8 +157,7 @@ function createProxyServer(parts: ProxyParts, choose: ChooseApi): Server {
     // Node stops handling errors of an upgraded socket.
     socket.on("error", () => socket.destroy());
     handleUpgrade(whole, incoming, socket, head, choose).catch((error: unknown) => {
-      const { status, message } = describeFailure(error);
-      refuseUpgrade(socket, status, message);
+      refuseUpgrade(socket, refusalOf(error));
     });
   });
   return server;
@@ -200,9 +199,10 @@ async function handle(
   } catch (error) {
     if (response.closed) return;
     if (response.headersSent) throw error;
-    const { status, message } = describeFailure(error);
+    const refusal = refusalOf(error);
+    const { status, message } = refusal;
     if (status === 500) parts.logger.error({ error: message, url: incoming.url }, "request failed");
-    await sendRefusal(incoming, response, { status, message });
+    await sendRefusal(incoming, response, refusal);
   }
 }
 

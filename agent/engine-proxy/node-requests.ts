@@ -101,7 +101,9 @@ function parseInitSpec(document: unknown): SwarmSpec {
     return spec;
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;
-    throw new ClusterError(error.code, `Spec.${error.message}`, { cause: error });
+    const { code, message, reason: given } = error;
+    const reason = given?.field === undefined ? given : { ...given, field: `Spec.${given.field}` };
+    throw new ClusterError(code, `Spec.${message}`, { cause: error, reason });
   }
 }
 

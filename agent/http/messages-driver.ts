@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerOptions, ServerResponse } from "node:http";
 import { finished } from "node:stream/promises";
 import { parseJson } from "../../shared/util/document.ts";
-import { ClusterError } from "../../shared/util/errors.ts";
+import { ClusterError, type Refusal } from "../../shared/util/errors.ts";
 
 export const HTTP_LIMITS: ServerOptions = {
   headersTimeout: 30_000,
@@ -106,10 +106,10 @@ export function sendEmpty(response: ServerResponse, status = 200): void {
 export async function sendRefusal(
   incoming: IncomingMessage,
   response: ServerResponse,
-  { status, message }: { readonly status: number; readonly message: string },
+  { status, message, reason }: Refusal,
 ): Promise<void> {
-  if (incoming.complete) return sendJson(response, { message }, status);
-  const text = `${JSON.stringify({ message })}\n`;
+  if (incoming.complete) return sendJson(response, { message, reason }, status);
+  const text = `${JSON.stringify({ message, reason })}\n`;
   response.writeHead(status, {
     "Content-Type": "application/json",
     "Content-Length": Buffer.byteLength(text),

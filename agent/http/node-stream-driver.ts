@@ -51,6 +51,6 @@ async function refused(answer: IncomingMessage): Promise<undefined> {
     answer.resume();
     return undefined;
   }
-  const { status, message } = await readRefusal(answer);
-  throw new ClusterError(status === 400 ? "INVALID_ARGUMENT" : "UNAVAILABLE", message);
+  const { status, message, reason } = await readRefusal(answer);
+  throw new ClusterError(status === 400 ? "INVALID_ARGUMENT" : "UNAVAILABLE", message, { reason });
 }

@@ -7,7 +7,6 @@ import type { Duplex } from "node:stream";
 import { DirectStream } from "../../shared/node/direct-streams/direct-stream.ts";
 import { pipeBytes } from "../../shared/node/direct-streams/pipe-bytes.ts";
 import { ByteStream } from "../../shared/node/grpc/byte-stream.ts";
-import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { endToEnd } from "./forward-driver.ts";
 import { readUpgradeBody } from "./upgrade-body-driver.ts";
 import type { Upstream } from "./upstream-driver.ts";
@@ -80,11 +79,4 @@ function headOf(answer: IncomingMessage, extra: readonly string[] = []): string 
     lines.push(`${name}: ${raw[i + 1]}`);
   }
   return `${lines.join("\r\n")}\r\n\r\n`;
-}
-
-export function describeFailure(error: unknown): { status: number; message: string } {
-  return {
-    status: error instanceof ClusterError ? error.httpStatus : 500,
-    message: messageOf(error),
-  };
 }

@@ -10,7 +10,7 @@ import { isBefore, splitTarget, type VersionedPath } from "../../shared/domain/a
 import { encodeFrame, encodeLine } from "../../shared/node/docker-frames.ts";
 import { booleanOf, logRangeOf, refuse } from "../../shared/node/docker-query.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
-import { ClusterError } from "../../shared/util/errors.ts";
+import { ClusterError, refusalOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { containerCallOf } from "../engine/container-calls.ts";
 import {
@@ -22,7 +22,6 @@ import {
 } from "../http/messages-driver.ts";
 import { forwardToPort } from "../http/task-port/forward-driver.ts";
 import { readUpgradeBody } from "../http/upgrade-body-driver.ts";
-import { describeFailure } from "../http/upgrade-driver.ts";
 import type { RunningTask } from "../runtime/process/probe-driver.ts";
 import type { ProcessRuntime } from "../runtime/process/process-driver.ts";
 import type { LogRequest, Observed } from "../runtime/runtime.ts";
@@ -135,15 +134,14 @@ export class ProcessApi {
   serve(connection: Duplex, task: ServedTask): void {
     const server = createServer(HTTP_LIMITS, (incoming, response) => {
       this.#handle(task, incoming, response).catch((error: unknown) => {
-        this.#logger.warn({ error: describeFailure(error).message }, "a response was interrupted");
+        this.#logger.warn({ error: refusalOf(error).message }, "a response was interrupted");
         response.destroy();
       });
     });
     server.on("upgrade", (incoming: IncomingMessage, socket: Duplex, head: Buffer) => {
       socket.on("error", () => socket.destroy());
       this.#upgrade(task, incoming, socket, head).catch((error: unknown) => {
-        const { status, message } = describeFailure(error);
-        refuseUpgrade(socket, status, message);
+        refuseUpgrade(socket, refusalOf(error));
       });
     });
     server.emit("connection", connection);
@@ -167,7 +165,7 @@ export class ProcessApi {
     } catch (error) {
       if (gone.signal.aborted) return;
       if (response.headersSent) throw error;
-      await sendRefusal(incoming, response, describeFailure(error));
+      await sendRefusal(incoming, response, refusalOf(error));
     }
   }
 

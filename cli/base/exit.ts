@@ -1,3 +1,4 @@
+import type { ErrorReason } from "../../shared/util/error-reason.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { reasonOf } from "./system-errors.ts";
 
@@ -23,10 +24,12 @@ export class CliError extends Error {
   override readonly name = "CliError";
   /** One of EXIT, or that of a command that ran in a task. */
   readonly exitCode: number;
+  readonly reason: ErrorReason | undefined;
 
-  constructor(exitCode: number, message: string) {
+  constructor(exitCode: number, message: string, reason?: ErrorReason) {
     super(message);
     this.exitCode = exitCode;
+    this.reason = reason;
   }
 }
 
@@ -46,7 +49,7 @@ export class RefusalError extends CliError {}
  */
 export function asCliError(error: unknown): CliError | undefined {
   if (error instanceof CliError) return error;
-  if (error instanceof ClusterError) return new CliError(EXIT.failed, error.message);
+  if (error instanceof ClusterError) return new CliError(EXIT.failed, error.message, error.reason);
   if (!(error instanceof Error)) return undefined;
   const { syscall, path }: NodeJS.ErrnoException = error;
   if (isBrokenOff(error)) {

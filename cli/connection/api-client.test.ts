@@ -1,9 +1,10 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
+import { refusalIn } from "../../shared/domain/api/docker-api.ts";
 import { leaveWarning, SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { EXIT } from "../base/exit.ts";
-import { ApiClient, exitCodeOf, targetFrom } from "./api-client.ts";
+import { ApiClient, errorOf, targetFrom } from "./api-client.ts";
 
 test.each([
   ["a bad request", 400, "Name: 5: expected a string", EXIT.failed],
@@ -16,7 +17,7 @@ test.each([
   ["leaving from outside", 503, SWARM_TEXTS.notInSwarm, EXIT.failed],
   ["a manager that leaves", 503, leaveWarning({ reachable: 3, unreachable: 0 }), EXIT.failed],
 ])("maps %s to its exit code", (_name, status, message, code) => {
-  expect(exitCodeOf(status, message)).toBe(code);
+  expect(errorOf(refusalIn(message, status)).exitCode).toBe(code);
 });
 
 test("requests succeed when the server closes idle connections", async () => {

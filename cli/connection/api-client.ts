@@ -1,8 +1,9 @@
 /** An HTTP client for skepd's Docker API, over its unix socket or TCP. */
+
 import type { IncomingMessage } from "node:http";
 import { type Duplex, Readable } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
-import { LEAVE_WARNING, SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
+import { withoutRpcPrefix } from "../../shared/domain/api/docker-api.ts";
 import { isRefusal, readRefusal, readText } from "../../shared/node/docker-client/answers.ts";
 import type { ApiAddress } from "../../shared/node/docker-client/connections.ts";
 import {
@@ -10,6 +11,8 @@ import {
   type Query,
   SilenceError,
 } from "../../shared/node/docker-client/docker-client.ts";
+import { isBecause, parseReason } from "../../shared/util/error-reason.ts";
+import type { Refusal } from "../../shared/util/errors.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { CliError, EXIT, type ExitCode, RefusalError } from "../base/exit.ts";
 import { connectionFailure } from "../base/system-errors.ts";
@@ -116,7 +119,7 @@ export class ApiClient {
   /** Opens a connection that becomes a byte stream. */
   async upgrade(path: string, document?: object): Promise<Duplex> {
     const { answer, socket } = await this.#client.upgrade({ method: "POST", path, document });
-    if (socket === undefined) throw await refusal(answer);
+    if (socket === undefined) throw errorOf(await readRefusal(answer));
     return socket;
   }
 
@@ -130,7 +133,7 @@ export class ApiClient {
         : { document: body, timeoutMs };
     // Don't set Host: over TLS, Node.js checks the certificate against it.
     const answer = await this.#client.send({ method, path, query, headers, signal, ...content });
-    if (isRefusal(answer)) throw await refusal(answer);
+    if (isRefusal(answer)) throw errorOf(await readRefusal(answer));
     return answer;
   }
 }
@@ -153,30 +156,18 @@ function isJson(response: IncomingMessage): boolean {
   return (response.headers["content-type"] ?? "").startsWith("application/json");
 }
 
-/** The API puts this before a manager's errors, as Docker does. It tells a person nothing. */
-const RPC_PREFIX = /rpc error: code = \w+ desc = /g;
-
-async function refusal(answer: IncomingMessage): Promise<CliError> {
-  const { status, message } = await readRefusal(answer);
+export function errorOf(refusal: Refusal): RefusalError {
   // Only the items of a list begin a line: the message may quote a name with a line break in it.
-  const lines = message
-    .replace(RPC_PREFIX, "")
+  const lines = withoutRpcPrefix(refusal.message)
     .trimEnd()
     .split(/\n(?=- | {2})/);
   const text = lines.map(escapedLine).join("\n");
-  return new RefusalError(exitCodeOf(status, message), text);
+  return new RefusalError(exitCodeOf(refusal), text, parseReason(refusal.reason, escapedLine));
 }
 
-/** A retry can't fix these. */
-const FINAL = [
-  SWARM_TEXTS.alreadyInSwarm,
-  SWARM_TEXTS.notInSwarm,
-  SWARM_TEXTS.leaveLocked,
-  LEAVE_WARNING,
-];
-
-export function exitCodeOf(status: number, message: string): ExitCode {
-  if (status === 404) return EXIT.notFound;
-  if (status !== 503 || FINAL.some((text) => message.startsWith(text))) return EXIT.failed;
-  return message.startsWith(SWARM_TEXTS.joinTimeout) ? EXIT.notConverged : EXIT.unavailable;
+function exitCodeOf(refusal: Refusal): ExitCode {
+  if (refusal.status === 404) return EXIT.notFound;
+  const isFinal = isBecause(refusal, "already-in-swarm", "not-in-swarm", "leave-needs-force");
+  if (refusal.status !== 503 || isFinal) return EXIT.failed;
+  return isBecause(refusal, "join-timeout") ? EXIT.notConverged : EXIT.unavailable;
 }

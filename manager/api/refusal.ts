@@ -1,5 +1,5 @@
-/** Converts errors to HTTP statuses and Docker's error documents. */
-import { ClusterError, type ErrorCode, messageOf } from "../../shared/util/errors.ts";
+/** Words a manager's errors as Docker does, and tells faults from refusals. */
+import { ClusterError, type ErrorCode, messageOf, type Refusal } from "../../shared/util/errors.ts";
 
 /** The names of the gRPC codes as Go spells them, because clients match on that spelling. */
 const GO_NAMES: Readonly<Record<ErrorCode, string>> = {
@@ -23,25 +23,15 @@ const GO_NAMES: Readonly<Record<ErrorCode, string>> = {
 
 /** Wraps an error in the `rpc error: …` text that Docker gives to its managers' errors. */
 export function asRpcError(error: unknown): ClusterError {
-  const code = error instanceof ClusterError ? error.code : "UNKNOWN";
+  const { code = "UNKNOWN", reason } = error instanceof ClusterError ? error : {};
   return new ClusterError(code, `rpc error: code = ${GO_NAMES[code]} desc = ${messageOf(error)}`, {
     cause: error,
+    reason,
   });
 }
 
-export interface Refusal {
-  readonly status: number;
-  readonly message: string;
-  /** True if the error is the server's fault. The gateway logs such errors. */
-  readonly fault: boolean;
-}
-
-export function refusalOf(error: unknown): Refusal {
-  if (error instanceof ClusterError) {
-    const status = error.httpStatus;
-    // Docker answers an outdated update with a 500 too.
-    const raced = error.message.endsWith("update out of sequence");
-    return { status, message: error.message, fault: status === 500 && !raced };
-  }
-  return { status: 500, message: messageOf(error), fault: true };
+/** True if the error is the server's fault, which the gateway logs. */
+export function isFault({ status, reason }: Refusal): boolean {
+  // Docker answers an outdated update with a 500 too.
+  return status === 500 && reason?.kind !== "out-of-sequence";
 }

@@ -4,9 +4,9 @@ import {
   MAX_API_VERSION,
   requireJson,
 } from "../../shared/domain/api/docker-api.ts";
-import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import { ClusterError, refusalOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
-import { refusalOf } from "../api/refusal.ts";
+import { isFault } from "../api/refusal.ts";
 import type { ApiAnswer, ApiRequest } from "../api/route.ts";
 
 /** One error ends all requests, because a stack trace for each costs more than its routing. */
@@ -38,9 +38,10 @@ export function requireJsonIn(body: Uint8Array, header: ApiRequest["header"]): v
 
 /** Logs an error that is the manager's fault. */
 export function refusalFor(error: unknown, url: string, logger: Logger): WholeAnswer {
-  const { status, message, fault } = refusalOf(error);
-  if (fault) logger.error({ error: messageOf(error), url }, "a request failed");
-  return { kind: "json", status, value: { message } };
+  const refusal = refusalOf(error);
+  const { status, ...value } = refusal;
+  if (isFault(refusal)) logger.error({ error: value.message, url }, "a request failed");
+  return { kind: "json", status, value };
 }
 
 export function replyHeaders(contentType?: string): ReplyHeaders {

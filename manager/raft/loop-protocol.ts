@@ -2,6 +2,7 @@
  * Messages between the main thread and the raft thread. Each is cloned, so they are plain values;
  * `pack` puts many byte strings into one buffer, which is moved instead.
  */
+import type { ErrorReason } from "../../shared/util/error-reason.ts";
 import { ClusterError, type ErrorCode } from "../../shared/util/errors.ts";
 import type { Member } from "./membership.ts";
 import type { KeyChange, LogPolicy, RaftDetails, TlsMaterial } from "./options.ts";
@@ -43,13 +44,14 @@ export interface WireStatus {
 export interface WireError {
   readonly code: ErrorCode;
   readonly message: string;
-  readonly leaderAddr?: string;
+  readonly leaderAddr?: string | undefined;
+  readonly reason?: ErrorReason | undefined;
 }
 
 export function toWireError(error: unknown): WireError {
   if (error instanceof ClusterError) {
-    const { code, message, leaderAddr } = error;
-    return { code, message, ...(leaderAddr === undefined ? {} : { leaderAddr }) };
+    const { code, message, leaderAddr, reason } = error;
+    return { code, message, leaderAddr, reason };
   }
   return { code: "INTERNAL", message: error instanceof Error ? error.message : String(error) };
 }

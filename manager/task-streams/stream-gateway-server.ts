@@ -15,10 +15,10 @@ import { DirectStream } from "../../shared/node/direct-streams/direct-stream.ts"
 import { joinStreams } from "../../shared/node/join-streams.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import { ClusterError, refusalOf } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
-import { refusalOf } from "../api/refusal.ts";
+import { isFault } from "../api/refusal.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Store } from "../store/types.ts";
 import { findTask } from "./find-task.ts";
@@ -98,7 +98,7 @@ async function find(
 }
 
 function refuse(socket: Duplex, error: unknown, logger: Logger): void {
-  const { status, message, fault } = refusalOf(error);
-  if (fault) logger.error({ error: messageOf(error) }, "a stream to a task failed");
-  refuseUpgrade(socket, status, message);
+  const refusal = refusalOf(error);
+  if (isFault(refusal)) logger.error({ error: refusal.message }, "a stream to a task failed");
+  refuseUpgrade(socket, refusal);
 }

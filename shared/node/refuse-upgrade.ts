@@ -1,9 +1,11 @@
 /** Answers a request for an upgrade with an error. Node has no response object for those. */
+
 import { STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
+import type { Refusal } from "../util/errors.ts";
 
-export function refuseUpgrade(socket: Duplex, status: number, message: string): void {
-  const body = `${JSON.stringify({ message })}\n`;
+export function refuseUpgrade(socket: Duplex, { status, message, reason }: Refusal): void {
+  const body = `${JSON.stringify({ message, reason })}\n`;
   socket.end(
     `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ""}\r\nContent-Type: application/json\r\n` +
       `Content-Length: ${Buffer.byteLength(body)}\r\nConnection: close\r\n\r\n${body}`,

@@ -2,6 +2,7 @@
  * Validates clients' JSON. As in Swarm, field names match in any case, null means "not given", and
  * unknown fields are kept.
  */
+import type { ErrorReason } from "./error-reason.ts";
 import { ClusterError, type ErrorCode, messageOf } from "./errors.ts";
 
 declare class TextDecoder {
@@ -101,8 +102,11 @@ export function refuse(
   field: string,
   message: string,
   code: ErrorCode = "INVALID_ARGUMENT",
+  reason?: ErrorReason,
 ): never {
-  throw new ClusterError(code, field === "" ? message : `${field}: ${message}`);
+  if (field === "") throw new ClusterError(code, message, { reason });
+  const ofField = { kind: "bad-field", ...reason, field } as const;
+  throw new ClusterError(code, `${field}: ${message}`, { reason: ofField });
 }
 
 /** Shortens a value for errors. */

@@ -1,4 +1,5 @@
 /** Operational errors, with gRPC's codes. */
+import type { ErrorReason } from "./error-reason.ts";
 
 export const ERROR_CODES = {
   CANCELLED: { grpc: 1, http: 499 },
@@ -30,15 +31,22 @@ export class ClusterError extends Error {
   readonly code: ErrorCode;
   /** With UNAVAILABLE: host:port of the manager that can answer. */
   readonly leaderAddr: string | undefined;
+  /** Only an error that some code decides on has one. */
+  readonly reason: ErrorReason | undefined;
 
   constructor(
     code: ErrorCode,
     message: string,
-    options?: { cause?: unknown; leaderAddr?: string | undefined },
+    options?: {
+      cause?: unknown;
+      leaderAddr?: string | undefined;
+      reason?: ErrorReason | undefined;
+    },
   ) {
     super(message, options);
     this.code = code;
     this.leaderAddr = options?.leaderAddr;
+    this.reason = options?.reason;
   }
 
   get grpcStatus(): number {
@@ -60,6 +68,18 @@ export function codeFromGrpcStatus(status: number): ErrorCode {
 
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
+}
+
+/** What the API answers with: Docker's `message`, and Skep's `reason` beside it. */
+export interface Refusal {
+  readonly status: number;
+  readonly message: string;
+  readonly reason?: ErrorReason | undefined;
+}
+
+export function refusalOf(error: unknown): Refusal {
+  const { httpStatus: status, message, reason } = asClusterError(error);
+  return { status, message, reason };
 }
 
 export function asClusterError(error: unknown): ClusterError {

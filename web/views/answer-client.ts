@@ -1,5 +1,7 @@
 /** Lets a view fetch data from the API that the live state does not include. */
+
 import { useEffect, useState } from "preact/hooks";
+import { withoutRpcPrefix } from "../../shared/domain/api/docker-api.ts";
 import { ApiError, api } from "../api-client.ts";
 
 export interface Answer<T> {
@@ -50,6 +52,5 @@ export function useAnswer<T>(
 
 /** Returns an error's message without the prefix that the API keeps for Docker's clients. */
 export function reasonOf(error: unknown): string {
-  const message = error instanceof Error ? error.message : String(error);
-  return message.replace(/^rpc error: code = \w+ desc = /, "");
+  return withoutRpcPrefix(error instanceof Error ? error.message : String(error));
 }

@@ -11,10 +11,10 @@ import { Allowance } from "../../../shared/util/allowance.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { refuse } from "../../../shared/util/document.ts";
+import { refusalOf } from "../../../shared/util/errors.ts";
 import type { ProxyParts } from "../../engine-proxy/adapters/exchange.ts";
 import { callManager } from "../../engine-proxy/adapters/manager-call.ts";
 import { readDocument, sendJson, sendRefusal } from "../../http/messages-driver.ts";
-import { describeFailure } from "../../http/upgrade-driver.ts";
 
 const MAX_CONNECTIONS = 500;
 /** Longer than two requests for an issuer's keys. */
@@ -44,7 +44,7 @@ export class StrangersServer {
     this.#http = createServer({ maxHeaderSize: MAX_BYTES }, (incoming, response) => {
       response.shouldKeepAlive = false;
       this.#answer(incoming, response)
-        .catch((error: unknown) => sendRefusal(incoming, response, describeFailure(error)))
+        .catch((error: unknown) => sendRefusal(incoming, response, refusalOf(error)))
         .catch(() => response.destroy());
     });
   }

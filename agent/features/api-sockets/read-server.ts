@@ -14,7 +14,7 @@ import {
 } from "../../../shared/domain/api/docker-api.ts";
 import { readRefusal } from "../../../shared/domain/labels/api-access.ts";
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
-import { asClusterError } from "../../../shared/util/errors.ts";
+import { refusalOf } from "../../../shared/util/errors.ts";
 import { HTTP_LIMITS, sendJson, sendRefusal, sendText } from "../../http/messages-driver.ts";
 import type { ManagerReads } from "./manager-reads-driver.ts";
 
@@ -60,9 +60,8 @@ async function serve(
   try {
     await answer(options, incoming, response, gone.signal);
   } catch (error) {
-    const { httpStatus: status, message } = asClusterError(error);
     if (response.headersSent || gone.signal.aborted) response.destroy();
-    else await sendRefusal(incoming, response, { status, message });
+    else await sendRefusal(incoming, response, refusalOf(error));
   } finally {
     socket.off("close", abort);
   }

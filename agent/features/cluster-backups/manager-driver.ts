@@ -64,7 +64,8 @@ export class LocalManager {
   async #ask(target: string, signal: AbortSignal): Promise<IncomingMessage> {
     const answer = await this.#upstream.ask({ method: "GET", target, headers: AS_SKEPD, signal });
     if (!isRefusal(answer)) return answer;
-    throw new ClusterError("UNAVAILABLE", (await readRefusal(answer)).message);
+    const { message, reason } = await readRefusal(answer);
+    throw new ClusterError("UNAVAILABLE", message, { reason });
   }
 
   async #patiently<Result>(signal: AbortSignal, attempt: () => Promise<Result>): Promise<Result> {

@@ -2,10 +2,9 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { NODE_CALLS, NODES_PATH } from "../../../shared/features/migration/api.ts";
 import type { ProxyAddress } from "../../../shared/node/docker-client/connections.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
+import { ClusterError, refusalOf } from "../../../shared/util/errors.ts";
 import { forward } from "../../http/forward-driver.ts";
 import { sendJson, sendRefusal } from "../../http/messages-driver.ts";
-import { describeFailure } from "../../http/upgrade-driver.ts";
 import { Upstream } from "../../http/upstream-driver.ts";
 
 export class MigrationCalls {
@@ -24,7 +23,7 @@ export class MigrationCalls {
     this.#answer(request.url.slice(NODES_PATH.length), request, response)
       .catch((error: unknown) => {
         if (response.headersSent) throw error;
-        return sendRefusal(request, response, describeFailure(error));
+        return sendRefusal(request, response, refusalOf(error));
       })
       .catch(() => response.destroy());
     return true;

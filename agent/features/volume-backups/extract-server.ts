@@ -7,10 +7,9 @@ import {
   type ExtractOrder,
 } from "../../../shared/features/volume-backups/extract.ts";
 import { show } from "../../../shared/util/document.ts";
-import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
+import { ClusterError, messageOf, refusalOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import { readDocument, sendRefusal } from "../../http/messages-driver.ts";
-import { describeFailure } from "../../http/upgrade-driver.ts";
 import { Restic, ResticError, type ResticHost, SHORT_CALL } from "./restic-driver.ts";
 
 /** Each restic takes much memory. */
@@ -51,7 +50,7 @@ export function answerExtractions(
       .finally(() => open--)
       .catch((error: unknown) => {
         if (response.headersSent) throw error;
-        return sendRefusal(request, response, describeFailure(error));
+        return sendRefusal(request, response, refusalOf(error));
       })
       .catch((error: unknown) => {
         logger.warn({ err: messageOf(error) }, "an extraction from a snapshot has broken off");

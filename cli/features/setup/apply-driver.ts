@@ -130,7 +130,7 @@ class Steps {
         const known = asCliError(error);
         if (known === undefined) throw error;
         this.#progress.set(login, signal.aborted ? "interrupted" : "failed", "failed");
-        return `${login}: ${known instanceof MachineError ? known.reason : known.message}\n`;
+        return `${login}: ${known instanceof MachineError ? known.why : known.message}\n`;
       }
     });
     const failures = (await Promise.all(attempts)).flat().join("");

@@ -207,7 +207,7 @@ it.each([
 ])("refuses %s", async (path, status, message) => {
   const response = await ask(path);
   expect(response.statusCode).toBe(status);
-  expect(JSON.parse(String(await bodyOf(response)))).toEqual({ message });
+  expect(JSON.parse(String(await bodyOf(response))).message).toBe(message);
 });
 
 it("compresses a large state", async () => {

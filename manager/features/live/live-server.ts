@@ -14,8 +14,7 @@ import type { PageFiles } from "../../../shared/node/page-server/page-files.ts";
 import type { Slots } from "../../../shared/node/slots.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse } from "../../../shared/util/document.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
-import { refusalOf } from "../../api/refusal.ts";
+import { ClusterError, refusalOf } from "../../../shared/util/errors.ts";
 import { OwnLines } from "../access/reads/own-lines.ts";
 import type { LiveLoop } from "./live-loop.ts";
 import type { ChartOf } from "./usage-loop.ts";
@@ -116,8 +115,8 @@ export function createLiveServer(ports: LivePorts): Server {
         response.destroy();
         return;
       }
-      const { status, message } = refusalOf(error);
-      const text = `${JSON.stringify({ message })}\n`;
+      const { status, ...document } = refusalOf(error);
+      const text = `${JSON.stringify(document)}\n`;
       response.writeHead(status, { "Content-Type": "application/json" }).end(text);
     });
   });

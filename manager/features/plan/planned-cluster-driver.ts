@@ -10,12 +10,11 @@ import type { Access, Service, UpdateStatus } from "../../../shared/domain/objec
 import { systemRng } from "../../../shared/node/clock.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
+import { ClusterError, refusalOf } from "../../../shared/util/errors.ts";
 import type { LogIndex, NodeId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import { labelsOf, type ManagerFeature } from "../../api/feature.ts";
 import type { GatewayPorts, PlanQuestion } from "../../api/ports.ts";
-import { refusalOf } from "../../api/refusal.ts";
 import { type ApiAnswer, json } from "../../api/route.ts";
 import { Control } from "../../control/control-server.ts";
 import { startDeciding } from "../../duties/deciding-duties.ts";
@@ -260,8 +259,8 @@ function updatesGoOn(tx: ReadTx, log: ChangeLog): boolean {
 }
 
 function refused(error: unknown): ApiAnswer {
-  const { status, message } = refusalOf(error);
-  return json({ message }, status);
+  const { status, ...document } = refusalOf(error);
+  return json(document, status);
 }
 
 function portsOf(

@@ -33,7 +33,8 @@ class Outcome {
       // The store runs the whole closure again in an entry of its own.
       if (!(error instanceof ClusterError) || error instanceof WriteTooLarge) throw error;
       const denied = error.code === "PERMISSION_DENIED" && { IsDenied: true };
-      this.refusals.push({ Kind, Name, Message: error.message, ...denied });
+      const reason = error.reason && { Reason: error.reason };
+      this.refusals.push({ Kind, Name, Message: error.message, ...reason, ...denied });
       return undefined;
     }
   }

@@ -399,8 +399,8 @@ function withResolvers<T>(): PromiseWithResolvers<T> {
 }
 
 function toError(error: WireError): ClusterError {
-  const { code, message, leaderAddr } = error;
-  return new ClusterError(code, message, { leaderAddr });
+  const { code, message, leaderAddr, reason } = error;
+  return new ClusterError(code, message, { leaderAddr, reason });
 }
 
 function gone({ kind }: StopCause): ClusterError {

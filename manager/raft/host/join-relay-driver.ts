@@ -26,8 +26,8 @@ export function joinThrough(parent: MessagePort): CallJoin {
     const [answer] = (await once(answers, "message")) as [Answer];
     answers.close();
     if ("response" in answer) return answer.response;
-    const { code, message, leaderAddr } = answer.error;
-    throw new ClusterError(code, message, { leaderAddr });
+    const { code, message, leaderAddr, reason } = answer.error;
+    throw new ClusterError(code, message, { leaderAddr, reason });
   };
 }
 

@@ -1,5 +1,8 @@
 /** Docker API rules that skepd's proxy, the manager's gateway and the CLI share. */
-import { ClusterError } from "../../util/errors.ts";
+
+import { parseReason } from "../../util/error-reason.ts";
+import { ClusterError, type Refusal } from "../../util/errors.ts";
+import { reasonInText } from "../old-texts/refusal.ts";
 
 export interface ApiVersion {
   readonly major: number;
@@ -17,14 +20,24 @@ export const AGENT_HEADER = "skep-agent";
 /** A parameter of a service's create and update: whether skepd pins the image, always or never. */
 export const RESOLVE_IMAGE = "resolveImage";
 
+/** The API puts this before a manager's errors, as Docker does. It tells a person nothing. */
+export function withoutRpcPrefix(message: string): string {
+  return message.replace(/rpc error: code = \w+ desc = /g, "");
+}
+
 /** What the body of an error says, also when a proxy wrote it that does not know the API. */
-export function errorMessageIn(body: string, status: number): string {
-  const text = body.trim() || `HTTP ${status}`;
+export function refusalIn(body: string, status: number): Refusal {
+  const sent = documentIn(body);
+  const message = typeof sent.message === "string" ? sent.message : body.trim() || `HTTP ${status}`;
+  const reason = parseReason(sent.reason) ?? reasonInText(withoutRpcPrefix(message).trimEnd());
+  return { status, message, reason };
+}
+
+function documentIn(body: string): { readonly message?: unknown; readonly reason?: unknown } {
   try {
-    const { message } = Object(JSON.parse(body)) as { readonly message?: unknown };
-    return typeof message === "string" ? message : text;
+    return Object(JSON.parse(body));
   } catch {
-    return text;
+    return {};
   }
 }
 

@@ -1,5 +1,6 @@
 /** A whole stack as one request, and the manager's answer: `POST /skep/v1/stacks/NAME/deploy`. */
 
+import type { ErrorReason } from "../../util/error-reason.ts";
 import type { ConfigSpec, NetworkSpec, SecretSpec, ServiceSpec } from "../spec.ts";
 import type { ServiceDifference } from "./settings-report.ts";
 
@@ -78,6 +79,8 @@ export interface StackRemark {
   readonly Kind: StackObjectKind;
   readonly Name: string;
   readonly Message: string;
+  /** Absent before 0.5.0, and for what no code decides on. */
+  readonly Reason?: ErrorReason;
   /** True for a refusal that is about the caller's rights. */
   readonly IsDenied?: boolean;
   /** True for a refusal that only `guard=refuse` brings about. */

@@ -1,16 +1,13 @@
 /** Reads the bodies of the Docker API's answers. */
+
 import type { IncomingMessage } from "node:http";
-import { errorMessageIn } from "../../domain/api/docker-api.ts";
+import { refusalIn } from "../../domain/api/docker-api.ts";
+import type { Refusal } from "../../util/errors.ts";
 
 export interface SizeLimit {
   readonly maxBytes: number;
   /** Returns the error for a longer body. */
   readonly tooLong: () => Error;
-}
-
-export interface Refusal {
-  readonly status: number;
-  readonly message: string;
 }
 
 export function statusOf(answer: IncomingMessage): number {
@@ -35,6 +32,5 @@ export async function readText(answer: IncomingMessage, limit?: SizeLimit): Prom
 
 /** Reads Docker's `{"message": …}`, or the plain text of a proxy that does not know the API. */
 export async function readRefusal(answer: IncomingMessage, limit?: SizeLimit): Promise<Refusal> {
-  const status = statusOf(answer);
-  return { status, message: errorMessageIn(await readText(answer, limit), status) };
+  return refusalIn(await readText(answer, limit), statusOf(answer));
 }

@@ -131,6 +131,34 @@ describe("errors", () => {
     });
   });
 
+  test.each([
+    [
+      "their reason",
+      "no",
+      { kind: "guarded", doubts: ["där"] },
+      { kind: "guarded", doubts: ["där"] },
+    ],
+    [
+      "the reason of a released text",
+      "update out of sequence",
+      undefined,
+      { kind: "out-of-sequence" },
+    ],
+    [
+      "no reason that is too long",
+      "no",
+      { kind: "bad-field", field: "x".repeat(20_000) },
+      undefined,
+    ],
+  ])("carry %s", async (_name, message, sent, reason) => {
+    server.unary(controlService.create, () => {
+      throw new ClusterError("ABORTED", message, { reason: sent });
+    });
+    const client = await clientAs("w");
+    const error = await client.call(controlService.create, {}).catch((error) => error);
+    expect([error.message, error.reason]).toEqual([message, reason]);
+  });
+
   test("neverBegan is true only for calls that reached no handler", async () => {
     server.unary(controlService.create, () => {
       throw new ClusterError("UNAVAILABLE", "not now");

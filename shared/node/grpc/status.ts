@@ -1,22 +1,30 @@
 /** Converts between ClusterErrors and gRPC statuses, and checks versions. */
+
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http2";
 import type { ServiceError, StatusObject } from "@grpc/grpc-js";
 import { Metadata } from "@grpc/grpc-js";
+import { reasonInText } from "../../domain/old-texts/refusal.ts";
 import { checkProtocol, PROTOCOL_VERSION, SKEP_VERSION } from "../../domain/version.ts";
+import { type ErrorReason, parseReason } from "../../util/error-reason.ts";
 import { ClusterError, codeFromGrpcStatus } from "../../util/errors.ts";
 
 const LEADER_TRAILER = "skep-leader";
+const REASON_TRAILER = "skep-reason";
 const PROTOCOL_HEADER = "skep-protocol";
 const VERSION_HEADER = "skep-version";
 /** Clients take 16 KB of headers, and an escaped character has up to 9 bytes. */
 const MAX_MESSAGE_CHARACTERS = 1_500;
+const MAX_TRAILER_BYTES = 14_000;
 
 export function toTrailers(error: ClusterError | undefined): OutgoingHttpHeaders {
   if (error === undefined) return { "grpc-status": "0" };
-  const message = error.message.slice(0, MAX_MESSAGE_CHARACTERS).toWellFormed();
+  const message = encodeURI(error.message.slice(0, MAX_MESSAGE_CHARACTERS).toWellFormed());
+  const reason = error.reason && Buffer.from(JSON.stringify(error.reason)).toString("base64");
+  const hasRoom = reason !== undefined && message.length + reason.length <= MAX_TRAILER_BYTES;
   return {
     "grpc-status": String(error.grpcStatus),
-    "grpc-message": encodeURI(message),
+    "grpc-message": message,
+    ...(hasRoom && { [REASON_TRAILER]: reason }),
     ...(error.leaderAddr !== undefined && { [LEADER_TRAILER]: error.leaderAddr }),
   };
 }
@@ -26,7 +34,19 @@ export function fromStatus(status: ServiceError | StatusObject): ClusterError {
   return new ClusterError(codeFromGrpcStatus(status.code), worded(status.details), {
     cause: status instanceof Error ? status : undefined,
     leaderAddr: typeof leader === "string" && leader !== "" ? leader : undefined,
+    reason: reasonIn(status) ?? reasonInText(status.details),
   });
+}
+
+function reasonIn({ metadata }: StatusObject): ErrorReason | undefined {
+  const sent = metadata?.get(REASON_TRAILER)[0];
+  if (typeof sent !== "string") return undefined;
+  try {
+    return parseReason(JSON.parse(Buffer.from(sent, "base64").toString()));
+  } catch {
+    // The call has failed anyway, and its message says why.
+    return undefined;
+  }
 }
 
 /** If so, a retry is safe. */

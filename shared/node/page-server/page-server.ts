@@ -73,8 +73,7 @@ export function servePage(server: Server | TlsServer, options: PageOptions): voi
       options.requireReady?.();
       sockets.accept(incoming, socket, head);
     } catch (error) {
-      const { status, message } = describeError(error);
-      refuseUpgrade(socket, status, message);
+      refuseUpgrade(socket, describeError(error));
       // The client may leave its end open.
       setTimeout(() => socket.destroy(), REFUSAL_MS);
     }

@@ -42,12 +42,12 @@ export interface Machine {
 export class MachineError extends CliError {
   readonly address: MachineAddress;
   /** The message without the machine's address. */
-  readonly reason: string;
+  readonly why: string;
 
-  constructor(address: MachineAddress, reason: string) {
-    super(EXIT.failed, `${address.text}: ${reason}`);
+  constructor(address: MachineAddress, why: string) {
+    super(EXIT.failed, `${address.text}: ${why}`);
     this.address = address;
-    this.reason = reason;
+    this.why = why;
   }
 }
 

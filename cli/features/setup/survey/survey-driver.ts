@@ -51,12 +51,12 @@ export async function surveyMachines(
   };
   const examine = async (machine: Machine | MachineError): Promise<readonly Prober[]> => {
     const { text: login } = machine.address;
-    if (machine instanceof MachineError) refuse(login, machine.reason);
+    if (machine instanceof MachineError) refuse(login, machine.why);
     else {
       const facts = await orMachineError(readFacts(context, machine));
       const { isQuiet } = machine;
       if (!(facts instanceof MachineError)) return [{ login, machine, facts, isQuiet }];
-      refuse(login, facts.reason);
+      refuse(login, facts.why);
     }
     return [];
   };
@@ -73,7 +73,7 @@ export async function surveyMachines(
     const newcomers = usable().filter((one) => !members.includes(one));
     const senders = members.filter(({ login }) => !refusals.has(login));
     const { probes, failures } = await probePorts(newcomers, senders, cluster?.facts);
-    for (const { address, reason } of failures) refuse(address.text, reason);
+    for (const { address, why } of failures) refuse(address.text, why);
     for (const { login } of usable()) progress.set(login, "examined", "done");
     return { machines: usable(), cluster, probes, refusals, warnings: checked.warnings };
   } finally {

@@ -1,4 +1,5 @@
 /** Runs the real `skep` in this process, against the cluster's routes and on its clock. */
+
 import { syncBuiltinESMExports } from "node:module";
 import timers from "node:timers/promises";
 import { type Command, CommanderError } from "commander";
@@ -6,15 +7,15 @@ import { asCliError, CliError, EXIT, RefusalError } from "../../../../cli/base/e
 import {
   type ApiClient,
   type CallOptions,
-  exitCodeOf,
+  errorOf,
 } from "../../../../cli/connection/api-client.ts";
 import type { CliContext } from "../../../../cli/context/context.ts";
 import { travel } from "../../../../cli/features/migration/move/travel-driver.ts";
 import { programFor } from "../../../../cli/program/program.ts";
-import { refusalOf } from "../../../../manager/api/refusal.ts";
 import { jsonBytes } from "../../../../shared/domain/api/json-bytes.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../../shared/features/migration/api.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
+import { refusalOf } from "../../../../shared/util/errors.ts";
 import type { DataCluster } from "./data-cluster.ts";
 import type { Swarm } from "./swarm.ts";
 
@@ -104,13 +105,11 @@ export class Terminal {
       if (answer.kind !== "json") return "";
       if (answer.status < 400) return JSON.parse(JSON.stringify(answer.value));
       // A plan answers with its refusals.
-      const { message } = answer.value;
-      throw new RefusalError(exitCodeOf(answer.status, message), message);
+      throw errorOf({ status: answer.status, ...answer.value });
     } catch (error) {
       if (error instanceof RefusalError) throw error;
       if (error instanceof TypeError || error?.cause instanceof TypeError) throw error;
-      const { status, message } = refusalOf(error);
-      throw new RefusalError(exitCodeOf(status, message), message.replace(/^rpc .*? desc = /, ""));
+      throw errorOf(refusalOf(error));
     }
   }
 

@@ -1,0 +1,108 @@
+/** Says why a request has failed, for the code that decides on that. People read the message. */
+
+/** Each kind with the names of its values, which are all strings. */
+const VALUES = {
+  "bad-field": [],
+  /** `object` is a kind like `service`, and `name` is what the client has sent. */
+  "not-found": ["object", "name"],
+  exists: ["object", "name"],
+  /** A service or a container uses the secret, the config or the volume. */
+  "in-use": ["object", "name"],
+  "held-by-task": ["task"],
+  "port-taken": ["service"],
+  "no-previous-spec": [],
+  "no-update": ["service"],
+  "no-schedule": [],
+  "node-not-down": ["node"],
+  "node-is-manager": ["node"],
+  "out-of-sequence": [],
+  "too-large": [],
+
+  /** The server has no such path. */
+  "no-route": [],
+  /** A manager has no such call or action. */
+  "unknown-call": [],
+  /** The leader lacks the call because it runs an older release. */
+  "leader-too-old": [],
+  "no-engine": [],
+  "no-container": [],
+  "removal-under-way": [],
+
+  /** No connection to skepd came about, so no request was sent. */
+  "not-sent": [],
+  "no-leader": [],
+  /** The manager is starting or stopping. */
+  "not-running": [],
+  "node-not-connected": [],
+  deadline: [],
+  /** The request has ended before its write, which may still be stored. */
+  "may-take-effect": [],
+  /** An election or a cancellation has come between a write and its answer. */
+  "outcome-unknown": [],
+  "member-removed": [],
+
+  "is-worker": [],
+  /** The node is in no swarm, is still joining one, or has failed. */
+  "not-manager": [],
+  "not-in-swarm": [],
+  "already-in-swarm": [],
+  "leave-needs-force": [],
+  "join-timeout": [],
+  "bad-join-token": [],
+  "not-locked": [],
+  "wrong-unlock-key": [],
+} as const;
+
+type Kinds = typeof VALUES;
+type Tagged =
+  | {
+      [Kind in keyof Kinds]: { readonly kind: Kind } & Readonly<
+        Record<Kinds[Kind][number], string>
+      >;
+    }[keyof Kinds]
+  | { readonly kind: "guarded"; readonly doubts: readonly string[] };
+
+export type ErrorReason = Tagged & {
+  /** The path of the refused field. The message begins with this path and a colon. */
+  readonly field?: string;
+  /** The wrong value's place below `field`, where Docker's text says that only in words. */
+  readonly part?: string;
+};
+
+export type ReasonKind = ErrorReason["kind"];
+
+/** True if the error's reason is one of these. */
+export function isBecause(error: unknown, ...kinds: readonly ReasonKind[]): boolean {
+  const { reason }: { readonly reason?: ErrorReason } = Object(error);
+  return kinds.some((kind) => kind === reason?.kind);
+}
+
+/** Returns a message without the path of its field. */
+export function afterField(message: string, reason: ErrorReason | undefined): string {
+  return reason?.field === undefined ? message : message.slice(`${reason.field}: `.length);
+}
+
+/**
+ * Reads what another process has sent. Returns undefined for a kind of a newer release.
+ * @param clean gets each string
+ */
+export function parseReason(
+  sent: unknown,
+  clean: (text: string) => string = (text) => text,
+): ErrorReason | undefined {
+  const given: Readonly<Record<string, unknown>> = Object(sent);
+  const { kind, doubts } = given;
+  const isText = (value: unknown): value is string => typeof value === "string";
+  if (kind === "guarded" && Array.isArray(doubts) && doubts.every(isText)) {
+    return { kind, doubts: doubts.map(clean) };
+  }
+  if (!isText(kind) || !Object.hasOwn(VALUES, kind)) return undefined;
+  const optional = ["field", "part"].filter((name) => given[name] !== undefined);
+  const reason: Record<string, string> = { kind };
+  for (const name of [...VALUES[kind as keyof Kinds], ...optional]) {
+    const value = given[name];
+    if (!isText(value)) return undefined;
+    reason[name] = clean(value);
+  }
+  return reason as unknown as ErrorReason;
+}
