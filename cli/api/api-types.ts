@@ -1,10 +1,13 @@
 /** The API's fields that the commands read. */
+
+import type { NodeReason, Sickness } from "../../shared/domain/nodes/node-reason.ts";
 import type {
   NodeSpec,
   ResourceRequirements,
   ServiceSpec,
   TaskSpec,
 } from "../../shared/domain/spec.ts";
+import type { UpdateReason } from "../../shared/domain/specs/update-reason.ts";
 
 export interface ApiNode {
   readonly ID: string;
@@ -24,7 +27,14 @@ export interface ApiNode {
   readonly SkepMachine?: string;
   /** False if the node can't join an encrypted network. Managers of 0.3.0 don't tell. */
   readonly SkepWireGuard?: boolean;
-  readonly Status: { readonly State: string; readonly Addr?: string; readonly Message?: string };
+  readonly Status: {
+    readonly State: string;
+    readonly Addr?: string;
+    readonly Message?: string;
+    /** Managers of 0.4.0 send only the message. */
+    readonly SkepSickness?: Sickness;
+    readonly SkepReason?: NodeReason;
+  };
   readonly ManagerStatus?: {
     readonly Leader?: boolean;
     readonly Reachability: string;
@@ -52,6 +62,8 @@ export interface ApiService {
   readonly UpdateStatus?: {
     readonly State?: string;
     readonly Message?: string;
+    /** A Swarm and managers of 0.4.0 send only the message. */
+    readonly SkepReason?: UpdateReason;
     readonly StartedAt?: string;
   };
   readonly ServiceStatus?: {

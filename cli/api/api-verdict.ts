@@ -2,6 +2,9 @@
 
 import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { LABELS } from "../../shared/domain/gen/labels.ts";
+import type { NodeReason, Sickness } from "../../shared/domain/nodes/node-reason.ts";
+import { nodeReasonIn, sicknessIn } from "../../shared/domain/old-texts/node.ts";
+import { updateReasonIn } from "../../shared/domain/old-texts/service.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { nodeFrom } from "../../shared/domain/specs/api-node.ts";
 import { KILLED } from "../../shared/domain/tasks/interrupted.ts";
@@ -19,7 +22,7 @@ import { cached } from "../../shared/util/cached.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import type { ApiNode, ApiService, ApiTask } from "./api-types.ts";
 
-/** A held update has this as its status, and a first start as its tasks' error. */
+/** A held first start has this as its tasks' error. */
 const AWAITS_SERVICE = /^waits for \S+: /;
 
 export function isJob({ Mode }: ServiceSpec): boolean {
@@ -55,6 +58,7 @@ export function serviceFacts(
   isAwaited = false,
 ): ServiceFacts {
   const { State: state, Message: message = "" } = status ?? {};
+  const reason = status?.SkepReason ?? updateReasonIn(message);
   const errors = tasks.flatMap(({ Status }) => (Status.State === "pending" && Status.Err) || []);
   const isScheduled = isJob(spec) && spec.Labels?.[LABELS.cron.name] !== undefined;
   const role = isScheduled ? "scheduled" : roleOf(spec, isAwaited);
@@ -65,9 +69,10 @@ export function serviceFacts(
     ...modeOf(spec),
     role: SkepStoppedAt !== undefined ? "stopped" : isServer ? "server" : role,
     constraints: spec.TaskTemplate?.Placement?.Constraints,
-    update: state === undefined ? undefined : { state: state as UpdateFacts["state"], message },
+    update:
+      state === undefined ? undefined : { state: state as UpdateFacts["state"], message, reason },
     waitsFor: errors.find((error) => AWAITS_SERVICE.test(error)),
-    heldBy: AWAITS_SERVICE.test(message) ? message : undefined,
+    heldBy: reason?.kind === "awaits-services" ? message : undefined,
   };
 }
 
@@ -104,6 +109,17 @@ export function versionedFacts(tasks: readonly ApiTask[]): readonly TaskFacts[] 
     const version = cached(versions, JSON.stringify(task.Spec ?? {}), () => versions.size);
     return taskFacts(task, version);
   });
+}
+
+export function nodeTroubleOf({ Status }: ApiNode): {
+  readonly sickness: Sickness | undefined;
+  readonly reason: NodeReason | undefined;
+} {
+  const { Message = "", SkepSickness, SkepReason } = Status;
+  return {
+    sickness: SkepSickness ?? sicknessIn(Message),
+    reason: SkepReason ?? nodeReasonIn(Message),
+  };
 }
 
 export function nodesAmong(nodes: Iterable<ApiNode>): NodeOf {

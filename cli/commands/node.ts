@@ -2,9 +2,9 @@
 
 import type { Command } from "commander";
 import { EDGE_LABEL, edgeLabelWarning } from "../../shared/domain/nodes/edge-nodes.ts";
-import { sicknessIn } from "../../shared/domain/nodes/node-sickness.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import type { ApiNode } from "../api/api-types.ts";
+import { nodeTroubleOf } from "../api/api-verdict.ts";
 import { getNode, selfId, updateNode } from "../api/node-calls.ts";
 import { addTasks } from "../api/task-rows.ts";
 import { CliError, EXIT } from "../base/exit.ts";
@@ -124,10 +124,11 @@ function nodeRow(node: ApiNode, isSelf: boolean, { format, quiet }: ListOptions)
   };
 }
 
-function troubleOf({ Status: { Message = "" } }: ApiNode): string {
-  const sickness = sicknessIn(Message);
+function troubleOf(node: ApiNode): string {
+  const { sickness, reason } = nodeTroubleOf(node);
   if (sickness !== undefined) return sickness === "disk" ? " (disk full)" : " (engine silent)";
-  return Message.includes("advertise_addr: ") ? " (no address)" : "";
+  const lacksAddress = reason?.kind === "address-gone" || reason?.kind === "address-taken";
+  return lacksAddress ? " (no address)" : "";
 }
 
 function managerStatus(node: ApiNode): string {

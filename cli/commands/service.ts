@@ -2,7 +2,7 @@
 
 import { type Command, Option } from "commander";
 import { RESOLVE_IMAGE } from "../../shared/domain/api/docker-api.ts";
-import { NEXT_RUNS } from "../../shared/domain/api/service-report.ts";
+import { listsNextRuns } from "../../shared/domain/old-texts/service.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
@@ -313,7 +313,7 @@ async function write(
     return withImageProgress(context, resolves && !quiet ? [image] : [], sent);
   });
   for (const line of answer.Warnings ?? []) {
-    if (line.startsWith(NEXT_RUNS)) context.note(`${escapedLine(line)}\n`);
+    if (listsNextRuns(line)) context.note(`${escapedLine(line)}\n`);
     else warn(context, line);
   }
   return answer;

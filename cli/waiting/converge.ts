@@ -1,7 +1,7 @@
 /** Waits until a service has converged. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { NOT_RUN_AGAIN } from "../../shared/domain/labels/start-condition.ts";
+import { isUpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
 import { verdictOf } from "../../shared/domain/verdict/verdict.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
@@ -41,6 +41,7 @@ export function progressOf(
   const nodeOf = nodesAmong(nodes);
   const rollout = rolloutOf(serviceFacts(service, tasks), tasks, nodeOf);
   const { facts, replicas } = rollout;
+  const why = facts.update?.reason;
   const running = countArrived(rollout, isJob(service.Spec));
   // As in Docker, a global service needs a task. The managers may not have made one yet.
   const isUsable = ({ Status, Spec }: ApiNode): boolean =>
@@ -53,11 +54,10 @@ export function progressOf(
     running,
     desired,
     reason: verdictOf(facts, replicas, nodeOf, []).reason,
-    done: (running >= desired && !underWay) || message === NOT_RUN_AGAIN,
+    done: (running >= desired && !underWay) || why?.kind === "ran-before",
     obstacle: obstacleOf(rollout),
     failed: isPaused ? `service update paused: ${message}` : "",
-    rolledBack:
-      state === "rollback_started" && message.startsWith("update rolled back") ? message : "",
+    rolledBack: state === "rollback_started" && isUpdateFailure(why) ? message : "",
     schedule:
       (isJob(service.Spec) || facts.role === "stopped") && state === "completed" ? message : "",
   };

@@ -2,7 +2,6 @@
 
 import type { StackChange } from "../../shared/domain/api/stack.ts";
 import { LABELS } from "../../shared/domain/gen/labels.ts";
-import { NOT_RUN_AGAIN } from "../../shared/domain/labels/start-condition.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import { NO_CONTAINER } from "../../shared/domain/tasks/interrupted.ts";
@@ -97,7 +96,7 @@ export function judgeService(
   if (facts.role === "scheduled") {
     return { ...named, state: "done", text: service.UpdateStatus?.Message ?? "scheduled" };
   }
-  if (service.UpdateStatus?.Message === NOT_RUN_AGAIN) {
+  if (facts.update?.reason?.kind === "ran-before") {
     return { ...named, state: "done", text: "has completed before" };
   }
   const rollout = rolloutOf(facts, service.tasks, nodeOf);
@@ -205,23 +204,22 @@ function misbound({ service, watch, now }: Input): Judgement | undefined {
 function paused(input: Input): Judgement | undefined {
   const { service, rollout } = input;
   const hasGaps = rollout.replicas.gaps.length > 0;
-  const { State: state = "", Message: message = "" } = service.UpdateStatus ?? {};
+  const { state = "", message = "", reason } = rollout.facts.update ?? {};
   if (!state.endsWith("paused")) return undefined;
-  if (message.startsWith("the canary waits")) {
+  if (reason?.kind === "canary-waits") {
     const goesOn = service.Spec.Labels?.[LABELS.updateCanaryWait.name] !== undefined;
     if (goesOn) return { state: "waiting", text: message };
     return !hasGaps && haveSettled(input)
       ? { state: "canary", text: message }
       : { state: "waiting", text: "canary runs" };
   }
-  const isByTask = message.includes("termination of task");
+  const isByTask = reason?.kind === "task-failed";
   const hasOldTasks = service.tasks.some(
     (task) => !task.isUpToDate && task.DesiredState === "running",
   );
   const isStuck = hasOldTasks || rollout.outdated > 0;
   if (!isStuck && (isByTask || !hasGaps)) return undefined;
-  const named = service.tasks.find(({ ID }) => message.includes(`termination of task ${ID}`));
-  const task = isByTask ? (named ?? lastCrash(input)) : undefined;
+  const task = isByTask ? (taskOf(input, reason.taskId) ?? lastCrash(input)) : undefined;
   const text = task ? `its update is paused: a new task ${endOf(task)}` : message;
   return { state: "failed", text, task };
 }

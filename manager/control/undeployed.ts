@@ -3,6 +3,7 @@
  * spec when it takes a deploy's new data by itself, without the settings that belong to them.
  */
 import type { Service } from "../../shared/domain/objects.ts";
+import { revisionOriginIn } from "../../shared/domain/old-texts/service.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
 import type { ServiceWithRevision } from "../orchestrator/next-spec.ts";
@@ -13,7 +14,8 @@ import type { ReadTx } from "../store/types.ts";
 export const UNDEPLOYED = "new secrets or configs of an unfinished deploy";
 
 export function isUndeployed(tx: ReadTx, { id, specVersion }: Service): boolean {
-  return tx.get("specRevision", specRevisionId(id, specVersion))?.cause === UNDEPLOYED;
+  const revision = tx.get("specRevision", specRevisionId(id, specVersion));
+  return revisionOriginIn(revision?.cause) === "undeployed";
 }
 
 /** @param write the next spec of a stored service */

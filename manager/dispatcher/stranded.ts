@@ -4,9 +4,9 @@
  */
 
 import type { Node } from "../../shared/domain/objects.ts";
+import { nodeReasonIn } from "../../shared/domain/old-texts/node.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { bareHost } from "../../shared/util/host-port.ts";
-import { goneMessage } from "../ca/address-claim.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { NodeUpdate } from "./node-writes.ts";
 
@@ -16,7 +16,6 @@ export type Wait = NonNullable<NodeUpdate["state"]> & { readonly awaitedUntilMs:
 const AFTER_MOVE_MS = 3_600_000;
 /** The wait is renewed while the address is gone. */
 const WHILE_GONE_MS = 120_000;
-const MOVED = "the only manager has moved";
 
 /**
  * The wait for all other nodes, if this manager leads at another address than it had.
@@ -33,7 +32,7 @@ export function waitAfterMove(
   const until = now + AFTER_MOVE_MS;
   const step = `run \`skep reconnect ${advertiseAddr}\` on this node`;
   const deadline = `down if it is not back by ${new Date(until).toISOString()}`;
-  return wait(`${MOVED}: ${step}; ${deadline}`, now, until);
+  return wait(`the only manager has moved: ${step}; ${deadline}`, now, until);
 }
 
 /** Undefined if the node, whose time is up, counts as down. */
@@ -45,12 +44,14 @@ export function furtherWait(
 ): Wait | undefined {
   if (node === undefined || node.id === own?.id) return undefined;
   const { status, awaitedUntilMs = now } = node;
-  if (status.message.startsWith(MOVED) && awaitedUntilMs > now) {
+  if (nodeReasonIn(status.message)?.kind === "manager-moved" && awaitedUntilMs > now) {
     return wait(status.message, now, awaitedUntilMs);
   }
   const addr = onlyManagersAddr(tx, own);
-  if (addr === undefined || !own?.status.message.includes(goneMessage(bareHost(addr)))) return;
-  return wait(`the only manager has lost its address ${bareHost(addr)}`, now, now + WHILE_GONE_MS);
+  const reason = own && nodeReasonIn(own.status.message);
+  if (reason?.kind !== "address-gone" || addr === undefined || reason.address !== bareHost(addr))
+    return;
+  return wait(`the only manager has lost its address ${reason.address}`, now, now + WHILE_GONE_MS);
 }
 
 /** By the store, since after `--force-new-cluster` the lost managers' tasks must be replaced. */

@@ -2,12 +2,15 @@
 
 import { levelOf } from "../../shared/domain/feature-level.ts";
 import type { Node, NodeDescription } from "../../shared/domain/objects.ts";
+import { nodeReasonIn, sicknessIn } from "../../shared/domain/old-texts/node.ts";
 import { bareAddress, renderMeta, toBase64 } from "../api/json.ts";
 import type { RaftStatus } from "../raft/consensus.ts";
 import { engineOf } from "../volumes/home.ts";
 import { renderGeneric } from "./render-task.ts";
 
 export function renderNode(node: Node, raft: RaftStatus): object {
+  const { message } = node.status;
+  const [SkepSickness, SkepReason] = [sicknessIn(message), nodeReasonIn(message)];
   return {
     ID: node.id,
     ...renderMeta(node.meta),
@@ -26,7 +29,9 @@ export function renderNode(node: Node, raft: RaftStatus): object {
     }),
     Status: {
       State: node.status.state,
-      ...(node.status.message !== "" && { Message: node.status.message }),
+      ...(message !== "" && { Message: message }),
+      ...(SkepSickness && { SkepSickness }),
+      ...(SkepReason && { SkepReason }),
       Addr: bareAddress(node.status.addr),
     },
     ...(node.manager !== undefined && { ManagerStatus: renderManager(node, raft) }),

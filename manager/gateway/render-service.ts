@@ -1,6 +1,7 @@
 /** Renders a service, with all fields that Go's encoder always writes. */
 
 import type { Port, Service, UpdateStatus } from "../../shared/domain/objects.ts";
+import { updateReasonIn } from "../../shared/domain/old-texts/service.ts";
 import {
   DEFAULTS,
   type EndpointSpec,
@@ -163,11 +164,13 @@ function renderProgress({
 }
 
 function renderUpdateStatus(status: UpdateStatus): object {
+  const SkepReason = updateReasonIn(status.message);
   return {
     State: status.state,
     StartedAt: timestamp(status.startedMs),
     ...(status.completedMs !== undefined && { CompletedAt: timestamp(status.completedMs) }),
     Message: status.message,
+    ...(SkepReason && { SkepReason }),
   };
 }
 

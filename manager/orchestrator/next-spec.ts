@@ -6,6 +6,7 @@
 
 import type { Draft } from "../../shared/domain/codec.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
+import { revisionOriginIn } from "../../shared/domain/old-texts/service.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isHeld, publishedSpec } from "../../shared/domain/specs/served-spec.ts";
 import { scaleAfter } from "../../shared/features/autoscale/count.ts";
@@ -22,10 +23,6 @@ import { historyAfter, historyOf, withVersion } from "./history.ts";
 import { holdAfter, holdOfNew, withHold } from "./hold.ts";
 import { isSkipped, skipped, staysSkipped } from "./one-shot.ts";
 import { isJob, modeOf } from "./policy.ts";
-
-/** The cause of each rollback, also of a whole stack's, begins with this word. */
-const ROLLBACK = "rollback";
-const FAILED_UPDATE = "failed update, ";
 
 export interface ServiceWithRevision {
   readonly service: Service;
@@ -134,7 +131,7 @@ export function returnedService(
       updateStatus: { state: "rollback_started", startedMs: now, message } as const,
     }),
   };
-  const cause = `${ROLLBACK} to version ${to.specVersion}`;
+  const cause = `rollback to version ${to.specVersion}`;
   const back = moved(service, spec, registryAuth, now, fields, cause);
   const hadCompleted = service.completed?.includes(to.specVersion) === true;
   return hadCompleted ? { ...back, service: skipped(back.service, now) } : back;
@@ -151,7 +148,7 @@ export function automaticallyRolledBack(
   const registryAuth = service.previousRegistryAuth ?? service.registryAuth;
   const back = returnedService(service, { spec, specVersion }, registryAuth, now, message);
   const { previousSpec, previousSpecVersion, previousRegistryAuth, ...rest } = back.service;
-  const revision = { ...back.revision, cause: `${FAILED_UPDATE}${back.revision.cause}` };
+  const revision = { ...back.revision, cause: `failed update, ${back.revision.cause}` };
   if (!isSkipped(rest)) return { service: rest, revision };
   // No task will run, so no other state would end a client's wait with the failure.
   const updateStatus = { state: "rollback_paused", startedMs: now, message } as const;
@@ -159,9 +156,10 @@ export function automaticallyRolledBack(
 }
 
 /** Says who went back to the revision's spec; undefined if the revision is no rollback. */
-export function rollbackOf({ cause = "" }: SpecRevision): "manual" | "automatic" | undefined {
-  if (cause.startsWith(FAILED_UPDATE)) return "automatic";
-  return cause.startsWith(ROLLBACK) ? "manual" : undefined;
+export function rollbackOf({ cause }: SpecRevision): "manual" | "automatic" | undefined {
+  const origin = revisionOriginIn(cause);
+  if (origin === "automatic-rollback") return "automatic";
+  return origin === "manual-rollback" ? "manual" : undefined;
 }
 
 function moved(

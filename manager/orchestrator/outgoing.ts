@@ -6,6 +6,7 @@
 
 import { mustStop } from "../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
+import type { UpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import type { DesiredState } from "../../shared/domain/task-state.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import type { Plan } from "./context.ts";
@@ -78,7 +79,7 @@ function prepare(plan: Plan, service: Service, { tasks, freeKeys, noPlace }: Out
     const since = plan.waitingSince(service.meta.updatedMs, leadingSince);
     const failsAt = since + (updateRulesOf(service).timeoutMs ?? REFUSAL_MS);
     if (now < failsAt) plan.wake(failsAt);
-    else fail(plan, service, `because ${noPlace}`);
+    else fail(plan, service, { kind: "no-place", detail: noPlace });
     return;
   }
   const ownKeys = tasks.map((old) => plan.view.slotKey(old));
@@ -111,6 +112,6 @@ function takeOver(
 }
 
 /** A job's rollback would be another run, which stops the one that has just been spared. */
-function fail(plan: Plan, service: Service, because: string): void {
+function fail(plan: Plan, service: Service, because: UpdateFailure): void {
   failUpdate(plan, service, because, isJob(plan.view.mode) ? "pause" : undefined);
 }

@@ -3,6 +3,8 @@
  * replaces an outdated slot, waits until the new task runs, then for the configured delay. A new
  * leader continues, but forgets counted failures, as in Swarm.
  */
+
+import type { UpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 
@@ -24,7 +26,7 @@ export interface UpdateRun {
   /** The slots that get a second try, because a node rejected their new task. */
   readonly retried: Set<string>;
   /** The slots that keep their old task, because no new one could be prepared, with the reason. */
-  readonly refused: Map<string, string>;
+  readonly refused: Map<string, UpdateFailure>;
   idleSince: Instant | null;
   /** When a new task last began to run. */
   progressMs: Instant;

@@ -1,6 +1,7 @@
 /** Writes how an update goes on, pauses, goes back or ends. */
 
 import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts";
+import { failureText, type UpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import { wayOpenedBy } from "../../shared/features/sites/rule-labels.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
@@ -36,10 +37,11 @@ export function putService(plan: Plan, service: Service, after: Service): void {
 export function failUpdate(
   plan: Plan,
   service: Service,
-  because: string,
+  failure: UpdateFailure,
   failureAction: UpdateRules["failureAction"] = updateRulesOf(service).failureAction,
 ): void {
   const { now } = plan.context;
+  const because = `${failure.kind === "task-failed" ? "due to" : "because"} ${failureText(failure)}`;
   const isBack = service.updateStatus?.state === "rollback_started";
   const goesBack = failureAction === "rollback" && service.previousSpec !== undefined;
   const obstacle = goesBack ? whyNotBack(plan, service) : undefined;
@@ -73,8 +75,7 @@ function whyNotBack({ view }: Plan, service: Service): string | undefined {
   return way && `A rollback would open the site to all, because the previous spec ${way}. ${next}`;
 }
 
-/** Begins with Swarm's words. A rejected task has no log, so its reason follows. */
-export function becauseOf({ id, status: { state, err } }: Task): string {
-  const reason = state === "rejected" && err ? `: ${plainLine(err, MAX_REASON_LENGTH)}` : "";
-  return `due to failure or early termination of task ${id}${reason}`;
+export function becauseOf({ id, status: { state, err } }: Task): UpdateFailure {
+  const detail = state === "rejected" && err && { detail: plainLine(err, MAX_REASON_LENGTH) };
+  return { kind: "task-failed", taskId: id, ...detail };
 }

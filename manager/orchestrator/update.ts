@@ -216,7 +216,7 @@ function maybeFailMove(input: Input): boolean {
   const since = plan.waitingSince(service.meta.updatedMs, home.meta.updatedMs, leadingSince);
   const failsAt = since + (rules.timeoutMs ?? REFUSAL_MS);
   if (now < failsAt) plan.wake(failsAt);
-  else failUpdate(plan, service, `because ${home.staysBecause}`);
+  else failUpdate(plan, service, { kind: "no-place", detail: home.staysBecause ?? "" });
   return now >= failsAt;
 }
 
@@ -248,8 +248,8 @@ function maybeTimeOut({ plan, service, rules, run }: Input, touched: readonly st
     return false;
   }
   const { err, message } = newest.status;
-  const timeout = service.spec.Labels?.[UPDATE_TIMEOUT_LABEL.name];
-  failUpdate(plan, service, `because no new task began to run for ${timeout}: ${err || message}`);
+  const timeout = service.spec.Labels?.[UPDATE_TIMEOUT_LABEL.name] ?? "";
+  failUpdate(plan, service, { kind: "timed-out", timeout, detail: err || message });
   return true;
 }
 

@@ -4,6 +4,7 @@ import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
 import type { StackVersionReport } from "../../../shared/domain/api/stack.ts";
 import { BASE_LEVEL } from "../../../shared/domain/feature-level.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
+import { stackOriginIn } from "../../../shared/domain/old-texts/service.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { ApiClient, targetFrom } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -78,7 +79,8 @@ async function mayBeDockers(
   if (level <= BASE_LEVEL) return true;
   const path = `/skep/v1/stacks/${encodeURIComponent(stack)}/history`;
   const [newest] = (await context.api().find<readonly StackVersionReport[]>(path)) ?? [];
-  return !/^(?:deploy|rollback)/.test(newest?.Cause ?? "");
+  const origin = newest && (newest.Origin ?? stackOriginIn(newest.Cause));
+  return origin !== "deploy" && origin !== "rollback";
 }
 
 async function attempt(

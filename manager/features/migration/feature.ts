@@ -1,6 +1,5 @@
 /** Holds the services that `skep migrate` imports from a Docker Swarm, and releases them. */
 
-import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { withKeptMounts } from "../../../shared/domain/volumes/kept-mounts.ts";
 import {
   MIGRATING_PATH,
@@ -12,7 +11,7 @@ import { acting } from "../../api/ask-leader.ts";
 import { changeOf } from "../../api/event.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { type Handler, json, read } from "../../api/route.ts";
-import { holdService } from "./hold-service.ts";
+import { holdService, warnOfHold } from "./hold-service.ts";
 import { changeStages } from "./stages.ts";
 
 const listMigrating: Handler = (request, ports) =>
@@ -36,8 +35,7 @@ const listMigrating: Handler = (request, ports) =>
 
 export const MIGRATION: ManagerFeature = {
   complete: (spec, stored) => withKeptFolders(withKeptMounts(spec, stored), stored),
-  check: (_tx, { Name }, stored) =>
-    stored !== undefined && isHeldForMigration(stored) ? [`${Name} ${HELD_REASON}`] : [],
+  check: warnOfHold,
   clusterActions: { "hold-service": holdService, "change-stages": changeStages },
   serviceEvent: (before, after) =>
     changeOf("migration", before.migration?.stage, after.migration?.stage),

@@ -1,7 +1,8 @@
 /** Creates a service that starts no task, or replaces the spec of one that is still held. */
 
 import type { Migration, Service } from "../../../shared/domain/objects.ts";
-import { HELD_REASON } from "../../../shared/domain/specs/migration-stage.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import {
   anything,
   boolean,
@@ -20,6 +21,7 @@ import { resolveNetworks } from "../../control/service-references.ts";
 import { parseServiceSpec } from "../../control/service-spec.ts";
 import { createService, updateService } from "../../control/service-writes.ts";
 import { nameKey } from "../../store/schema.ts";
+import type { ReadTx } from "../../store/types.ts";
 
 const HELD = object({
   Spec: anything,
@@ -46,7 +48,7 @@ export function holdService(document: unknown): ClusterAct {
     const migration: Migration = { ...earlier, swarmId, swarmDigest, stage: "held", places };
     const hold: ManagerFeature = { admit: (_tx, { service }) => held(service, migration) };
     const features = IsWhole ? context.features.map(withoutStoredSpec) : context.features;
-    const write = { ...context, features: [...features, hold] };
+    const write = { ...context, features: [...features.map(withoutHoldWarning), hold] };
     const asked = {
       kind: "service",
       specJson: NO_BYTES,
@@ -74,8 +76,21 @@ export function holdService(document: unknown): ClusterAct {
       rotateManagerUnlockKey: false,
       replaceData: false,
     };
-    return updateService(tx, request, spec, write).filter((one) => !one.endsWith(HELD_REASON));
+    return updateService(tx, request, spec, write);
   };
+}
+
+/** Tells whoever changes a held service that no task will start. */
+export function warnOfHold(
+  _tx: ReadTx,
+  { Name }: ServiceSpec,
+  stored: Service | undefined,
+): readonly string[] {
+  return stored !== undefined && isHeldForMigration(stored) ? [`${Name} ${HELD_REASON}`] : [];
+}
+
+function withoutHoldWarning(feature: ManagerFeature): ManagerFeature {
+  return feature.check === warnOfHold ? { ...feature, check: () => [] } : feature;
 }
 
 function withoutStoredSpec(feature: ManagerFeature): ManagerFeature {

@@ -4,6 +4,7 @@ import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { absenceOf } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
+import { nodeReasonIn } from "../../../shared/domain/old-texts/node.ts";
 import type { Consequence, NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { lifeOf } from "../../../shared/node/pki.ts";
@@ -11,7 +12,6 @@ import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine, shellWord } from "../../../shared/util/plain-text.ts";
 import { SUCCESSION_LEVEL } from "../../ca/succession.ts";
-import { HEARTBEAT_FAILURE } from "../../dispatcher/liveness.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -186,7 +186,7 @@ function expiryOf(
 
 function causeOf(node: Node, them: string): string {
   const { message } = node.status;
-  if (message !== "" && !message.startsWith(HEARTBEAT_FAILURE)) return sentence(message);
+  if (message !== "" && nodeReasonIn(message)?.kind !== "no-heartbeat") return sentence(message);
   return `The managers hear nothing from ${them}. The machine, its network or its skepd has failed.`;
 }
 

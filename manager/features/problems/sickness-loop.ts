@@ -1,9 +1,7 @@
 /** Stores on the leader which nodes are sick, for the scheduler and the orchestrator. */
-import {
-  type Sickness,
-  sicknessOf,
-  withSickness,
-} from "../../../shared/domain/nodes/node-sickness.ts";
+
+import type { Sickness } from "../../../shared/domain/nodes/node-reason.ts";
+import { sicknessOf, withSickness } from "../../../shared/domain/nodes/node-sickness.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { type DutyOptions, runDuty } from "../../store/duty.ts";

@@ -1,6 +1,7 @@
 /** Decides from a node's reports whether it is sick (shared/domain/nodes/node-sickness.ts). */
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
-import { type Sickness, sicknessOf } from "../../../shared/domain/nodes/node-sickness.ts";
+import type { Sickness } from "../../../shared/domain/nodes/node-reason.ts";
+import { sicknessOf } from "../../../shared/domain/nodes/node-sickness.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import {

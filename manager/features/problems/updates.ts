@@ -2,7 +2,13 @@
 
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Service, StackVersion } from "../../../shared/domain/objects.ts";
+import { awaitedServicesIn, updateReasonIn } from "../../../shared/domain/old-texts/service.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
+import {
+  failureText,
+  isUpdateFailure,
+  type UpdateReason,
+} from "../../../shared/domain/specs/update-reason.ts";
 import {
   type NextStep,
   type RecentDeploy,
@@ -31,8 +37,6 @@ const STUCK_MS = 10_000;
 const ABSENT_MS = 60_000;
 const MAX_CHANGES = 8;
 const MAX_CHANGE = 200;
-/** The messages of `failUpdate`. Pauses by a user or a canary have others. */
-const BY_FAILURE = /^(?:update|rollback) (?:paused|rolled back) (?:due to|because) (.*)$/s;
 
 /** @param other what is wrong with the service's tasks now */
 export function updateTrouble(
@@ -43,8 +47,8 @@ export function updateTrouble(
   const { updateStatus: status, specVersion } = service;
   if (status === undefined) return undefined;
   const isPaused = status.state === "paused" || status.state === "rollback_paused";
-  const why = BY_FAILURE.exec(status.message)?.[1];
-  if (isPaused && why !== undefined) {
+  const why = updateReasonIn(status.message);
+  if (isPaused && isUpdateFailure(why)) {
     const isBack = status.state === "rollback_paused";
     const origin = originOf(scene, specVersion);
     return {
@@ -61,7 +65,7 @@ export function updateTrouble(
   if (isLeftOver || Math.abs(now - revision.meta.createdMs) > ROLLED_BACK_MS) return undefined;
   const origin = originOf(scene, specVersion - 1);
   return {
-    ...failedBecause(scene, specVersion - 1, origin, why ?? "", undefined),
+    ...failedBecause(scene, specVersion - 1, origin, why, undefined),
     sinceMs: revision.meta.createdMs,
     says: ["has rolled back its update"],
     next: afterRollback(scene, origin),
@@ -114,7 +118,7 @@ function failedBecause(
   scene: ServiceScene,
   specVersion: number,
   origin: StackOrigin | undefined,
-  why: string,
+  why: UpdateReason | undefined,
   other: Trouble | undefined,
 ): Omit<Trouble, "says" | "next"> {
   const { lastFailure: failure } = scene.tasks;
@@ -122,7 +126,7 @@ function failedBecause(
   const isOfUpdate = (other?.specVersion ?? specVersion) === specVersion;
   const current = isOfUpdate ? other : undefined;
   const { sharedKey: _, ...found } = current ?? failed ?? { cause: "", sharedKey: "" };
-  const unexplained = why.startsWith("no new task") ? sentence(why) : "A new task failed.";
+  const unexplained = why?.kind === "timed-out" ? sentence(failureText(why)) : "A new task failed.";
   const named = versionText(versionsOf(scene.service, specVersion, origin?.first));
   return {
     ...found,
@@ -168,7 +172,8 @@ export function stuckHoldTrouble(scene: ServiceScene): Trouble | undefined {
     };
   }
   const others = awaited.flatMap((one) => tx.by("service", "name", nameKey(one.service)));
-  const stopped = others.find((one) => isStopped(one) && waitsFor?.includes(` ${one.spec.Name}: `));
+  const unmet = awaitedServicesIn(waitsFor ?? "");
+  const stopped = others.find((one) => isStopped(one) && unmet.includes(one.spec.Name ?? ""));
   if (stopped !== undefined && scene.hasLasted("waiting-tasks", id, STUCK_MS)) {
     const { Name = "" } = stopped.spec;
     return {

@@ -10,6 +10,7 @@ import {
   type StackVersionReport,
 } from "../../../shared/domain/api/stack.ts";
 import type { StackVersion } from "../../../shared/domain/objects.ts";
+import { stackOriginIn } from "../../../shared/domain/old-texts/service.ts";
 import { parseJson, refuse, show } from "../../../shared/util/document.ts";
 import { asking, askLeader } from "../../api/ask-leader.ts";
 import { timestamp } from "../../api/json.ts";
@@ -85,6 +86,7 @@ const listVersions: Handler = (request, ports) =>
         Version: version,
         CreatedAt: timestamp(sinceMs),
         Cause: cause,
+        Origin: stackOriginIn(cause),
         Client: client,
         Changes: changes,
       }),

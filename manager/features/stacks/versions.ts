@@ -9,6 +9,7 @@ import type {
   StackService,
   StackVersion,
 } from "../../../shared/domain/objects.ts";
+import { stackOriginIn } from "../../../shared/domain/old-texts/service.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { isSameSpec, keepUnchanged } from "../../../shared/domain/specs/same-spec.ts";
 import {
@@ -175,7 +176,7 @@ function ownFiles(
 }
 
 export function isDeployed({ cause }: StackVersion): boolean {
-  return cause !== CHANGED;
+  return stackOriginIn(cause) !== "other-commands";
 }
 
 export function isOwnFile({ files }: Pick<StackVersion, "files">, file: StackFile): boolean {

@@ -20,9 +20,6 @@ export interface ScheduledRun {
   readonly EndedAt?: string;
 }
 
-/** Begins the line among a write's warnings that lists when a job runs. It reports no fault. */
-export const NEXT_RUNS = "next runs: ";
-
 /** `GET /skep/v1/schedules/ID` */
 export interface Schedule {
   readonly ID: string;

@@ -120,11 +120,16 @@ export interface StackRollback extends StackResult {
   readonly Difference?: readonly ServiceDifference[];
 }
 
+/** `found`: the stack ran before Skep kept a version of it. */
+export type StackVersionOrigin = "deploy" | "rollback" | "other-commands" | "found";
+
 /** A row of `GET /skep/v1/stacks/NAME/history`. */
 export interface StackVersionReport {
   readonly Version: number;
   readonly CreatedAt: string;
   readonly Cause: string;
+  /** The cause as a value. Managers of 0.4.0 don't tell. */
+  readonly Origin?: StackVersionOrigin;
   readonly Client: string;
   readonly Changes: readonly string[];
 }

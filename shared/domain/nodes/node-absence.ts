@@ -1,5 +1,6 @@
 /** Tells from a node's status what the managers know about the tasks of a node that is down. */
 import type { Node, Task } from "../objects.ts";
+import { nodeReasonIn } from "../old-texts/node.ts";
 import { isOnNode } from "../task-state.ts";
 
 /** The status messages of nodes that said, or of which the managers know, why they are down. */
@@ -23,9 +24,9 @@ export function absenceOf(node: Pick<Node, "status"> | undefined): Absence | und
   if (node === undefined) return "gone";
   const { state, message } = node.status;
   if (state !== "down") return undefined;
-  const { left, restored, lost } = DOWN_BECAUSE;
-  if (message === left || message === restored || message === lost) return "gone";
-  return message === DOWN_BECAUSE.shutdown ? "stopping" : "silent";
+  const kind = nodeReasonIn(message)?.kind;
+  if (kind === "left" || kind === "restored" || kind === "lost") return "gone";
+  return kind === "shutdown" ? "stopping" : "silent";
 }
 
 /** True if no agent will stop a task on this node. */

@@ -9,6 +9,7 @@ import { isInStack } from "../labels/service-labels.ts";
 import type { NodeState, UpdateState } from "../objects.ts";
 import { DEFAULTS, type ServiceSpec } from "../spec.ts";
 import type { ConstrainedNode } from "../specs/constraint.ts";
+import type { UpdateReason } from "../specs/update-reason.ts";
 import type { DesiredState, TaskState } from "../task-state.ts";
 
 /**
@@ -51,6 +52,7 @@ export interface ServiceFacts {
 export interface UpdateFacts {
   readonly state: UpdateState;
   readonly message: string;
+  readonly reason?: UpdateReason | undefined;
   readonly canary?: "replacing" | "waiting" | "promoted" | undefined;
 }
 

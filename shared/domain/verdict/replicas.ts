@@ -2,7 +2,6 @@
 
 import type { Instant } from "../../util/clock.ts";
 import { groupBy } from "../../util/group-by.ts";
-import { NOT_RUN_AGAIN } from "../labels/start-condition.ts";
 import { nodeMeets } from "../specs/constraint.ts";
 import { isTerminal } from "../task-state.ts";
 import { PULLING } from "../tasks/successor.ts";
@@ -101,7 +100,7 @@ export function replicasOf(
 }
 
 function wantedOf({ mode, role, replicas = 0, update }: ServiceFacts, slots: number): number {
-  if (role === "elsewhere" || role === "stopped" || update?.message === NOT_RUN_AGAIN) return 0;
+  if (role === "elsewhere" || role === "stopped" || update?.reason?.kind === "ran-before") return 0;
   if (role === "scheduled") return slots;
   return mode.startsWith("global") ? Math.max(replicas, slots) : replicas;
 }

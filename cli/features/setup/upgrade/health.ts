@@ -1,9 +1,9 @@
 /** Judges a node after its upgrade, by comparing the cluster with how it was just before. */
-import { SICKNESSES, sicknessIn } from "../../../../shared/domain/nodes/node-sickness.ts";
+import { SICKNESSES } from "../../../../shared/domain/nodes/node-sickness.ts";
 import type { Problem } from "../../../../shared/domain/verdict/problem.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
 import type { ApiNode } from "../../../api/api-types.ts";
-import { isJob } from "../../../api/api-verdict.ts";
+import { isJob, nodeTroubleOf } from "../../../api/api-verdict.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
 import { type Cluster, needsUpgrade, versionOf } from "./plan.ts";
 
@@ -47,7 +47,7 @@ export function unwellAmong(
 ): readonly string[] {
   return nodes.flatMap((node) => {
     if (needsUpgrade(node, version)) return [];
-    const sickness = sicknessIn(node.Status.Message ?? "");
+    const { sickness } = nodeTroubleOf(node);
     const edge = http.Edges.find(({ NodeID, State }) => NodeID === node.ID && State !== "running");
     const problem = problems.find(
       (one) => one.severity === "critical" && one.nodes.some(({ id }) => id === node.ID),
@@ -68,8 +68,8 @@ function nodeTrouble(before: Cluster, node: ApiNode, version: string): string | 
   if (isManager(node) && node.ManagerStatus?.Reachability !== "reachable") {
     return "the other managers don't reach it";
   }
-  const [earlier, sickness] = [before.nodes.find(({ ID }) => ID === node.ID), node].map((one) =>
-    sicknessIn(one?.Status.Message ?? ""),
+  const [earlier, sickness] = [before.nodes.find(({ ID }) => ID === node.ID), node].map(
+    (one) => one && nodeTroubleOf(one).sickness,
   );
   return sickness === undefined || sickness === earlier ? undefined : SICKNESSES[sickness];
 }

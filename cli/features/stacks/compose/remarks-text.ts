@@ -1,6 +1,7 @@
 /** Decides whether remarks stop a deploy, and words them. */
-import { NEXT_RUNS } from "../../../../shared/domain/api/service-report.ts";
+
 import type { StackRemark } from "../../../../shared/domain/api/stack.ts";
+import { listsNextRuns } from "../../../../shared/domain/old-texts/service.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { fullName } from "../../../project/convert/scope.ts";
 import type { PlaceOf } from "../../../project/read/lines.ts";
@@ -42,7 +43,7 @@ export function reportOn(remarks: readonly Remark[], isStrict: boolean, placeOf:
 }
 
 function isSchedule({ message }: Remark): boolean {
-  return message.startsWith(NEXT_RUNS);
+  return listsNextRuns(message);
 }
 
 function lineOf({ path, message }: Remark, placeOf: PlaceOf): string {

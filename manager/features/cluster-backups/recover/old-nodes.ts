@@ -4,6 +4,7 @@ import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import { DOWN_BECAUSE } from "../../../../shared/domain/nodes/node-absence.ts";
 import { standInLabels } from "../../../../shared/domain/nodes/stand-in.ts";
 import type { Node, Service } from "../../../../shared/domain/objects.ts";
+import { nodeReasonIn } from "../../../../shared/domain/old-texts/node.ts";
 import type { Labels } from "../../../../shared/domain/spec.ts";
 import { nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
 import type { InventoryNode } from "../../../../shared/features/cluster-backups/inventory.ts";
@@ -25,7 +26,7 @@ export function standingOf(records: VolumeRecords, node: Node): InventoryNode["s
 
 /** A restore makes workers of the managers. */
 export function wasManager({ role, status }: Node): boolean {
-  return role === "manager" || status.message === DOWN_BECAUSE.restored;
+  return role === "manager" || nodeReasonIn(status.message)?.kind === "restored";
 }
 
 /** The node keeps its record, so that it can still come back with its data. */

@@ -1,0 +1,63 @@
+/** Reads the texts that the store keeps of services and stacks, and that older managers send. */
+
+import type { StackVersionOrigin } from "../api/stack.ts";
+import type { UpdateFailure, UpdateReason } from "../specs/update-reason.ts";
+
+const FAILED = /^(?:update|rollback) (?:paused|rolled back) (?:due to|because) (.*)$/s;
+const TASK_FAILED = /^failure or early termination of task (\S+?)(?:: (.*)|\. .*)?$/s;
+const TIMED_OUT = /^no new task began to run for (.*?): (.*)$/s;
+const AWAITS_SERVICES = /^waits for \S+: /;
+const RAN_BEFORE = "rolled back to a spec that has completed before; it does not run again";
+
+/** Reads an update's message, also a Swarm's. Undefined if its state says all. */
+export function updateReasonIn(message: string): UpdateReason | undefined {
+  if (message === RAN_BEFORE) return { kind: "ran-before" };
+  if (message.startsWith("the canary waits")) return { kind: "canary-waits" };
+  if (AWAITS_SERVICES.test(message)) return { kind: "awaits-services" };
+  const cause = FAILED.exec(message)?.[1];
+  return cause === undefined ? undefined : failureIn(cause);
+}
+
+function failureIn(cause: string): UpdateFailure {
+  const [, taskId, error] = TASK_FAILED.exec(cause) ?? [];
+  if (taskId !== undefined) return { kind: "task-failed", taskId, ...(error && { detail: error }) };
+  const [, timeout, detail = cause] = TIMED_OUT.exec(cause) ?? [];
+  return timeout === undefined
+    ? { kind: "no-place", detail }
+    : { kind: "timed-out", timeout, detail };
+}
+
+/** Reads the names of the services that `Service.waitsFor` has unmet conditions of. */
+export function awaitedServicesIn(waitsFor: string): readonly string[] {
+  return [...waitsFor.matchAll(/(?<= )\S+(?=: )/g)].map(([name]) => name);
+}
+
+/** Reads `waitsFor` of the live state, which a manager of 0.3.0 has recorded without roles. */
+export function awaitsMigrationIn(waitsFor: string | undefined): boolean {
+  return waitsFor === "waits for `skep migrate move`: the Docker Swarm still runs it";
+}
+
+export type RevisionOrigin =
+  | "manual-rollback"
+  | "automatic-rollback"
+  /** The service has taken a deploy's new secrets or configs, without that deploy's settings. */
+  | "undeployed";
+
+/** Reads the cause of a spec's revision. */
+export function revisionOriginIn(cause = ""): RevisionOrigin | undefined {
+  if (cause.startsWith("failed update, ")) return "automatic-rollback";
+  if (cause.startsWith("rollback")) return "manual-rollback";
+  return cause === "new secrets or configs of an unfinished deploy" ? "undeployed" : undefined;
+}
+
+/** Reads the cause of a stack's version. */
+export function stackOriginIn(cause: string): StackVersionOrigin {
+  if (cause.startsWith("deploy")) return "deploy";
+  if (cause.startsWith("rollback")) return "rollback";
+  return cause === "changed by other commands" ? "other-commands" : "found";
+}
+
+/** True for the line among a write's warnings that lists when a job runs. It reports no fault. */
+export function listsNextRuns(warning: string): boolean {
+  return warning.startsWith("next runs: ");
+}

@@ -1,0 +1,30 @@
+/** Why an update has stopped, waits or goes back, as a value and in words. */
+
+export type UpdateFailure =
+  /** A rejected task has no log, so `detail` has its error. */
+  | { readonly kind: "task-failed"; readonly taskId: string; readonly detail?: string }
+  /** `detail` says what the newest task waits for. */
+  | { readonly kind: "timed-out"; readonly timeout: string; readonly detail: string }
+  /** `detail` says why a new task can have no node, for example because its volume can't move. */
+  | { readonly kind: "no-place"; readonly detail: string };
+
+export type UpdateReason =
+  | UpdateFailure
+  | { readonly kind: "canary-waits" }
+  /** The label `skep.after.updates` holds the update. */
+  | { readonly kind: "awaits-services" }
+  /** A rollback has given no tasks to a job that had completed with this spec. */
+  | { readonly kind: "ran-before" };
+
+export function isUpdateFailure(reason: UpdateReason | undefined): reason is UpdateFailure {
+  const kind = reason?.kind;
+  return kind === "task-failed" || kind === "timed-out" || kind === "no-place";
+}
+
+/** Continues "due to" for a task, in Swarm's words, and "because" otherwise. */
+export function failureText(failure: UpdateFailure): string {
+  const { kind, detail } = failure;
+  if (kind === "no-place") return detail;
+  if (kind === "timed-out") return `no new task began to run for ${failure.timeout}: ${detail}`;
+  return `failure or early termination of task ${failure.taskId}${detail ? `: ${detail}` : ""}`;
+}
