@@ -9,6 +9,7 @@ import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type { VolumeCopy, VolumeHome } from "../../shared/domain/objects.ts";
 import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.ts";
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
+import { type CommandLine, inOrder } from "../../shared/util/command-line.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import { formatBytes } from "../../shared/util/size.ts";
 import { canAnswer, isDisputed } from "./copies.ts";
@@ -32,9 +33,9 @@ export interface Advice {
   /** When an age in the text changes. */
   readonly until?: Instant;
   /** The first command line of the text, if it loses no write that the managers know of. */
-  readonly safeCommand?: string;
+  readonly safeCommand?: CommandLine;
   /** The way with the newest data, unless it starts a volume empty: where they are, and its command. */
-  readonly first?: { readonly text: string; readonly command: string };
+  readonly first?: { readonly text: string; readonly command: CommandLine };
   /** True while data are on their way or being measured. That is no time to offer an empty start. */
   readonly isPending?: true;
 }
@@ -46,7 +47,7 @@ type Choices = readonly (readonly Source[])[];
 interface Way {
   readonly sources: readonly Source[];
   /** Empty if no command can do it, as for a folder's backup. */
-  readonly line: string;
+  readonly line: CommandLine;
 }
 
 /** Each volume takes its newest source, unless it has one of the preferred kind. */
@@ -54,7 +55,7 @@ function wayOf(records: VolumeRecords, choices: Choices, preferred?: Source["kin
   const sources = choices.flatMap(
     (own) => own.find(({ kind }) => kind === preferred) ?? own[0] ?? [],
   );
-  return { sources, line: commandsFor(records, sources).join(" && ") };
+  return { sources, line: inOrder(commandsFor(records, sources)) };
 }
 
 /** The way with the newest data, and then those of these kinds that differ from it. */

@@ -13,6 +13,7 @@ import { shortSnapshotId } from "../../shared/features/volume-backups/backups-to
 import { isBoundSeries } from "../../shared/features/volume-backups/repository.ts";
 import { dropText } from "../../shared/features/volume-backups/size-drop.ts";
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
+import { type CommandLine, sh } from "../../shared/util/command-line.ts";
 import { formatAge, nextAge } from "../../shared/util/duration.ts";
 import type { WriteTx } from "../store/types.ts";
 import { binds } from "./home.ts";
@@ -85,18 +86,16 @@ export function backupToRestore(records: BackupRecords, home: VolumeHome): Backe
 export function restoreCommand(
   all: readonly BackedUp[],
   node: Node | undefined,
-): string | undefined {
+  target?: string,
+): CommandLine | undefined {
   const volumes = all.filter(({ home }) => parseFolderName(home.id) === undefined);
   const isDown = node?.status.state === "down";
   if (volumes.length === 0) return undefined;
   const ids = volumes.flatMap(({ last }) => (last ? shortSnapshotId(last.snapshot) : []));
-  return [
-    "skep volume restore",
-    ...volumes.map(({ home }) => home.id),
-    // Without ids the command takes the newest snapshots, and asks if there is any doubt.
-    ...(ids.length === volumes.length ? ids.map((id) => `--snapshot ${id}`) : []),
-    ...(isDown ? ["--home-is-off"] : []),
-  ].join(" ");
+  const names = volumes.map(({ home }) => home.id);
+  // Without ids the command takes the newest snapshots, and asks if there is any doubt.
+  const snapshots = ids.length === volumes.length ? ids : [];
+  return sh`skep volume restore ${names} --snapshot ${snapshots} --home-is-off${isDown} --node ${target ? [target] : []}`;
 }
 
 export function summaryOf(

@@ -16,9 +16,9 @@ import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
 import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.ts";
 import { isMarked, UNMARKED } from "../../shared/domain/volumes/volume-identity.ts";
 import type { Instant } from "../../shared/util/clock.ts";
+import { type CommandLine, inOrder, sh } from "../../shared/util/command-line.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
-import { shellWord } from "../../shared/util/plain-text.ts";
 import { awaitsSetAside, canAnswer, copiesOf, hasOtherData, isDisputed } from "./copies.ts";
 import { binds, isReachable } from "./home.ts";
 import { VOLUME_LABEL } from "./labels.ts";
@@ -167,7 +167,7 @@ export function bringsData(records: VolumeRecords, move: VolumeMove): boolean {
 
 /** Follows the volumes from node to node while the commands are collected. */
 class Script {
-  readonly commands: string[] = [];
+  readonly commands: CommandLine[] = [];
   /** The nodes that must take tasks. */
   readonly targets = new Set<Node>();
   /** Where each volume that has its data will be after the commands so far. */
@@ -179,7 +179,7 @@ class Script {
   }
 
   /** A command that takes volumes away from a node that is up takes the task's others along. */
-  add(command: string, from: NodeId | undefined, names: readonly string[], to?: Node): void {
+  add(command: CommandLine, from: NodeId | undefined, names: readonly string[], to?: Node): void {
     this.commands.push(command);
     if (to === undefined) return;
     this.targets.add(to);
@@ -193,17 +193,20 @@ class Script {
 }
 
 /** Returns the commands after which one node has these data, and takes their task. */
-export function commandsFor(records: VolumeRecords, sources: readonly Source[]): readonly string[] {
+export function commandsFor(
+  records: VolumeRecords,
+  sources: readonly Source[],
+): readonly CommandLine[] {
   const script = new Script(records);
   const atHome = sources.filter((one) => one.kind === "home");
   for (const { name, node } of atHome) script.places.set(name, node);
   const kept = atHome.filter(({ name }) => isDisputed(records, name));
   for (const [node, group] of groupBy(kept, (one) => one.node))
-    script.add(`skep volume use ${namesIn(group).join(" ")} ${script.word(node)}`, node.id, []);
+    script.add(sh`skep volume use ${namesIn(group)} ${script.word(node)}`, node.id, []);
   const rejoined = sources.filter((one) => one.kind === "rejoined");
   for (const [node, group] of groupBy(rejoined, (one) => one.node)) {
-    const paths = new Set(namesIn(group).map((name) => shellWord(shownName(name))));
-    script.add(["skep volume use", ...paths, script.word(node)].join(" "), undefined, [], node);
+    const paths = [...new Set(namesIn(group).map(shownName))];
+    script.add(sh`skep volume use ${paths} ${script.word(node)}`, undefined, [], node);
   }
   // Skep moves no folder, and no volume from a node that is down.
   const pinned = [...atHome, ...rejoined].find(
@@ -215,7 +218,7 @@ export function commandsFor(records: VolumeRecords, sources: readonly Source[]):
   if (empty.length > 0) script.commands.push(forgetCommand(empty));
   for (const [name, node] of script.places) {
     if (target === undefined || node.id === target.id || parseFolderName(name)) continue;
-    script.add(`skep volume move ${name} ${script.word(target)}`, node.id, [name], target);
+    script.add(sh`skep volume move ${name} ${script.word(target)}`, node.id, [name], target);
   }
   // A node is often drained because its volumes have moved away.
   const idle = [...new Set([...script.targets, target])].filter(
@@ -234,40 +237,48 @@ export function commandsFor(records: VolumeRecords, sources: readonly Source[]):
   const held = services.filter(
     (one) => hasData && !records.waits(one.spec) && (lifts.has(one) || idle.length > 0),
   );
-  const hold = (one: Service): string[] => (held.includes(one) ? [labelFlag("home")] : []);
+  const prepare = (one: Service): CommandLine | never[] => {
+    const label = held.includes(one) ? "home" : undefined;
+    return lifts.has(one) || label ? updateCommand(one, lifts.get(one), label) : [];
+  };
   return [
-    ...[...new Set(moves)].map(({ id }) => `skep volume move --cancel ${id}`),
-    ...services.flatMap((one) => updateCommand(one, [...(lifts.get(one) ?? []), ...hold(one)])),
-    ...idle.map((node) => `skep node update --availability active ${script.word(node)}`),
+    ...[...new Set(moves)].map(({ id }) => sh`skep volume move --cancel ${id}`),
+    ...services.flatMap(prepare),
+    ...idle.map((node) => sh`skep node update --availability active ${script.word(node)}`),
     ...script.commands,
-    ...held.flatMap((one) => updateCommand(one, [labelFlag(labelOf(one.spec, VOLUME_LABEL))])),
-    ...[...new Set(inSwarm)].map((service) => `skep migrate back ${service}`),
+    ...held.map((one) => updateCommand(one, [], labelOf(one.spec, VOLUME_LABEL) ?? null)),
+    ...[...new Set(inSwarm)].map((service) => sh`skep migrate back ${service}`),
   ];
 }
 
 /** Returns the command line after which the task of these volumes starts without their data. */
-export function emptyStartOf(records: VolumeRecords, names: readonly string[]): string {
+export function emptyStartOf(records: VolumeRecords, names: readonly string[]): CommandLine {
   const lost = names.filter((name) => {
     const home = records.homeOf(name);
     return binds(home) && !parseFolderName(name) && isLost(records, home);
   });
   const lifts = [...liftsOf(records, servicesOfAll(records, lost), undefined)];
-  const updates = lifts.flatMap(([service, flags]) => updateCommand(service, flags));
-  return [...updates, forgetCommand(names)].join(" && ");
+  const updates = lifts.map(([service, constraints]) => updateCommand(service, constraints));
+  return inOrder([...updates, forgetCommand(names)]);
 }
 
-function forgetCommand(names: readonly string[]): string {
-  return `skep volume forget ${[...new Set(names.map(shownName))].join(" ")}`;
+function forgetCommand(names: readonly string[]): CommandLine {
+  return sh`skep volume forget ${[...new Set(names.map(shownName))]}`;
 }
 
-/** Not `docker`, which reaches the Docker Swarm during a migration. */
-function updateCommand({ spec }: Service, flags: readonly string[]): readonly string[] {
-  return flags.length === 0 ? [] : [`skep service update --detach ${flags.join(" ")} ${spec.Name}`];
-}
-
-function labelFlag(value: string | undefined): string {
+/**
+ * Not `docker`, which reaches the Docker Swarm during a migration.
+ *
+ * @param label the new value of the label `skep.volume`, or null to remove that
+ */
+function updateCommand(
+  { id, spec }: Service,
+  lifted: readonly string[] = [],
+  label?: string | null,
+): CommandLine {
   const { name } = VOLUME_LABEL;
-  return value === undefined ? `--label-rm ${name}` : `--label-add ${name}=${value}`;
+  const [added, removed] = [label ? [`${name}=${label}`] : [], label === null ? [name] : []];
+  return sh`skep service update --detach --constraint-rm ${lifted} --label-add ${added} --label-rm ${removed} ${spec.Name ?? id}`;
 }
 
 function servicesOfAll(records: VolumeRecords, names: readonly string[]): readonly Service[] {
@@ -275,8 +286,8 @@ function servicesOfAll(records: VolumeRecords, names: readonly string[]): readon
 }
 
 /**
- * A service is often pinned to the node that has died. Returns the flags that let the services run
- * on the target, or, where Skep chooses the node, on the one that needs the fewest.
+ * A service is often pinned to the node that has died. Returns the constraints that keep the
+ * services from the target, or, where Skep chooses the node, from the one that fails the fewest.
  */
 function liftsOf(
   records: VolumeRecords,
@@ -296,7 +307,7 @@ function liftsOf(
   return new Map(
     [...groupBy(unmet, ({ service }) => service)].map(([service, own]) => [
       service,
-      own.map(({ text }) => `--constraint-rm ${shellWord(text)}`),
+      own.map(({ text }) => text),
     ]),
   );
 }
@@ -312,8 +323,8 @@ function useCopies(records: VolumeRecords, script: Script, sources: readonly Sou
     const [first] = group;
     const node = first && records.nodeOf(first.copy.nodeId);
     if (node === undefined) continue;
-    const ids = group.flatMap(({ copy }) => (copy.role === "other" ? [] : ["--copy", copy.id]));
-    const command = ["skep volume use", ...namesIn(group), script.word(node), ...ids].join(" ");
+    const ids = group.flatMap(({ copy }) => (copy.role === "other" ? [] : copy.id));
+    const command = sh`skep volume use ${namesIn(group)} ${script.word(node)} --copy ${ids}`;
     script.add(command, first?.home?.nodeId, namesIn(group), node);
   }
 }
@@ -333,10 +344,9 @@ function restoreBackups(
     all.map(({ home }) => keeperOf(records, home)).find((node) => node !== undefined);
   for (const [homeId, group] of groupBy(all, ({ home }) => home.nodeId)) {
     const isAway = target !== undefined && target.id !== homeId;
-    const command = restoreCommand(group, records.nodeOf(homeId));
-    if (command === undefined) continue;
-    const where = isAway ? ` --node ${script.word(target)}` : "";
-    script.add(`${command}${where}`, homeId, namesIn(group), target);
+    const where = isAway ? script.word(target) : undefined;
+    const command = restoreCommand(group, records.nodeOf(homeId), where);
+    if (command !== undefined) script.add(command, homeId, namesIn(group), target);
   }
   return target;
 }

@@ -52,7 +52,7 @@ export function lossText(name: string, owner: string, fault: string): string {
   return (
     `the repository that held the backups of ${backupTitle(owner)} ${fault}. ` +
     "If it is a folder, check that its disk is mounted on this node. " +
-    `If the backups are lost for good, begin again with \`${backupCommand(name, "--new-repository")}\``
+    `If the backups are lost for good, begin again with \`${backupCommand(name, "new-repository")}\``
   );
 }
 

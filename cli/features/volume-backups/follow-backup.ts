@@ -41,7 +41,7 @@ export async function followBackup(
     }
   } catch (error) {
     if (!signal.aborted) throw error;
-    const hint = `\`${backupCommand(name, "--cancel")}\` ends it`;
+    const hint = `\`${backupCommand(name, "cancel")}\` ends it`;
     throw new CliError(EXIT.interrupted, `the backup goes on; ${hint}`);
   } finally {
     show("", "");

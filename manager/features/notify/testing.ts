@@ -1,4 +1,5 @@
 /** Problems, and a receiver on loopback, for the tests of this folder. */
+
 import { once } from "node:events";
 import { createServer, type IncomingHttpHeaders, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
@@ -6,6 +7,7 @@ import type { AddressInfo } from "node:net";
 import { onTestFinished } from "vitest";
 import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import type { News } from "../../../shared/features/notify/message.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 
 /** Problems whose ids differ only after the `@` are occurrences of one trouble. */
 export function problem(id: string, given: Partial<Problem> = {}): Problem {
@@ -19,7 +21,7 @@ export function problem(id: string, given: Partial<Problem> = {}): Problem {
     startedMs: 0,
     evidence: {},
     consequences: [],
-    next: { text: "Read its log.", command: `skep logs ${name}` },
+    next: { text: "Read its log.", command: sh`skep logs ${name}` },
     services: [{ id: name, name }],
     nodes: [],
     ...given,

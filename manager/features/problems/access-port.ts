@@ -1,4 +1,5 @@
 /** Finds the managers that can't open the port for logins. */
+import { sh } from "../../../shared/util/command-line.ts";
 import { ACCESS_PORTS } from "../../api/access-ports.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
 import { sentence } from "./wording.ts";
@@ -21,7 +22,7 @@ export function accessPortFindings(scene: Scene): readonly Finding[] {
       consequences: [{ text: "Logins and CI jobs can't use this manager" }],
       next: {
         text: `Free the port on ${subject.name}, or choose another one with --port.`,
-        command: "skep access listen",
+        command: sh`skep access listen`,
       },
       services: [],
       nodes: [subject],

@@ -10,6 +10,7 @@ import {
 import { CLUSTER_REPOSITORY } from "../../../shared/features/volume-backups/repository.ts";
 import { dropText } from "../../../shared/features/volume-backups/size-drop.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
@@ -95,7 +96,7 @@ function dropFinding(scene: Scene, record: VolumeBackup): Finding | undefined {
     ],
     next: {
       text: `Check the data. If they are lost, run \`skep volume restore ${shellWord(id)}\`. If the smaller size is right, accept it.`,
-      command: acceptCommand("size", shellWord(id)),
+      command: acceptCommand("size", id),
     },
   };
 }
@@ -125,7 +126,7 @@ function lapseFinding(
     consequences: [lastBackupOf(record)],
     next: {
       text: "Change the service so that the volume is backed up. If it needs no backups, say so.",
-      command: acceptCommand("stop", shellWord(id)),
+      command: acceptCommand("stop", id),
     },
   };
 }
@@ -140,7 +141,7 @@ function shadowFinding(scene: Scene, { service, home, owner }: ShadowedFolder): 
     consequences: [{ text: `No backup holds what ${name} writes on ${home.hostname}` }],
     next: {
       text: `Give the volume of ${name} a name of its own, with the same options. Or run both services on one node.`,
-      command: `docker service inspect ${shellWord(name)}`,
+      command: sh`docker service inspect ${name}`,
     },
     nodes: [{ id: home.nodeId, name: home.hostname }],
   };
@@ -183,7 +184,7 @@ function stallFindings(
         consequences: ofRun.map(lastBackupOf),
         next: {
           text: "Fix the cause, and the backup goes on. Or cancel it.",
-          command: backupCommand(id, "--cancel"),
+          command: backupCommand(id, "cancel"),
         },
         nodes: [subject],
       };

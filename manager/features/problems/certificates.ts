@@ -4,6 +4,7 @@ import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
 import { theCluster } from "../../store/the-cluster.ts";
@@ -67,11 +68,11 @@ export function siteCertificateFindings(
         Secret === undefined
           ? {
               text: "Fix the cause. The leader tries again automatically.",
-              command: "skep http ls",
+              command: sh`skep http ls`,
             }
           : {
               text: `Pass a file with a new certificate and its key to \`skep secret set ${shellWord(Secret)}\`.`,
-              command: "skep http ls",
+              command: sh`skep http ls`,
             },
       nodes: [],
       ...ownedBy([first.owner]),
@@ -98,7 +99,7 @@ function rootFindings({ tx, now }: Scene, validityOf: ValidityOf): readonly Find
     title: `The cluster's root certificate ${endMs > now ? "expires soon" : "has expired"}`,
     cause: `From ${formatMinute(endMs)} on, no node can connect to another.`,
     startedMs: now,
-    next: { text: "Give the cluster a new root.", command: "docker swarm ca --rotate" },
+    next: { text: "Give the cluster a new root.", command: sh`docker swarm ca --rotate` },
     nodes: [],
   };
   return [finding];
@@ -125,7 +126,7 @@ function nodeFindings({ now }: Scene, nodes: readonly Node[], validityOf: Validi
     startedMs: Math.round(first.lateMs),
     next: {
       text: `On ${names}, check the clock, and read why the renewal fails.`,
-      command: "journalctl -u skepd",
+      command: sh`journalctl -u skepd`,
     },
     nodes: late.map(({ node }) => nodeSubject(node)),
   };

@@ -1,4 +1,5 @@
 /** Finds volumes of which a node has newer data than the restored managers knew. */
+import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { disputeAdvice } from "../../volumes/advice.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
@@ -44,7 +45,7 @@ export function disputeFindings(scene: Scene): readonly Finding[] {
       })),
       next: {
         text: `Say which copy the tasks shall use. Skep keeps the other one.${hint}`,
-        command: advice.safeCommand ?? "skep volume ls",
+        command: advice.safeCommand ?? sh`skep volume ls`,
       },
       services,
       nodes: nodes.map(nodeSubject),

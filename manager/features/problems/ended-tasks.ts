@@ -7,6 +7,7 @@ import { KILLED } from "../../../shared/domain/tasks/interrupted.ts";
 import { isConnectedTo } from "../../../shared/domain/verdict/facts.ts";
 import { describeGap, type Gap } from "../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { isJob, mayHaveDoneTheWork, restartRulesOf } from "../../orchestrator/policy.ts";
 import { causeOf, readLogs } from "./failure-cause.ts";
@@ -26,7 +27,7 @@ function tasksOf({ tx }: ServiceScene, gaps: readonly Gap[]): readonly Task[] {
 
 /** A command's container was gone before its node saw the exit code. */
 export function unseenExitTrouble(scene: ServiceScene): Trouble | undefined {
-  const { tx, service, word, facts, replicas, verdicts } = scene;
+  const { tx, service, name, facts, replicas, verdicts } = scene;
   const gaps = isShort(replicas) ? replicas.gaps.filter(({ kind }) => kind === "abandoned") : [];
   if (gaps.length === 0) return undefined;
   const rules = restartRulesOf(service.spec, verdicts.isAwaited(tx, service));
@@ -42,7 +43,7 @@ export function unseenExitTrouble(scene: ServiceScene): Trouble | undefined {
     needsAction: true,
     next: {
       text: "Check whether the work is done. If it isn't, or a second run does no harm, start it again.",
-      command: `skep service restart ${word}`,
+      command: sh`skep service restart ${name}`,
     },
     evidence: { task: task.id },
     nodeId: task.nodeId,
@@ -51,7 +52,7 @@ export function unseenExitTrouble(scene: ServiceScene): Trouble | undefined {
 
 /** A task has failed or was stopped, and the restart policy allows no other. */
 export function givenUpTrouble(scene: ServiceScene): Trouble | undefined {
-  const { service, word, facts, replicas, tally } = scene;
+  const { service, name, facts, replicas, tally } = scene;
   const { condition, maxAttempts } = restartRulesOf(service.spec);
   if (!isShort(replicas) || (condition !== "none" && maxAttempts === 0)) return undefined;
   const abandoned = replicas.gaps.filter(({ kind }) => kind === "abandoned");
@@ -73,13 +74,16 @@ export function givenUpTrouble(scene: ServiceScene): Trouble | undefined {
     cause: `${cause.cause} Its restart policy allows ${allowed}.`,
     sinceMs: failure.atMs,
     needsAction: true,
-    next: { text: "Fix the cause, then start it again.", command: `skep service restart ${word}` },
+    next: {
+      text: "Fix the cause, then start it again.",
+      command: sh`skep service restart ${name}`,
+    },
   };
 }
 
 /** A server has exited with 0. A Compose file's service without ports may be one too. */
 export function endedTrouble(scene: ServiceScene): Trouble | undefined {
-  const { tx, service, word, facts, replicas, verdicts } = scene;
+  const { tx, service, name, facts, replicas, verdicts } = scene;
   const { condition } = restartRulesOf(service.spec);
   if (isJob(facts.mode) || facts.heldBy !== undefined || verdicts.isAwaited(tx, service))
     return undefined;
@@ -97,7 +101,7 @@ export function endedTrouble(scene: ServiceScene): Trouble | undefined {
   if (!isSuspect && !scene.hasLasted("missing-replicas", service.id, ONE_SHOT_MS, task.id))
     return undefined;
   const how = wasStopped ? "Somebody stopped its container. " : "";
-  const restart = `skep service restart ${word}`;
+  const restart = sh`skep service restart ${name}`;
   const ifOnce =
     facts.role === "command"
       ? 'give it `restart: "no"` in its file'

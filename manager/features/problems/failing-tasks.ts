@@ -1,3 +1,4 @@
+import { sh } from "../../../shared/util/command-line.ts";
 import { isJob, modeOf } from "../../orchestrator/policy.ts";
 import { causeOf, readLogs } from "./failure-cause.ts";
 import type { Streak } from "./streak.ts";
@@ -44,13 +45,13 @@ const ENDS = ["complete", "failed", "lost", "missed"];
 
 /** The last run of a scheduled job did not succeed. A good run or a pause ends that. */
 export function scheduleTrouble(scene: ServiceScene): Trouble | undefined {
-  const { service, tasks, word } = scene;
+  const { service, tasks, name } = scene;
   if (service.schedule === undefined || service.schedule.paused) return undefined;
   const runs = service.schedule.runs.filter(({ result }) => ENDS.includes(result));
   const bad = runs.slice(runs.findLastIndex(({ result }) => result === "complete") + 1);
   const [first, last] = [bad[0], bad.at(-1)];
   if (first === undefined || last === undefined) return undefined;
-  const command = `skep cron run ${word}`;
+  const command = sh`skep cron run ${name}`;
   const base = { kind: "failed-job", sinceMs: first.endedMs ?? first.tickMs ?? scene.now } as const;
   if (last.result === "missed") {
     const cause = "The cluster had no leader when the run was due, or its clock jumped.";

@@ -7,5 +7,5 @@ test.each([
   [35_000, "after about 35 s"],
 ])("a task that was up for %s ms exits %s", (upMs, when) => {
   const failure = { state: "failed", err: "task: non-zero exit (1)", exitCode: 1, upMs };
-  expect(causeOf({ word: "web" }, failure).cause).toBe(`Its process exits with code 1 ${when}.`);
+  expect(causeOf({ name: "web" }, failure).cause).toBe(`Its process exits with code 1 ${when}.`);
 });

@@ -1,5 +1,7 @@
 /** Says why a task failed, and what to do about that. */
+
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
+import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import { formatRoundedDuration } from "../../../shared/util/duration.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { stackOf } from "../stacks/members.ts";
@@ -38,16 +40,16 @@ export function causeOf(scene: ServiceScene, failure: Failure): FailureCause {
   };
 }
 
-export function readLogs({ word }: ServiceScene, text: string): NextStep {
-  return { text, command: `skep service logs --tail 100 ${word}` };
+export function readLogs({ name }: ServiceScene, text: string): NextStep {
+  return { text, command: sh`skep service logs --tail 100 ${name}` };
 }
 
 type Explanation = Omit<FailureCause, "kind">;
 
 /** The next deploy of a stack undoes a change of one of its services. */
-function update({ service, word }: ServiceScene, text: string, flags: string): NextStep {
+function update({ service }: ServiceScene, text: string, command: CommandLine): NextStep {
   const lasting = stackOf(service) === undefined ? "" : " Change it in the stack's file too.";
-  return { text: text + lasting, command: `skep service update ${flags} ${word}` };
+  return { text: text + lasting, command };
 }
 
 function outOfMemory(scene: ServiceScene): Explanation {
@@ -56,7 +58,7 @@ function outOfMemory(scene: ServiceScene): Explanation {
   const limit = service.spec.TaskTemplate?.Resources?.Limits?.MemoryBytes;
   if (!limit) {
     const cause = "The kernel kills its process because the node is out of memory.";
-    return { says, cause, next: { text: "See what uses the memory.", command: "skep top" } };
+    return { says, cause, next: { text: "See what uses the memory.", command: sh`skep top` } };
   }
   const doubled = Math.ceil((2 * limit) / 2 ** 20);
   return {
@@ -65,7 +67,7 @@ function outOfMemory(scene: ServiceScene): Explanation {
     next: update(
       scene,
       "Raise its memory limit, or find out why it needs more.",
-      `--limit-memory ${doubled}M`,
+      sh`skep service update --limit-memory ${doubled}M ${scene.name}`,
     ),
   };
 }
@@ -95,7 +97,7 @@ function endOfRun(scene: ServiceScene, { err, exitCode, upMs, state }: Failure):
       next: update(
         scene,
         "Keep its process in the foreground. If it should run only once, change the policy.",
-        "--restart-condition on-failure",
+        sh`skep service update --restart-condition on-failure ${scene.name}`,
       ),
     };
   }

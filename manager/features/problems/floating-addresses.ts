@@ -4,6 +4,7 @@ import {
   type AddressStatus,
   edgesWith,
 } from "../../../shared/features/sites/floating/address-report.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { sitesIn } from "../../store/sites.ts";
 import { edgeProblems, reportAddresses } from "../sites/floating/report.ts";
 import type { Finding, Scene } from "./finding.ts";
@@ -30,7 +31,7 @@ export function floatingAddressFindings(scene: Scene): readonly Finding[] {
       startedMs: scene.now - ADDRESS_MS,
       evidence: {},
       consequences: [],
-      next: { text: step, command: "skep http address ls" },
+      next: { text: step, command: sh`skep http address ls` },
       services: [],
       nodes: [],
     };

@@ -8,8 +8,8 @@ import {
   type NodeDisk,
   percentUsed,
 } from "../../../shared/features/problems/disks-topic.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { shellWord } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
 import { avoidanceOf, FULL_PERCENT, SICK_AFTER_MS } from "./sickness.ts";
@@ -57,7 +57,7 @@ function diskFinding({ now, tx }: Scene, node: Node, disk: NodeDisk): Finding {
     consequences: avoidanceOf([node]),
     next: use?.next ?? {
       text: `On ${name}, see what takes the room, and remove it or enlarge the disk.`,
-      command: `du -x ${lacksInodes ? "--inodes" : "-h"} -d 2 -- ${shellWord(disk.path)}`,
+      command: sh`du -x ${lacksInodes ? "--inodes" : "-h"} -d 2 -- ${disk.path}`,
     },
     services: [],
     nodes: [nodeSubject(node)],

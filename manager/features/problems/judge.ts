@@ -6,7 +6,6 @@ import { isNearlyFull, type NodeDisk } from "../../../shared/features/problems/d
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
-import { shellWord } from "../../../shared/util/plain-text.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
 import { ownerOfHost } from "../../store/owners.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
@@ -221,7 +220,7 @@ export class Judge {
         Math.max(now - meta.updatedMs, this.#patience.heldMs(taskId)),
       );
       const { name } = serviceSubject(service);
-      const about = { service, name, word: shellWord(name), tasks: tally.of(id), tally };
+      const about = { service, name, tasks: tally.of(id), tally };
       const outdated = this.#verdicts.isCounted(id) ? undefined : this.#counted.get(id);
       const standing = outdated ?? this.#verdicts.standingOf(tx, service);
       const verdict = checkService({ ...scene, ...about, ...standing, verdicts: this.#verdicts });

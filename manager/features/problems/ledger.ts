@@ -9,6 +9,7 @@ import {
   type Problem,
   type ProblemKind,
   SEVERITIES,
+  withAlternatives,
 } from "../../../shared/domain/verdict/problem.ts";
 import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
@@ -127,6 +128,7 @@ function problemOf(
     ...told,
     startedMs,
     evidence: evidenceOf(finding, earlier),
+    next: withAlternatives(told.next),
     consequences: fewOf(told.consequences),
     services: told.services.slice(0, MAX_SUBJECTS),
     nodes: told.nodes.slice(0, MAX_SUBJECTS),

@@ -1,5 +1,7 @@
 /** Finds the managers whose local backups keep failing. */
+
 import { NOT_TRIED } from "../../../shared/features/cluster-backups/local-backups-topic.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
@@ -38,7 +40,7 @@ export function localBackupFindings(scene: Scene): readonly Finding[] {
       consequences: [{ text: "The backups on that manager lack the latest changes" }],
       next: {
         text: `Fix the cause on ${subject.name}. The manager tries again every minute.`,
-        command: "skep backup ls",
+        command: sh`skep backup ls`,
       },
       services: [],
       nodes: [subject],

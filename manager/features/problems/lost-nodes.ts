@@ -9,8 +9,9 @@ import type { Consequence, NextStep } from "../../../shared/domain/verdict/probl
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { lifeOf } from "../../../shared/node/pki.ts";
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { plainLine, shellWord } from "../../../shared/util/plain-text.ts";
+import { plainLine } from "../../../shared/util/plain-text.ts";
 import { SUCCESSION_LEVEL } from "../../ca/succession.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
 import { theCluster } from "../../store/the-cluster.ts";
@@ -34,7 +35,7 @@ const MAX_TEXT = 300;
 const MAX_CERTIFICATES = 10;
 const GO_ON_RECOVERING: NextStep = {
   text: "The recovery of the cluster is not complete. Go on with it, or see why it can't.",
-  command: "skep recover",
+  command: sh`skep recover`,
 };
 
 export function lostNodeFindings(
@@ -179,7 +180,7 @@ function expiryOf(
     cause: `The certificate of ${first.name} expired at ${formatMinute(first.endMs)}, if this manager's clock is right.`,
     next: {
       text: `On ${names}, ${upgrade}run the join command that this prints. A node returns as the same node, with its volumes. ${orElse}`,
-      command: "skep join-token worker",
+      command: sh`skep join-token worker`,
     },
   };
 }
@@ -223,15 +224,15 @@ function nextStepOf(
 ): NextStep {
   const name = hostnameOf(node);
   if (advice?.safeCommand !== undefined) return { text: advice.text, command: advice.safeCommand };
-  if (advice !== undefined) return { text: `${start} ${advice.text}`, command: "skep volume ls" };
+  if (advice !== undefined) return { text: `${start} ${advice.text}`, command: sh`skep volume ls` };
   if (hasData) {
     const text = `${start} If it is gone for good, restore its volumes from their backups.`;
-    return { text, command: "skep volume ls" };
+    return { text, command: sh`skep volume ls` };
   }
   if (node.manager !== undefined) {
     const text = `${start} If it is gone for good, demote and remove it, and add another manager.`;
-    return { text, command: "skep raft status" };
+    return { text, command: sh`skep raft status` };
   }
   const text = `${start} If it is gone for good, remove it with skep node rm.`;
-  return { text, command: `skep node ps ${shellWord(name.startsWith("-") ? node.id : name)}` };
+  return { text, command: sh`skep node ps ${name.startsWith("-") ? node.id : name}` };
 }

@@ -4,6 +4,7 @@ import { EDGE_LABEL } from "../../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
@@ -47,7 +48,7 @@ export function engineFindings(scene: Scene, silent: ReadonlySet<NodeId>): reado
     ],
     next: {
       text: `On ${names}, see what happened to the engine, and start it again.`,
-      command: "systemctl status docker",
+      command: sh`systemctl status docker`,
     },
     services: [],
     nodes: nodes.map(nodeSubject),
@@ -87,7 +88,7 @@ export function edgeFindings(
     if (!scene.hasLasted("edge", site.id, EDGE_MS)) return [];
     const next = {
       text: `Choose the nodes that serve HTTP: give them the label ${EDGE_LABEL}=on.`,
-      command: "skep node ls",
+      command: sh`skep node ls`,
     };
     const told = { title: "No node is an edge", cause: "The sites need a node that serves them." };
     const harm = { severity: "critical", consequences: [noSite], services, nodes: [] } as const;
@@ -111,7 +112,7 @@ export function edgeFindings(
       title: alike.length === 1 ? `The edge ${names} is broken` : `The edges ${names} are broken`,
       cause: sentence(alike[0]?.Problem || "the edge has not reported since its failure"),
       consequences: isOut ? [noSite] : [],
-      next: { text: `Fix that on ${names}. The edge then recovers.`, command: "skep http edges" },
+      next: { text: `Fix that on ${names}. The edge then recovers.`, command: sh`skep http edges` },
       services: isOut ? services : [],
       nodes: alike.map(({ node }) => nodeSubject(node)),
     };
@@ -142,7 +143,7 @@ export function versionFindings(scene: Scene, nodes: readonly Node[]): readonly 
     consequences: [],
     next: {
       text: `Upgrade ${namesOf(behind.map(hostnameOf))}, one node at a time.`,
-      command: "skep node ls",
+      command: sh`skep node ls`,
     },
     services: [],
     nodes: behind.map(nodeSubject),

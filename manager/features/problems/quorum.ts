@@ -1,7 +1,14 @@
 /** Finds managers that Raft misses, and words the loss of the quorum. */
 
-import { type Problem, QUORUM_LOST, type Subject } from "../../../shared/domain/verdict/problem.ts";
+import {
+  type NextStep,
+  type Problem,
+  QUORUM_LOST,
+  type Subject,
+  withAlternatives,
+} from "../../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import type { RaftMember, RaftStatus } from "../../raft/consensus.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
@@ -55,7 +62,7 @@ export function unreachableFindings(scene: Scene, members: readonly RaftMember[]
     consequences: [{ text: marginOf(members) }],
     next: {
       text: `Read the warnings of skep info on ${names}, and check port 7946/tcp between the managers.`,
-      command: "skep raft status",
+      command: sh`skep raft status`,
     },
     services: [],
     nodes,
@@ -74,6 +81,8 @@ export function quorumLost(tx: ReadTx, status: RaftStatus, startedMs: Instant): 
   const names = namesOf(nodes.map(({ name }) => name));
   const isMinority = up < needed;
   const silent = `${names} ${nodes.length === 1 ? "does" : "do"} not answer`;
+  const stepOf = (text: string): NextStep =>
+    withAlternatives({ text, command: sh`skep raft status` });
   const problem: Problem = {
     id: `${QUORUM_LOST}${term}`,
     kind: "quorum",
@@ -88,12 +97,11 @@ export function quorumLost(tx: ReadTx, status: RaftStatus, startedMs: Instant): 
       { text: "Running tasks go on, but nothing is deployed, restarted or moved" },
       { text: "This manager learns of no other problem, and of no problem's end" },
     ],
-    next: {
-      text: isMinority
+    next: stepOf(
+      isMinority
         ? `Start ${names} again, or fix the network. Ask there too: this manager may be the one that is cut off.`
         : "Look at each manager's disk and log.",
-      command: "skep raft status",
-    },
+    ),
     services: [],
     nodes,
   };
@@ -104,5 +112,5 @@ export function quorumLost(tx: ReadTx, status: RaftStatus, startedMs: Instant): 
   const text =
     `Start ${names || "the other managers"} again, and this manager catches up. ` +
     "A new cluster made from its state would lose those writes.";
-  return { ...problem, cause, next: { ...problem.next, text } };
+  return { ...problem, cause, next: stepOf(text) };
 }

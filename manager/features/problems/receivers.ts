@@ -1,5 +1,6 @@
 /** Finds receivers of notifications that fail, because no message can tell them of that. */
-import { plainLine, shellWord } from "../../../shared/util/plain-text.ts";
+import { sh } from "../../../shared/util/command-line.ts";
+import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { Finding, Scene } from "./finding.ts";
 import { reasonText } from "./wording.ts";
 
@@ -20,7 +21,7 @@ export function receiverFindings({ tx, now }: Scene): readonly Finding[] {
     consequences: [],
     next: {
       text: "Fix the receiver, then test it.",
-      command: `skep notify test ${shellWord(name)}`,
+      command: sh`skep notify test ${name}`,
     },
     services: [],
     nodes: [],

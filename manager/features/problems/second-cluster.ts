@@ -6,6 +6,7 @@ import { madeBy } from "../../../shared/domain/nodes/manager-ipc.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { isFormerManager, SUCCESSION_LEVEL } from "../../ca/succession.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -41,7 +42,7 @@ function successorFindings({ views, now }: Scene): readonly Finding[] {
     consequences: [TWO_COPIES],
     next: {
       text: `If it was a rehearsal, switch its machines off. To keep it instead, switch this cluster's managers off. ${MERGE}`,
-      command: "skep raft status",
+      command: sh`skep raft status`,
     },
     nodes: [],
   };
@@ -94,7 +95,7 @@ function formerManagerFindings(scene: Scene): readonly Finding[] {
       consequences: [TWO_COPIES],
       next: {
         text: `If this cluster is a rehearsal, switch its machines off. Otherwise switch the old managers off. ${MERGE}`,
-        command: "skep raft status",
+        command: sh`skep raft status`,
       },
     };
     return [finding];
@@ -107,7 +108,7 @@ function formerManagerFindings(scene: Scene): readonly Finding[] {
     title: `The old ${nodes.length === 1 ? "manager" : "managers"} ${names} may still exist`,
     cause: `${made} An old manager that can't reach this cluster would go on with the old one.`,
     consequences: [],
-    next: { text: adviceFor(tx, nodes), command: "skep node ls" },
+    next: { text: adviceFor(tx, nodes), command: sh`skep node ls` },
   };
   return [finding];
 }

@@ -5,6 +5,7 @@ import { isWanted } from "../../../shared/domain/task-state.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { isAtOrIn } from "../../../shared/domain/volumes/folders.ts";
 import type { SilentMount } from "../../../shared/features/problems/mounts-topic.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
@@ -35,7 +36,7 @@ export function checkTheMount(where: string): NextStep {
   return {
     text: `On ${where}, find that path's mount, and check the disk or the server behind it.`,
     // It reads the kernel's table, so it does not hang too.
-    command: "cat /proc/mounts",
+    command: sh`cat /proc/mounts`,
   };
 }
 

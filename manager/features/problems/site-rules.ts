@@ -1,6 +1,7 @@
 /** Finds protected sites that have a way around their rules, or that nobody can enter. */
 
 import type { Service } from "../../../shared/domain/objects.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { sitesIn } from "../../store/sites.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { openWays } from "../sites/rules/checks.ts";
@@ -26,7 +27,7 @@ export function siteRuleFindings(scene: Scene): readonly Finding[] {
       startedMs: scene.now - RULES_MS,
       evidence: {},
       consequences: [],
-      next: { text: "Fix the cause. The rules then work.", command: "skep http ls" },
+      next: { text: "Fix the cause. The rules then work.", command: sh`skep http ls` },
       services: [serviceSubject(site)],
       nodes: [],
       ...ownedBy([site.owner]),

@@ -2,6 +2,7 @@
 
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import type { SpaceKind, SpaceUser } from "../../../shared/features/problems/space-users.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
@@ -53,19 +54,22 @@ export function spaceUse(
 /** INVARIANT: no `command` can lose data. A text that names such a command says what is lost. */
 function stepFor(user: NamedUser, host: string, diskPath: string): NextStep {
   const { kind, service, name, path } = user;
-  const du = `du -x -h -d 2 -- ${shellWord(path || diskPath)}`;
+  const du = sh`du -x -h -d 2 -- ${path || diskPath}`;
   switch (kind) {
     case "logs": {
       const empty = ` To make room at once, \`truncate -s 0 ${shellWord(path)}\` on ${host} empties the largest log, whose lines are then lost.`;
       const text = `why ${ownerOf(user)} prints so much.${path && empty}`;
       return service === undefined
-        ? { text: `On ${host}, see ${text}`, command: name ? `docker logs --tail 20 ${name}` : du }
-        : { text: `See ${text}`, command: `skep logs --tail 20 ${shellWord(service)}` };
+        ? {
+            text: `On ${host}, see ${text}`,
+            command: name ? sh`docker logs --tail 20 ${name}` : du,
+          }
+        : { text: `See ${text}`, command: sh`skep logs --tail 20 ${service}` };
     }
     case "layer":
       return {
         text: `On ${host}, see which files ${ownerOf(user)} has written. They are lost with their container, so copy what you need before you remove that.`,
-        command: name ? `docker diff ${name}` : du,
+        command: name ? sh`docker diff ${name}` : du,
       };
     case "volume":
     case "folder":
@@ -76,17 +80,17 @@ function stepFor(user: NamedUser, host: string, diskPath: string): NextStep {
     case "old-copy":
       return {
         text: "See which copies you still need. `skep volume discard` deletes an old one, with any writes that only it has.",
-        command: "skep volume ls",
+        command: sh`skep volume ls`,
       };
     case "images":
       return {
         text: `On ${host}, see which images no container uses. \`docker image rm\` removes one, which is lost if no registry or other node has it.`,
-        command: "docker system df --verbose",
+        command: sh`docker system df --verbose`,
       };
     case "build-cache":
       return {
         text: `On ${host}, empty the build cache. The next builds then take longer.`,
-        command: "docker builder prune --all --force",
+        command: sh`docker builder prune --all --force`,
       };
     case "skepd":
     case "other":

@@ -1,6 +1,7 @@
 /** Finds moves and restores whose nodes have stopped making progress. The move itself gives up later. */
+
 import type { VolumeMove } from "../../../shared/domain/objects.ts";
-import { shellWord } from "../../../shared/util/plain-text.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import { isUnderWay, STOPPED } from "../../volumes/under-way.ts";
 import type { MovesView } from "../volume-moves/moves-loop.ts";
@@ -40,7 +41,7 @@ function findingOf({ tx, now }: Scene, move: VolumeMove, moves?: MovesView): Fin
     consequences: [],
     next: {
       text: `Check the disks of ${hosts}${isRestore ? ", and the repository's storage" : ""}. Or give the ${what} up.`,
-      command: `skep volume move --cancel ${shellWord(names[0] ?? "")}`,
+      command: sh`skep volume move --cancel ${names[0] ?? ""}`,
     },
     services: [],
     nodes: nodes.map(nodeSubject),

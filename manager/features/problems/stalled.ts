@@ -11,8 +11,8 @@ import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { describeGap, type Gap } from "../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";
 import { isNotListening } from "../../../shared/features/sites/listening.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
-import { shellWord } from "../../../shared/util/plain-text.ts";
 import { awaitedOf } from "../../orchestrator/hold.ts";
 import { restartRulesOf } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
@@ -154,17 +154,17 @@ function nextForWait(scene: ServiceScene, task: Task): NextStep {
   const [volume] = move?.volumes ?? [];
   // Without its source, a task that is let go has no data to start with.
   if (!move || !volume || move.isSourceLost || !canGiveUp(move, scene.volumes.nodeOf))
-    return { text: "See what it waits for.", command: `skep why ${scene.word}` };
+    return { text: "See what it waits for.", command: sh`skep why ${scene.name}` };
   const what = volume.snapshot === undefined ? "move" : "restore";
   return {
     text: `Give the ${what} up. The task then starts on ${move.sourceHostname}, with the data that it had.`,
-    command: `skep volume move --cancel ${shellWord(volume.name)}`,
+    command: sh`skep volume move --cancel ${volume.name}`,
   };
 }
 
 /** The service has fewer tasks than replicas, whatever their state. */
 function noTasksTrouble(scene: ServiceScene): Trouble | undefined {
-  const { service, word, facts, replicas } = scene;
+  const { service, name, facts, replicas } = scene;
   const { ready, idle, gaps, wanted } = replicas;
   const slots = ready + idle.length + gaps.length;
   const isAtWork = facts.mode === "replicated-job" && ready + gaps.length > 0;
@@ -182,11 +182,11 @@ function noTasksTrouble(scene: ServiceScene): Trouble | undefined {
     says: ["lacks replicas", "lack replicas"],
     cause: "The managers create no more tasks. The cluster may be at its limit on tasks.",
     sinceMs: service.meta.updatedMs,
-    next: { text: "Ask the managers for the reason.", command: `skep why ${word}` },
+    next: { text: "Ask the managers for the reason.", command: sh`skep why ${name}` },
     ...(wasStopped && {
       sharedKey: `stopped ${service.id}`,
       cause: "A task was stopped, as by a drain of its node. Its restart policy allows no restart.",
-      next: { text: "Start it again.", command: `skep service restart ${word}` },
+      next: { text: "Start it again.", command: sh`skep service restart ${name}` },
     }),
   };
 }

@@ -1,7 +1,9 @@
 /** Explains the errors of tasks that never began to run. */
+
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { foundPortTaken } from "../../../shared/domain/tasks/taken-port.ts";
-import { plainLine, shellWord } from "../../../shared/util/plain-text.ts";
+import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
+import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { Failure } from "./streak.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 import { gistOf, namesOf, printedIn, reasonText } from "./wording.ts";
@@ -41,8 +43,8 @@ export function cannotStart(scene: ServiceScene, failure: Failure): Omit<Trouble
   };
 }
 
-function showTasks({ word }: ServiceScene): string {
-  return `skep service ps --no-trunc ${word}`;
+function showTasks({ name }: ServiceScene): CommandLine {
+  return sh`skep service ps --no-trunc ${name}`;
 }
 
 function noImage(scene: ServiceScene, image: string, words: string): Advice {
@@ -54,13 +56,13 @@ function noImage(scene: ServiceScene, image: string, words: string): Advice {
       cause: `${lacks}, and its registry refuses the pull: it wants a login, or has no such image.`,
       next: {
         text: `${check}. If they are right, log in with docker login, and pass the login on.`,
-        command: `docker service update --with-registry-auth --force ${scene.word}`,
+        command: sh`docker service update --with-registry-auth --force ${scene.name}`,
       },
     };
   }
   if (UNREACHABLE.test(words)) {
     const text = `${check}, and try to pull it on the node.`;
-    const next = { text, command: `docker pull ${shellWord(image)}` };
+    const next = { text, command: sh`docker pull ${image}` };
     return { cause: `${lacks}, and cannot reach its registry.`, next };
   }
   const why = UNKNOWN.test(words) ? "its registry has no such name or tag" : "cannot pull it";
@@ -74,7 +76,7 @@ export function portsTaken(ports: readonly string[], hostnames: readonly string[
     cause: `${isOne ? "Port" : "Ports"} ${namesOf(ports)} ${isOne ? "is" : "are"} already in use on ${where}.`,
     next: {
       text: `On ${where}, find the program that listens there and stop it, or publish another port.`,
-      command: isOne ? `ss -lntup 'sport = :${ports[0]}'` : "ss -lntup",
+      command: isOne ? sh`ss -lntup ${`sport = :${ports[0]}`}` : sh`ss -lntup`,
     },
   };
 }

@@ -35,9 +35,7 @@ export interface Trouble {
 
 export interface ServiceScene extends Scene, Standing {
   readonly service: Service;
-  /** The service's name, and that as a word of a command. */
   readonly name: string;
-  readonly word: string;
   readonly tasks: ServiceTasks;
   readonly tally: TaskTally;
   readonly verdicts: Verdicts;

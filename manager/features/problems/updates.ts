@@ -15,8 +15,9 @@ import {
   versionText,
 } from "../../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
-import { plainLine, shellWord } from "../../../shared/util/plain-text.ts";
+import { plainLine } from "../../../shared/util/plain-text.ts";
 import { isOnlyRestarted } from "../../orchestrator/history.ts";
 import { rollbackOf } from "../../orchestrator/next-spec.ts";
 import { changedFields } from "../../orchestrator/spec-changes.ts";
@@ -85,31 +86,30 @@ function originOf(scene: ServiceScene, version: number): StackOrigin | undefined
   return isProven ? undefined : origin;
 }
 
-function undoUpdate({ service, word }: ServiceScene, isBack: boolean): NextStep {
+function undoUpdate({ service, name }: ServiceScene, isBack: boolean): NextStep {
   if (isBack || service.previousSpec === undefined)
-    return { text: "Deploy a version that works.", command: `skep service history ${word}` };
+    return { text: "Deploy a version that works.", command: sh`skep service history ${name}` };
   const text = "Go back to the version before, or deploy a fixed one.";
-  return { text, command: `skep update abort ${word}` };
+  return { text, command: sh`skep update abort ${name}` };
 }
 
 /** The command names the version, so that it does the same when it is pasted late, or twice. */
 function undoDeploy({ stack, lastGood }: StackOrigin): NextStep {
-  const word = shellWord(stack);
   if (lastGood === undefined) {
     const text = "The stack has no version to go back to. Fix the cause, then deploy again.";
-    return { text, command: `skep stack history ${word}` };
+    return { text, command: sh`skep stack history ${stack}` };
   }
   return {
     text: `Take the stack back to its version ${lastGood.version}, or deploy a fixed one.`,
-    command: `skep stack rollback ${word} --to ${lastGood.version}`,
+    command: sh`skep stack rollback ${stack} --to ${lastGood.version}`,
   };
 }
 
-function afterRollback({ word }: ServiceScene, origin: StackOrigin | undefined): NextStep {
+function afterRollback({ name }: ServiceScene, origin: StackOrigin | undefined): NextStep {
   const text = "The version before runs again. Fix the cause, then deploy again.";
-  if (origin === undefined) return { text, command: `skep service history ${word}` };
+  if (origin === undefined) return { text, command: sh`skep service history ${name}` };
   if (origin.isBack || origin.lastGood === undefined)
-    return { text, command: `skep stack history ${shellWord(origin.stack)}` };
+    return { text, command: sh`skep stack history ${origin.stack}` };
   const next = undoDeploy(origin);
   return { ...next, text: `Only this service has gone back. ${next.text}` };
 }
@@ -153,7 +153,7 @@ function versionsOf(
 
 /** The service waits for others, and only a person can end that. */
 export function stuckHoldTrouble(scene: ServiceScene): Trouble | undefined {
-  const { tx, service, word } = scene;
+  const { tx, service, name } = scene;
   const { id, hold, waitsFor } = service;
   const awaited = waitsFor === undefined ? [] : dependenciesOf(service.spec);
   const absent = awaited.find((one) => tx.by("service", "name", nameKey(one.service)).length === 0);
@@ -167,7 +167,7 @@ export function stuckHoldTrouble(scene: ServiceScene): Trouble | undefined {
       sinceMs: service.meta.updatedMs,
       next: {
         text: "Create that service, or change the label skep.after.",
-        command: `skep service inspect ${word}`,
+        command: sh`skep service inspect ${name}`,
       },
     };
   }
@@ -183,7 +183,7 @@ export function stuckHoldTrouble(scene: ServiceScene): Trouble | undefined {
       cause: sentence(`it waits for the service ${Name}, which is stopped`),
       sinceMs: service.meta.updatedMs,
       needsAction: true,
-      next: { text: "Start that service.", command: `skep start ${Name}` },
+      next: { text: "Start that service.", command: sh`skep start ${Name}` },
     };
   }
   if (hold?.isStuck !== true || !scene.hasLasted("update", id, STUCK_MS)) return undefined;
@@ -193,7 +193,7 @@ export function stuckHoldTrouble(scene: ServiceScene): Trouble | undefined {
     cause: sentence(`it ${hold.reason}`),
     sinceMs: hold.sinceMs,
     needsAction: true,
-    next: { text: "Fix the service that it waits for.", command: `skep why ${word}` },
+    next: { text: "Fix the service that it waits for.", command: sh`skep why ${name}` },
   };
 }
 

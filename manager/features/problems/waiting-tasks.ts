@@ -9,6 +9,7 @@ import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import { isFaultText } from "../../../shared/domain/volumes/volume-identity.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { type Advice, recoveryAdvice } from "../../volumes/advice.ts";
@@ -151,17 +152,17 @@ function heldByMove(scene: ServiceScene, task: Task, err: string): Trouble | und
     move === undefined ? `its task ${err}` : `its task ${err}. That can't go on: ${obstacle}`;
   if (!obstacle.includes("container")) return waitsForVolume(scene, task, cause);
   const text = "Stop and remove the container that uses the volume.";
-  const next = { text, command: "skep volume ls" };
+  const next = { text, command: sh`skep volume ls` };
   return { ...waitsForVolume(scene, task, cause), next, needsAction: true };
 }
 
-function waitsForVolume({ word }: ServiceScene, task: Task, cause: string): Trouble {
+function waitsForVolume({ name }: ServiceScene, task: Task, cause: string): Trouble {
   return {
     kind: "waiting-volume",
     says: ["waits for its volume", "wait for their volume"],
     cause: sentence(cause),
     sinceMs: task.meta.createdMs,
-    next: { text: "See what it waits for, and the ways out.", command: `skep why ${word}` },
+    next: { text: "See what it waits for, and the ways out.", command: sh`skep why ${name}` },
     ...(task.nodeId !== "" && { nodeId: task.nodeId }),
   };
 }
@@ -194,14 +195,14 @@ function volumeTrouble(scene: ServiceScene, task: Task, homes: readonly VolumeHo
 }
 
 function nextForVolume(
-  { word }: ServiceScene,
+  { name }: ServiceScene,
   advice: Advice | undefined,
   isGone: boolean,
 ): NextStep {
   const { safeCommand, first, isPending, text = "" } = advice ?? {};
   if (safeCommand !== undefined)
     return { text: "Use the volume on the node that has it now.", command: safeCommand };
-  const command = `skep why ${word}`;
+  const command = sh`skep why ${name}`;
   if (isPending) return { text, command };
   if (!isGone) {
     return {
@@ -218,7 +219,7 @@ function nextForVolume(
   return { text: `${first.text} ${loss}`, command: first.command };
 }
 
-function noPlace({ service, word }: ServiceScene, err: string): Omit<Trouble, "kind" | "sinceMs"> {
+function noPlace({ service, name }: ServiceScene, err: string): Omit<Trouble, "kind" | "sinceMs"> {
   const { Placement, Resources } = servedSpec(service).TaskTemplate ?? {};
   const constraints = err.includes("constraints") ? (Placement?.Constraints ?? []) : [];
   const demands = plainLine(constraints.join(", "), MAX_CONSTRAINTS);
@@ -235,7 +236,7 @@ function noPlace({ service, word }: ServiceScene, err: string): Omit<Trouble, "k
     sharedKey: `place ${gistOf(err)} ${demands}`,
     says: ["waits for a node", "wait for a node"],
     cause: demands === "" ? cause : `${cause} It asks for ${demands}.`,
-    next: { text: advice, command: `skep why ${word}` },
+    next: { text: advice, command: sh`skep why ${name}` },
   };
 }
 

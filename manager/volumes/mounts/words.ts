@@ -3,7 +3,7 @@
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { MountRecord, VolumeHome } from "../../../shared/domain/objects.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
-import { shellWord } from "../../../shared/util/plain-text.ts";
+import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../labels.ts";
 import { recordsOf } from "../records.ts";
@@ -14,8 +14,8 @@ import type { OtherWriter } from "./writers.ts";
 
 const MAX_HOSTS = 3;
 
-export function acceptCommand(service: string): string {
-  return `skep service accept-data ${shellWord(service)}`;
+export function acceptCommand(service: string): CommandLine {
+  return sh`skep service accept-data ${service}`;
 }
 
 /** Like "the volume shop_data on node-2". */
@@ -31,9 +31,12 @@ function hostsOf(tx: ReadTx, record: MountRecord): string {
 }
 
 /** The command that takes the tasks to data on another node. */
-export function useCommand(tx: ReadTx, { name, nodeIds = [] }: MountRecord): string | undefined {
+export function useCommand(
+  tx: ReadTx,
+  { name, nodeIds = [] }: MountRecord,
+): CommandLine | undefined {
   const [node] = nodeIds.flatMap((id) => tx.get("node", id) ?? []);
-  return node && `skep volume use ${shellWord(name)} ${nodeWord(recordsOf(tx), node)}`;
+  return node && sh`skep volume use ${name} ${nodeWord(recordsOf(tx), node)}`;
 }
 
 /** A whole sentence, without its full stop. */

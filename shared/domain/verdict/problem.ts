@@ -5,6 +5,8 @@
 
 import type { BackupCoverage } from "../../features/cluster-backups/coverage.ts";
 import type { Instant } from "../../util/clock.ts";
+import type { CommandLine } from "../../util/command-line.ts";
+import type { Advice } from "../advice.ts";
 import type { Verdict } from "./verdict.ts";
 
 export const PROBLEM_KINDS = [
@@ -112,11 +114,25 @@ export interface Consequence {
   readonly service?: string;
 }
 
-export interface NextStep {
-  /** A whole sentence. */
+/** Read it with `adviceOf`, because a manager of 0.4.0 sends no alternatives. */
+export interface NextStep extends Partial<Advice> {
+  /** The advice as one paragraph, in whole sentences. */
   readonly text: string;
-  /** Ready to paste into a shell. */
-  readonly command?: string;
+  /** One command to begin with. */
+  readonly command?: CommandLine;
+}
+
+/** A step without alternatives is its own only one. */
+export function adviceOf({ text, command, intro, alternatives }: NextStep): Advice {
+  if (alternatives !== undefined) return { ...(intro && { intro }), alternatives };
+  return command === undefined
+    ? { intro: text, alternatives: [] }
+    : { alternatives: [{ command, text }] };
+}
+
+/** Completes a step for the API, where each has its list. */
+export function withAlternatives(next: NextStep): NextStep {
+  return { ...next, ...adviceOf(next) };
 }
 
 /** `GET /skep/v1/problems`. Every manager answers, also without a quorum. */

@@ -1,6 +1,7 @@
 /** The warnings about backups that commands, events and the page have in common. */
+
 import { titleOf } from "../../domain/volumes/folders.ts";
-import { shellWord } from "../../util/plain-text.ts";
+import { type CommandLine, sh } from "../../util/command-line.ts";
 import { CLUSTER_REPOSITORY } from "./repository.ts";
 
 /** Like "volume data", or "the cluster". */
@@ -9,13 +10,15 @@ export function backupTitle(name: string): string {
 }
 
 /** Returns the command that backs up the volume, or the cluster, at once. */
-export function backupCommand(name: string, ...flags: readonly string[]): string {
-  if (name === CLUSTER_REPOSITORY) return ["skep backup now", ...flags].join(" ");
-  return ["skep volume backup", ...flags, shellWord(name)].join(" ");
+export function backupCommand(name: string, flag?: "cancel" | "new-repository"): CommandLine {
+  const [cancels, begins] = [flag === "cancel", flag === "new-repository"];
+  return name === CLUSTER_REPOSITORY
+    ? sh`skep backup now --cancel${cancels} --new-repository${begins}`
+    : sh`skep volume backup --cancel${cancels} --new-repository${begins} ${name}`;
 }
 
-export function acceptCommand(change: "size" | "stop", name: string): string {
-  return `skep volume backup --accept-${change} ${name}`;
+export function acceptCommand(change: "size" | "stop", name: string): CommandLine {
+  return sh`skep volume backup --accept-size${change === "size"} --accept-stop${change === "stop"} ${name}`;
 }
 
 /** @param drop as `dropText` returns it */

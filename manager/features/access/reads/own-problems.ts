@@ -1,9 +1,10 @@
 /** Tells a limited caller its own problems, and of the others only what concerns its stacks. */
 
-import type {
-  Problem,
-  ProblemKind,
-  ProblemList,
+import {
+  type Problem,
+  type ProblemKind,
+  type ProblemList,
+  withAlternatives,
 } from "../../../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
 import { namesOf } from "../../problems/wording.ts";
@@ -68,7 +69,7 @@ function problemFor(rights: Rights, problem: Problem): Problem | undefined {
     ...(needsAction && { needsAction }),
     evidence: {},
     consequences,
-    next: { text: "Tell an admin of the cluster, whose skep status says more." },
+    next: withAlternatives({ text: "Tell an admin of the cluster, whose skep status says more." }),
     services,
     nodes,
   };

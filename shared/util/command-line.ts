@@ -1,0 +1,32 @@
+/** Builds the command lines that Skep advises. test/advised-commands.test.ts parses each one. */
+import type { Branded } from "./ids.ts";
+import { shellWord } from "./plain-text.ts";
+
+/** Whole, and ready to paste into a POSIX shell. Only this module makes one. */
+export type CommandLine = Branded<string, "CommandLine">;
+
+type Value = string | number | boolean | readonly string[];
+
+const LAST_FLAG = /^(.*?)( --[\w-]+)? ?$/s;
+
+/**
+ * Quotes each value as one word. Write the flags in the template itself, where the test finds them.
+ * A list repeats the flag before it for each item, and `false` leaves the flag before it out.
+ *
+ * @example sh`skep volume restore ${names} --snapshot ${ids} --home-is-off${isDown}`
+ */
+export function sh(parts: TemplateStringsArray, ...values: readonly Value[]): CommandLine {
+  const pieces = parts.map((part, at) => {
+    const value = values[at] ?? true;
+    const [, head, flag = ""] = LAST_FLAG.exec(part) ?? [];
+    if (typeof value === "boolean") return value ? part : head;
+    if (typeof value !== "object") return part + shellWord(String(value));
+    return head + value.map((word) => `${flag} ${shellWord(word)}`).join("");
+  });
+  return pieces.join("") as CommandLine;
+}
+
+/** Returns one line that runs the commands in order, and stops at the first that fails. */
+export function inOrder(commands: readonly CommandLine[]): CommandLine {
+  return commands.join(" && ") as CommandLine;
+}
