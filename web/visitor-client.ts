@@ -33,7 +33,6 @@ async function ask(signal: AbortSignal): Promise<void> {
   try {
     self.value = await api<SelfReport>("GET", SELF_PATH, { signal });
   } catch (error) {
-    // A manager of 0.3.0 has no such route, and no limited logins either.
     const isFinal = signal.aborted || (error instanceof ApiError && error.status < 500);
     if (!isFinal) setTimeout(() => void ask(signal), RETRY_MS);
   }

@@ -20,12 +20,12 @@ export interface ApiNode {
     readonly Devices?: Readonly<Record<"Paths" | "UnlistedFolders" | "CDI", readonly string[]>>;
     readonly Engine?: { readonly EngineVersion?: string };
   };
-  /** Managers of 0.2.0 send neither. */
+  /** A Docker Swarm sends neither. */
   readonly SkepVersion?: string;
   readonly FeatureLevel?: number;
   /** Equal for nodes that have proved that they use one engine. A reboot changes it. */
   readonly SkepMachine?: string;
-  /** False if the node can't join an encrypted network. Managers of 0.3.0 don't tell. */
+  /** False if the node can't join an encrypted network. */
   readonly SkepWireGuard?: boolean;
   readonly Status: {
     readonly State: string;

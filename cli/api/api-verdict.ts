@@ -137,7 +137,7 @@ function nodeFacts(node: ApiNode): NodeFacts {
   };
 }
 
-/** For a cluster without problems, whose manager sends no verdicts. */
+/** Judges the services without the managers' list of problems. */
 export function verdictsOf(
   services: readonly ApiService[],
   tasks: readonly ApiTask[],

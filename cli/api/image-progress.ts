@@ -33,7 +33,7 @@ export async function withImageProgress<Answer>(
     }
   };
   const followed = follow().catch(() => {
-    // The write was answered, or skepd is 0.2.0. The write itself reports a skepd that is gone.
+    // The write was answered. The write itself reports a skepd that is gone.
   });
   try {
     return await write;

@@ -3,7 +3,6 @@ import { SELF_PATH, type SelfReport } from "../../shared/features/access/api.ts"
 import type { CliContext } from "../context/context.ts";
 
 export async function isLimited({ api }: CliContext): Promise<boolean> {
-  // A skepd of 0.3.0 has neither the route nor logins.
   const self = await api().find<SelfReport>(SELF_PATH);
   return (self?.Role ?? "admin") !== "admin";
 }

@@ -1,6 +1,5 @@
 /** Reads and changes one node. */
 
-import { DEFAULT_ENCRYPTION_LEVEL } from "../../shared/domain/network/encrypted.ts";
 import type { CliContext } from "../context/context.ts";
 import type { ApiNode } from "./api-types.ts";
 
@@ -25,12 +24,4 @@ export async function updateNode(
     query: { version: node.Version.Index },
     body: change(node.Spec),
   });
-}
-
-/** A manager that would ignore the default for encryption while it leads. */
-export function managerWithoutEncryption(nodes: readonly ApiNode[]): ApiNode | undefined {
-  return nodes.find(
-    ({ Spec, FeatureLevel = 0 }) =>
-      Spec.Role === "manager" && FeatureLevel < DEFAULT_ENCRYPTION_LEVEL,
-  );
 }

@@ -30,8 +30,8 @@ export interface RaftStatus {
   readonly LeaderChanges: number;
   readonly DiskFull: boolean;
   readonly Members: readonly RaftMember[];
-  /** Null before the first one; absent on managers of 0.2.0. */
-  readonly Comparison?: ApiComparison | null;
+  /** Null before the first one. */
+  readonly Comparison: ApiComparison | null;
 }
 
 const MEMBER_COLUMNS = {

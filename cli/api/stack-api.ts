@@ -66,9 +66,3 @@ function explained(error: CliError, name: string, action: string): CliError {
       `\`skep stack history ${name}\` shows which.`,
   );
 }
-
-/** True if the manager that was asked, or the leader, has no routes for stacks. */
-export function isFromOlderManager(error: unknown): boolean {
-  if (!(error instanceof CliError)) return false;
-  return error.message === "page not found" || error.message.includes("does not know this command");
-}

@@ -21,8 +21,7 @@ interface FileVersion {
   readonly Version: number;
   readonly CreatedAt: string;
   readonly Services: readonly string[];
-  /** Absent from a manager of 0.2.0. */
-  readonly Tasks?: readonly string[];
+  readonly Tasks: readonly string[];
 }
 
 const KINDS = {
@@ -104,7 +103,7 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
         Version,
         CreatedAt: age(CreatedAt),
         Services: Services.join(", "),
-        Tasks: Tasks?.length ?? "",
+        Tasks: Tasks.length,
       }));
       context.write(renderRows(rows, VERSION_COLUMNS, versions, options));
     });

@@ -1,16 +1,15 @@
 /** `skep network`: commands that the docker CLI lacks. */
+
 import { Argument, type Command } from "commander";
-import { releasesWith, runsVersion } from "../../shared/domain/feature-level.ts";
-import { DEFAULT_ENCRYPTION_LEVEL } from "../../shared/domain/network/encrypted.ts";
 import {
   INGRESS_ACCESS,
   INGRESS_LABEL,
   type IngressAccess,
   ingressAccessOf,
 } from "../../shared/domain/network/ingress-access.ts";
-import type { ApiNode, Finding } from "../api/api-types.ts";
+import type { Finding } from "../api/api-types.ts";
 import { readSwarm, setClusterLabel } from "../api/cluster-label.ts";
-import { managerWithoutEncryption } from "../api/node-calls.ts";
+import { requirePeers } from "../api/node-versions.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type OutputOptions, renderRows } from "../base/output.ts";
 import { type CliContext, withOutput } from "../context/context.ts";
@@ -45,12 +44,8 @@ export function registerNetwork(program: Command, context: CliContext): void {
 
 async function encryption(context: CliContext, wanted: string | undefined): Promise<void> {
   const { Version, Spec } = await readSwarm(context);
-  const old = managerWithoutEncryption(await context.api().call<readonly ApiNode[]>("/nodes"));
-  if (wanted === "on" && old !== undefined) {
-    const needs = `this needs ${releasesWith(DEFAULT_ENCRYPTION_LEVEL)} on every manager`;
-    const has = `${old.Description?.Hostname ?? old.ID} ${runsVersion(old.SkepVersion)}`;
-    throw new CliError(EXIT.failed, `${needs}, and ${has}. Run \`skep upgrade\` first`);
-  }
+  // An older leader would store the setting, and encrypt nothing.
+  await requirePeers(context);
   const stored = Spec.NetworkDefaults?.Encrypted === true ? "on" : "off";
   const changes = wanted !== undefined && wanted !== stored;
   if (changes) {
@@ -58,7 +53,7 @@ async function encryption(context: CliContext, wanted: string | undefined): Prom
     const query = { version: Version.Index };
     await context.api().call("/swarm/update", { method: "POST", query, body });
   }
-  context.write(`${old === undefined ? (wanted ?? stored) : "off"}\n`);
+  context.write(`${wanted ?? stored}\n`);
   if (changes) context.note("Networks that exist, such as ingress, stay as they are.\n");
 }
 

@@ -5,8 +5,6 @@ import { json as readJson } from "node:stream/consumers";
 import type { Command } from "commander";
 import type { ApiComparison } from "../../shared/domain/api/state-comparison.ts";
 import { syncDirectory } from "../../shared/node/atomic-file.ts";
-import { withTimeout } from "../../shared/node/with-timeout.ts";
-import type { ApiNode } from "../api/api-types.ts";
 import {
   comparisonText,
   nameIn,
@@ -30,8 +28,6 @@ interface RepairAnswer {
   readonly Repaired: number;
   readonly Comparison: ApiComparison;
 }
-
-const HOSTNAMES_TIMEOUT_MS = 2000;
 
 export function registerRaft(program: Command, context: CliContext): void {
   const raft = program.command("raft").description("Show and repair the managers' consensus");
@@ -73,38 +69,11 @@ async function post<Answer>(context: CliContext, path: string, body?: object): P
 
 async function status(context: CliContext, options: OutputOptions): Promise<void> {
   const found = await statusOf(context);
-  const isText = options.json !== true && options.format === undefined;
-  const Members = isText ? await withHostnames(context, found.Members) : found.Members;
-  context.write(
-    renderObject(found, options, () => statusText({ ...found, Members }, context.now())),
-  );
-}
-
-/** A manager of 0.2.0 leaves the hostnames out. */
-async function withHostnames(
-  context: CliContext,
-  members: readonly RaftMember[],
-): Promise<readonly RaftMember[]> {
-  if (members.some(({ Hostname }) => Hostname !== undefined)) return members;
-  // Don't wait for the quorum that /nodes needs.
-  const signal = withTimeout(context.signal, HOSTNAMES_TIMEOUT_MS);
-  const nodes = await context
-    .api()
-    .call<ApiNode[]>("/nodes", { signal })
-    .catch(() => []);
-  const hostnames = new Map(nodes.map((node) => [node.ID, node.Description?.Hostname]));
-  return members.map((member) => ({ ...member, Hostname: hostnames.get(member.NodeID) ?? "" }));
-}
-
-/** For the commands that a manager of 0.2.0 would answer with "page not found". */
-async function membersOf(context: CliContext): Promise<readonly RaftMember[]> {
-  const { Members, Comparison } = await statusOf(context);
-  if (Comparison !== undefined) return Members;
-  throw new CliError(EXIT.failed, "this manager runs an older Skep: upgrade it, or ask another");
+  context.write(renderObject(found, options, () => statusText(found, context.now())));
 }
 
 async function check(context: CliContext, options: OutputOptions): Promise<void> {
-  const members = await membersOf(context);
+  const { Members: members } = await statusOf(context);
   const comparison = await post<ApiComparison>(context, "/skep/v1/raft/check");
   context.write(renderObject(comparison, options, () => comparisonText(comparison, members)));
   failUnlessEqual(comparison);
@@ -116,7 +85,7 @@ function failUnlessEqual({ DifferenceCount, Skipped }: ApiComparison): void {
 }
 
 async function repair(context: CliContext, { from, backupDir }: RepairOptions): Promise<void> {
-  const members = await membersOf(context);
+  const { Members: members } = await statusOf(context);
   const ask = (body: object): Promise<RepairAnswer> =>
     post(context, "/skep/v1/raft/repair", { From: from, ...body });
   const { Comparison: before } = await ask({ DryRun: true });

@@ -38,7 +38,6 @@ async function ui(context: CliContext, options: UiOptions): Promise<void> {
   if (options.folder !== undefined && !existsSync(join(options.folder, "index.html"))) {
     throw usageError("--folder", options.folder, "a folder with a built page, like dist/web");
   }
-  // Managers of an earlier release have no such route, and no logins.
   const self = await api.find<SelfReport>(SELF_PATH);
   context.nameCluster?.();
   const page = await openPage({

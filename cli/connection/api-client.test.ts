@@ -20,6 +20,37 @@ test.each([
   expect(errorOf(refusalIn(message, status)).exitCode).toBe(code);
 });
 
+/** A skepd that has only `/nodes`. Like a manager before 0.5.0, it names its version only in pings. */
+async function clientOf(version: string) {
+  const server = createServer(({ url }, response) => {
+    const Server = url === "/_ping" ? `Skep/${version} (linux)` : "Skep (linux)";
+    const isKnown = url === "/_ping" || url === "/nodes";
+    response.writeHead(isKnown ? 200 : 404, { Server, Connection: "close" });
+    response.end(isKnown ? "ok" : '{"message":"page not found"}');
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  onTestFinished(() => void server.close());
+  const target = targetFrom(`tcp://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  const told: string[] = [];
+  return { told, client: new ApiClient(target, { onTooOld: (one) => told.push(one) }) };
+}
+
+test("tells once of a skepd that is too old, and does not take its missing route for a missing object", async () => {
+  const { client, told } = await clientOf("0.3.0");
+  expect([await client.call("/nodes"), await client.call("/nodes")]).toEqual(["ok", "ok"]);
+  expect(told).toEqual(["0.3.0"]);
+  await expect(client.call("/skep/v1/stop")).rejects.toMatchObject({
+    exitCode: EXIT.failed,
+    message: expect.stringContaining("runs Skep 0.3.0, which is too old for this command"),
+  });
+});
+
+test("says nothing of a skepd of the previous release", async () => {
+  const { client, told } = await clientOf("0.4.0");
+  await expect(client.call("/other")).rejects.toMatchObject({ exitCode: EXIT.notFound });
+  expect(told).toEqual([]);
+});
+
 test("requests succeed when the server closes idle connections", async () => {
   const used = new WeakSet();
   const server = createServer(({ socket }, response) => {

@@ -4,6 +4,7 @@ import type { IncomingMessage } from "node:http";
 import { type Duplex, Readable } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
 import { withoutRpcPrefix } from "../../shared/domain/api/docker-api.ts";
+import { isTooOld } from "../../shared/domain/live-peers.ts";
 import { isRefusal, readRefusal, readText } from "../../shared/node/docker-client/answers.ts";
 import type { ApiAddress } from "../../shared/node/docker-client/connections.ts";
 import {
@@ -66,15 +67,27 @@ export interface CallOptions {
 const ANSWER_TIMEOUT_MS = 60_000;
 const UPLOAD_TIMEOUT_MS = 180_000;
 
+const PING_TIMEOUT_MS = 2_000;
+
+interface Listeners {
+  /** Is called before each request that is no GET. */
+  readonly beforeChange?: () => void;
+  /** Is called once if the skepd is older than the previous release. */
+  readonly onTooOld?: (version: string) => void;
+}
+
+/** A skepd that is too old has no such route. The object that the request names may well exist. */
+class MissingRouteError extends CliError {}
+
 export class ApiClient {
   readonly target: ApiTarget;
   readonly #client: DockerClient;
-  readonly #beforeChange: (() => void) | undefined;
+  readonly #listeners: Listeners;
+  #tooOld: Promise<string | undefined> | undefined;
 
-  /** @param beforeChange is called before each request that is no GET */
-  constructor(target: ApiTarget, beforeChange?: () => void) {
+  constructor(target: ApiTarget, listeners: Listeners = {}) {
     this.target = target;
-    this.#beforeChange = beforeChange;
+    this.#listeners = listeners;
     this.#client = new DockerClient({
       address: target.address,
       failure: (error, { signal }) => failureOf(target, error, signal),
@@ -95,6 +108,7 @@ export class ApiClient {
   /** Undefined for what does not exist. */
   find<Answer>(path: string): Promise<Answer | undefined> {
     return this.call<Answer>(path).catch((error: unknown) => {
+      if (error instanceof MissingRouteError) return undefined;
       if (error instanceof CliError && error.exitCode === EXIT.notFound) return undefined;
       throw error;
     });
@@ -126,15 +140,39 @@ export class ApiClient {
   async #open(path: string, options: CallOptions, timeoutMs: number): Promise<IncomingMessage> {
     const { method = "GET", query, headers, body, signal } = options;
     if (signal?.aborted === true) throw interrupted();
-    if (method !== "GET") this.#beforeChange?.();
+    if (method !== "GET") this.#listeners.beforeChange?.();
     const content =
       body instanceof Readable
         ? { body, timeoutMs: UPLOAD_TIMEOUT_MS }
         : { document: body, timeoutMs };
     // Don't set Host: over TLS, Node.js checks the certificate against it.
     const answer = await this.#client.send({ method, path, query, headers, signal, ...content });
-    if (isRefusal(answer)) throw errorOf(await readRefusal(answer));
-    return answer;
+    this.#tooOld ??= this.#versionIfTooOld(answer);
+    const version = await this.#tooOld;
+    if (!isRefusal(answer)) return answer;
+    const error = errorOf(await readRefusal(answer));
+    if (version === undefined || error.message !== "page not found") throw error;
+    const message = `${this.target.name} runs Skep ${version}, which is too old for this command`;
+    throw new MissingRouteError(EXIT.failed, message);
+  }
+
+  /** Managers before 0.5.0 name no version in their answers, but the ping of their skepd does. */
+  async #versionIfTooOld(first: IncomingMessage): Promise<string | undefined> {
+    const { onTooOld } = this.#listeners;
+    if (onTooOld === undefined) return undefined;
+    const ping = { method: "GET", path: "/_ping", timeoutMs: PING_TIMEOUT_MS };
+    // A ping that fails costs only the warning.
+    const answer =
+      first.headers["server"] === "Skep (linux)"
+        ? await this.#client.send(ping).then(
+            (one) => one.resume(),
+            () => undefined,
+          )
+        : first;
+    const [, version] = /^Skep\/(\d+\.\d+\.[\w.+-]+) /.exec(`${answer?.headers["server"]}`) ?? [];
+    if (version === undefined || !isTooOld(version)) return undefined;
+    onTooOld(version);
+    return version;
   }
 }
 

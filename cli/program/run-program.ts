@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ConnectionOptions, createSecureContext } from "node:tls";
 import { type Command, CommanderError } from "commander";
+import { tooOldText } from "../../shared/domain/live-peers.ts";
 import { escapedLine, plainText } from "../../shared/util/plain-text.ts";
 import { outliveReaders } from "../base/closed-output-driver.ts";
 import { paint, paintTable, paintWarning } from "../base/colour.ts";
@@ -25,6 +26,7 @@ import {
   isRemote,
 } from "../connection/endpoint.ts";
 import type { CliContext } from "../context/context.ts";
+import { warn } from "../context/context.ts";
 import { explainRefusal } from "../errors/explain-driver.ts";
 
 /**
@@ -77,11 +79,18 @@ function contextFor(
     if (notice !== undefined) process.stderr.write(`${escapedLine(notice)}\n`);
     notice = undefined;
   };
+  const note = (text: string): void => {
+    const plain = plainText(text);
+    process.stderr.write(hasColours(process.stderr) ? paintWarning(plain) : plain);
+  };
   const api = (): ApiClient => {
     if (client !== undefined) return client;
     const chosen = choice();
     const { endpoint } = chosen;
-    client = new ApiClient(targetFrom(endpoint.host, tlsFrom(endpoint)), nameCluster);
+    client = new ApiClient(targetFrom(endpoint.host, tlsFrom(endpoint)), {
+      beforeChange: nameCluster,
+      onTooOld: (version) => warn({ note }, tooOldText(endpoint.host, version)),
+    });
     if (isRemote(endpoint)) notice = `Cluster: ${choiceText(chosen)}`;
     return client;
   };
@@ -94,10 +103,7 @@ function contextFor(
       process.stdout.write(hasColours(process.stdout) ? paintTable(plain) : plain);
     },
     raw: (text) => void process.stdout.write(text),
-    note: (text) => {
-      const plain = plainText(text);
-      process.stderr.write(hasColours(process.stderr) ? paintWarning(plain) : plain);
-    },
+    note,
     rawNote: (text) => void process.stderr.write(text),
     screen: !process.stdout.isTTY ? "none" : hasColours(process.stdout) ? "colour" : "plain",
     interactive: process.stderr.isTTY === true,

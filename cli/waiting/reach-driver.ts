@@ -134,7 +134,7 @@ export function knock(
   });
 }
 
-/** Returns undefined if the node can't tell, as one of 0.3.0 or one without an engine. */
+/** Returns undefined if the node can't tell, as one without an engine. */
 async function listenersOf(
   { api, signal }: CliContext,
   { task, port }: NonNullable<Address["behind"]>,

@@ -32,7 +32,6 @@ export async function act(
   const before = await getService(context, name);
   const { ID, Spec } = before;
   await requireGuards(context, options);
-  // An older manager answers with no body.
   const answer = await guarded(context, options, (guard) =>
     context.api().call<{ Warnings?: string[] } | undefined>(`/skep/v1/services/${ID}/${action}`, {
       method: "POST",

@@ -1,9 +1,11 @@
 /** What the gateway's two servers do alike with a request and its answer. */
+
 import {
   formatApiVersion,
   MAX_API_VERSION,
   requireJson,
 } from "../../shared/domain/api/docker-api.ts";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { ClusterError, refusalOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { isFault } from "../api/refusal.ts";
@@ -47,7 +49,7 @@ export function refusalFor(error: unknown, url: string, logger: Logger): WholeAn
 export function replyHeaders(contentType?: string): ReplyHeaders {
   const headers: ReplyHeaders = {
     "Api-Version": API_VERSION,
-    Server: "Skep (linux)",
+    Server: `Skep/${SKEP_VERSION} (linux)`,
     Ostype: "linux",
     "Docker-Experimental": "false",
   };

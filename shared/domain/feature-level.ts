@@ -7,7 +7,9 @@ import type { Node } from "./objects.ts";
 
 /** The level of this build. */
 export const FEATURE_LEVEL = 5;
-/** The level of 0.2.0, and of every node that reports none. */
+/** The level of the previous release. Every node that takes part in the cluster has it. */
+export const PEER_LEVEL: number = FEATURE_LEVEL - 1;
+/** The level of all that 0.2.0 and 0.1.0 have stored, and of a node without a version. */
 export const BASE_LEVEL = 2;
 
 /** The first release of each level above the base, oldest first. */
@@ -28,10 +30,7 @@ export interface Feature {
   readonly accepts?: (value: string) => boolean;
 }
 
-/**
- * Reads the level from the node's version, because managers of 0.2.0 store that field and would
- * drop a new one.
- */
+/** The level of the version that the node has last reported. */
 export function levelOf({ description }: Pick<Node, "description">): number {
   return levelOfVersion(description?.skepVersion ?? "");
 }
@@ -45,10 +44,16 @@ export function levelOfVersion(version: string): number {
   return reached.at(-1)?.level ?? BASE_LEVEL;
 }
 
-/** The releases that have a level, like "Skep 0.3.0 or later". */
-export function releasesWith(level: number): string {
+/** The first release that has a level, like "0.4.0". Empty for a level that this build lacks. */
+export function releaseOf(level: number): string {
   const first = RELEASES.find((one) => one.level >= level);
-  return first ? `Skep ${first.major}.${first.minor}.0 or later` : "a later release of Skep";
+  return first ? `${first.major}.${first.minor}.0` : "";
+}
+
+/** The releases that have a level, like "Skep 0.4.0 or later". */
+export function releasesWith(level: number): string {
+  const first = releaseOf(level);
+  return first ? `Skep ${first} or later` : "a later release of Skep";
 }
 
 /** Continues a node's name, like "runs Skep 0.2.0 (level 2)". */

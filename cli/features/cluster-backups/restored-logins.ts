@@ -11,7 +11,6 @@ const NEXT_STEP =
 export async function warnOfRestoredLogins(context: CliContext): Promise<void> {
   const logins = await context
     .api()
-    // A skepd of 0.3.0 does not have the route.
     .find<readonly LoginReport[]>(LOGINS_PATH)
     .catch((error: unknown) => {
       warn(

@@ -106,12 +106,8 @@ async function logs(
       });
   if (services === undefined || since !== undefined) {
     const answer = await openSearch(context, names, options);
-    const isWhole = answer && (await printSearch(context, answer, options, matches));
-    if (!follow && isWhole !== undefined) return requireWhole(isWhole);
-    if (!follow && (json || grep !== undefined)) {
-      const message = "this manager's Skep can't search logs. `skep upgrade` upgrades the cluster";
-      throw new CliError(EXIT.failed, message);
-    }
+    const isWhole = await printSearch(context, answer, options);
+    if (!follow) return requireWhole(isWhole);
   }
   const running = services ?? (await namedServices(context, names));
   requireWhole(await printRunning(context, running, options, matches));

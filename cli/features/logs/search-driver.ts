@@ -18,25 +18,19 @@ import { folderProject } from "../../project/names/read-project-driver.ts";
 import { type LogsOptions, shownLine } from "./log-line.ts";
 import { Prefixes } from "./task-names.ts";
 
-/** Returns undefined if the manager is too old to search. */
 export async function openSearch(
   context: CliContext,
   names: readonly string[],
   options: LogsOptions,
-): Promise<IncomingMessage | undefined> {
+): Promise<IncomingMessage> {
   const { since, until, tail, grep, fixedStrings, ignoreCase, follow } = options;
   const given = { since, until, tail, grep, fixed: fixedStrings, "ignore-case": ignoreCase };
   const query = new URLSearchParams();
-  for (const [name, value] of Object.entries({ ...given, kept: follow, unfiltered: true })) {
+  for (const [name, value] of Object.entries({ ...given, kept: follow })) {
     if (value !== undefined) query.set(name, String(value));
   }
   for (const name of names) query.append("name", await clusterName(context, name));
-  try {
-    return await context.api().stream(`${LOG_SEARCH_PATH}?${query}`, { signal: context.signal });
-  } catch (error) {
-    if (error instanceof CliError && error.message === "page not found") return undefined;
-    throw error;
-  }
+  return context.api().stream(`${LOG_SEARCH_PATH}?${query}`, { signal: context.signal });
 }
 
 /** Resolves a name as `namedServices` does, but it may name what is gone. */
@@ -53,7 +47,6 @@ export async function printSearch(
   context: CliContext,
   answer: IncomingMessage,
   options: LogsOptions,
-  matches: (text: string) => boolean,
 ): Promise<boolean> {
   const parser = new EntryParser();
   const tasks = new Map<string, PlacedTask>();
@@ -61,8 +54,6 @@ export async function printSearch(
   const textOf = (line: FoundLine): string => {
     const task = tasks.get(line.task);
     if (task === undefined || (options.follow === true && !task.isRemoved)) return "";
-    // An older node sends all its lines.
-    if (!matches(line.text)) return "";
     if (options.json === true) return jsonOf(line, task);
     return shownLine(
       prefixes.of(nameOf(task), detailsOf(task, options)),

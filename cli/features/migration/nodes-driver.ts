@@ -56,9 +56,7 @@ async function connect(skep: ApiClient, node: ApiNode): Promise<ConnectedNode> {
     return { ...known, swarmId: Swarm?.NodeID || undefined, engine };
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode === EXIT.interrupted) throw error;
-    const isOld = error.exitCode === EXIT.notFound;
-    const trouble = isOld ? "needs Skep 0.3.0 or later" : `does not answer (${error.message})`;
-    return { ...unreached, trouble };
+    return { ...unreached, trouble: `does not answer (${error.message})` };
   }
 }
 

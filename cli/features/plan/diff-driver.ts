@@ -2,7 +2,6 @@
 
 import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
 import type { StackVersionReport } from "../../../shared/domain/api/stack.ts";
-import { BASE_LEVEL } from "../../../shared/domain/feature-level.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import { stackOriginIn } from "../../../shared/domain/old-texts/service.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -72,11 +71,10 @@ async function mayBeDockers(
 ): Promise<boolean> {
   const { composeFile = ["-"], envFile, profile } = options;
   if (composeFile.includes("-") || envFile !== undefined || profile !== undefined) return false;
-  const { running, level } = await clusterFacts(context, stack);
+  const { running } = await clusterFacts(context, stack);
   if (running.length === 0) return "error" in skeps;
   // The conversion gives each new service this label.
   if (running.every(({ Labels }) => Labels?.[LABELS.startTimeout.name] !== undefined)) return false;
-  if (level <= BASE_LEVEL) return true;
   const path = `/skep/v1/stacks/${encodeURIComponent(stack)}/history`;
   const [newest] = (await context.api().find<readonly StackVersionReport[]>(path)) ?? [];
   const origin = newest && (newest.Origin ?? stackOriginIn(newest.Cause));

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { verdictsOf } from "../../api/api-verdict.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { crashed, node, service, task } from "../../waiting/testing.ts";
 import { readStatus } from "./read-driver.ts";
@@ -33,7 +34,17 @@ test("gives no verdict at a manager that is cut off, and does not know it yet", 
   await expect(read(answers)).rejects.toThrow("no leader");
 });
 
-test("derives the verdicts at a manager of 0.3.0", async () => {
+test("does not call a cluster well whose manager is too old to judge its services", async () => {
+  const old = { ...node(1), SkepVersion: "0.3.0", ManagerStatus: { Leader: true } };
+  const answers = {
+    "/skep/v1/problems": () => CLEAR,
+    "/services": () => [],
+    "/nodes": () => [old],
+  };
+  await expect(read(answers)).rejects.toThrow("host-1 runs Skep 0.3.0");
+});
+
+test("derives a verdict for each kind of service from Docker's objects", () => {
   const once = { TaskTemplate: { RestartPolicy: { Condition: "none" } } };
   const services = [
     service("web", [task("a", "running")], { Mode: { Replicated: { Replicas: 2 } } }),
@@ -44,13 +55,13 @@ test("derives the verdicts at a manager of 0.3.0", async () => {
     service("site", [task("e", "complete")], { ...once, EndpointSpec: { Ports: [{}] } }),
     service("tool", [crashed("f")], once),
   ];
-  const { list } = await read({
-    "/skep/v1/problems": () => CLEAR,
-    "/services": () => services,
-    "/tasks": () =>
-      services.flatMap(({ ID, tasks }) => tasks.map((one) => ({ ...one, ServiceID: ID }))),
-  });
-  expect(list.services.map(({ id, state, isOk, reason }) => [id, state, isOk, reason])).toEqual([
+  const tasks = services.flatMap(({ ID, tasks }) =>
+    tasks.map((one) => ({ ...one, ServiceID: ID })),
+  );
+  const verdicts = verdictsOf(services, tasks, [node(1)]).toSorted((a, b) =>
+    a.id.localeCompare(b.id),
+  );
+  expect(verdicts.map(({ id, state, isOk, reason }) => [id, state, isOk, reason])).toEqual([
     ["app", "starting", false, "it waits for shop_db: healthy"],
     ["cron", "asleep", true, "it waits for its next run"],
     ["db", "down", false, "volume data is gone (host-1)"],

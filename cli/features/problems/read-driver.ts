@@ -1,9 +1,8 @@
 /** Asks a manager how its cluster is. */
 import type { ProblemList } from "../../../shared/domain/verdict/problem.ts";
-import { compareNames } from "../../../shared/util/compare-names.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
-import { verdictsOf } from "../../api/api-verdict.ts";
+import type { ApiNode, ApiService } from "../../api/api-types.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
+import { refuseTooOld } from "../../api/node-versions.ts";
 import type { RaftStatus } from "../../api/raft-status.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -59,12 +58,9 @@ async function readConfirmed(context: CliContext): Promise<ClusterStatus> {
   ]);
   const list = await readProblems(context);
   if (!isClear(list)) return { list };
-  const summary = { nodes, services };
-  if (list.services !== undefined) return { list, summary };
-  // A manager of 0.3.0 sends no verdicts.
-  const verdicts = verdictsOf(services, await ask<ApiTask[]>(context, "/tasks"), nodes);
-  const byName = verdicts.toSorted((a, b) => compareNames(a.name, b.name));
-  return { list: { ...list, services: byName }, summary };
+  // Without verdicts, an empty list is no proof that the services are well.
+  if (list.services === undefined) refuseTooOld(nodes);
+  return { list, summary: { nodes, services } };
 }
 
 async function readProblems(context: CliContext): Promise<ProblemList> {
@@ -74,8 +70,8 @@ async function readProblems(context: CliContext): Promise<ProblemList> {
     if (!(error instanceof CliError) || error.exitCode !== EXIT.notFound) throw error;
     throw new CliError(
       EXIT.failed,
-      `${context.api().target.name} keeps no list of problems: it is older than Skep 0.3.0, or ` +
-        "no skepd. `skep version` shows what it is, and `skep service ls` what runs.",
+      `${context.api().target.name} keeps no list of problems: it is no skepd. ` +
+        "`skep version` shows what it is, and `skep service ls` what runs.",
     );
   }
 }

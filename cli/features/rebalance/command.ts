@@ -13,8 +13,7 @@ interface Plan {
     readonly ServiceID: string;
     readonly From: string;
     readonly To: string;
-    /** Absent from a manager of 0.2.0. */
-    readonly ToID?: string;
+    readonly ToID: string;
   }[];
   readonly Services: readonly {
     readonly ID: string;
@@ -110,7 +109,6 @@ async function move(
 /** Returns the arguments that start a service's moves. */
 function chosenOf(context: CliContext, id: string, moves: readonly Move[]): object {
   const own = moves.filter(({ ServiceID }) => ServiceID === id);
-  if (own.some(({ ToID }) => ToID === undefined)) return {};
   if (own.length <= MAX_CHOSEN) return { Moves: own.map(({ TaskID, ToID }) => ({ TaskID, ToID })) };
   context.note(`A service has over ${MAX_CHOSEN} moves, so the leader chooses them as it goes.\n`);
   return {};

@@ -3,7 +3,6 @@
 import { readFileSync } from "node:fs";
 import { type Command, Option } from "commander";
 import { type CreatedRun, RUNS_PATH } from "../../../shared/features/run/api.ts";
-import { isFromOlderManager } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, gather, warn } from "../../context/context.ts";
 import { mayHaveInput } from "../../context/terminal.ts";
@@ -105,13 +104,7 @@ async function run(
           query: { service: service?.ID },
           body: request,
         });
-  const created = await creating.catch((error: unknown) => {
-    if (!isFromOlderManager(error)) throw error;
-    throw new CliError(
-      EXIT.failed,
-      "skep run needs Skep 0.4.0 on all managers. Upgrade them first",
-    );
-  });
+  const created = await creating;
   if (created.ReadOnly.length > 0) {
     const paths = created.ReadOnly.join(", ");
     const way = `To write there, stop ${name} first, or add --write-volumes`;

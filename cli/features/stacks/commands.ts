@@ -10,15 +10,9 @@ import { compareNames } from "../../../shared/util/compare-names.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import type { ApiService } from "../../api/api-types.ts";
 import { type GuardOptions, guarded, requireGuards, withGuards } from "../../api/guard-driver.ts";
-import {
-  isFromOlderManager,
-  listMembers,
-  postToStack,
-  stackFilter,
-  stackPath,
-} from "../../api/stack-api.ts";
+import { listMembers, postToStack, stackFilter, stackPath } from "../../api/stack-api.ts";
 import { addTasks } from "../../api/task-rows.ts";
-import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
+import { EXIT, RefusalError } from "../../base/exit.ts";
 import { capital, type OutputOptions, renderObject, renderRows } from "../../base/output.ts";
 import { formatAgo, parseCount } from "../../base/units.ts";
 import { type CliContext, filtersQuery, parsed, warn, withOutput } from "../../context/context.ts";
@@ -94,8 +88,7 @@ function timeoutMsOf({ timeout }: TimeoutOption): number {
 async function listStacks(context: CliContext, options: OutputOptions): Promise<void> {
   const query = { status: true, filters: filtersQuery([`label=${STACK_LABEL}`]) };
   const services = await context.api().call<readonly ApiService[]>("/services", { query });
-  // A manager of Skep 0.2.0 lacks this route.
-  const versions = (await context.api().find<readonly StackSummary[]>("/skep/v1/stacks")) ?? [];
+  const versions = await context.api().call<readonly StackSummary[]>("/skep/v1/stacks");
   const stackOf = ({ Spec }: ApiService): string => Spec.Labels?.[STACK_LABEL] ?? "";
   const stacks = [...new Set(services.map(stackOf))].sort(compareNames).map((Name) => {
     const own = services.filter((service) => stackOf(service) === Name);
@@ -128,7 +121,7 @@ async function listVersions(
   options: OutputOptions,
 ): Promise<void> {
   const path = stackPath(name, "history");
-  const versions = await needingVersions(context.api().call<readonly StackVersionReport[]>(path));
+  const versions = await context.api().call<readonly StackVersionReport[]>(path);
   const rows = versions.map(({ Version, CreatedAt, Client, Cause, Changes }) => ({
     Version,
     CreatedAt: formatAgo(CreatedAt, context.now()),
@@ -146,7 +139,7 @@ async function rollBack(
   const body = options.to === undefined ? {} : { To: parseCount(options.to, "--to") };
   await requireGuards(context, options);
   const result = await guarded(context, options, (guard) =>
-    needingVersions(postToStack<StackRollback>(context, name, "rollback", body, guard)),
+    postToStack<StackRollback>(context, name, "rollback", body, guard),
   );
   for (const { Kind, Name, Message } of result.Warnings) {
     warn(context, `${Kind} ${Name}: ${Message}`);
@@ -165,15 +158,4 @@ function describeRollback(name: string, { To, Version, Changes }: StackRollback)
   );
   if (lines.length === 0) return `${name} has the specs of version ${To} already.\n`;
   return `${name} goes back to version ${To}, as version ${Version}.\n${lines.join("")}`;
-}
-
-async function needingVersions<Answer>(call: Promise<Answer>): Promise<Answer> {
-  try {
-    return await call;
-  } catch (error) {
-    if (!isFromOlderManager(error)) throw error;
-    const message =
-      "a manager runs Skep 0.2.0, which keeps no versions of stacks: upgrade all managers";
-    throw new CliError(EXIT.failed, message);
-  }
 }

@@ -3,21 +3,13 @@ import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
 import type { StackDeploy, StackResult } from "../../../shared/domain/api/stack.ts";
 import { type GuardOptions, guarded } from "../../api/guard-driver.ts";
 import { withImageProgress } from "../../api/image-progress.ts";
-import { isFromOlderManager, postToStack } from "../../api/stack-api.ts";
+import { postToStack } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
-import { sendOneByOne } from "./send-one-by-one.ts";
 
 /** The API takes no larger body. */
 const MAX_BYTES = 4 * 1024 * 1024;
 const NAMED_OBJECTS = 3;
-
-const ONE_BY_ONE =
-  "A manager runs Skep 0.2.0, so the objects are checked and sent one by one, and a refusal may " +
-  "leave a part of the stack deployed. The stack gets no version.\n";
-const NO_VERSION =
-  "A manager runs Skep 0.2.0, so the stack gets no version, and `skep stack rollback` cannot " +
-  "undo this deploy.\n";
 
 /**
  * Returns the warnings for the caller to print. A `Check` also returns its refusals, and a deploy
@@ -34,27 +26,15 @@ export async function sendStack(
 ): Promise<StackResult> {
   checkSize(name, deploy);
   const isCheck = deploy.Check === true;
-  try {
-    const query = { [RESOLVE_IMAGE]: resolveImage };
-    const images = deploy.Spec.Services.flatMap(
-      (one) => one.TaskTemplate?.ContainerSpec?.Image ?? [],
-    );
-    const send = (guard: object): Promise<StackResult> => {
-      const sent = postToStack<StackResult>(context, name, "deploy", deploy, {
-        ...query,
-        ...guard,
-      });
-      return withImageProgress(context, isCheck ? [] : images, sent);
-    };
-    const result = await (isCheck ? send({}) : guarded(context, guards, send));
-    const isChanged = result.Changes.some(({ Action }) => Action !== "none");
-    if (!isCheck && isChanged && result.Version === undefined) context.note(NO_VERSION);
-    return result;
-  } catch (error) {
-    if (!isFromOlderManager(error)) throw error;
-    if (!isCheck) context.note(ONE_BY_ONE);
-    return sendOneByOne(context, name, deploy);
-  }
+  const query = { [RESOLVE_IMAGE]: resolveImage };
+  const images = deploy.Spec.Services.flatMap(
+    (one) => one.TaskTemplate?.ContainerSpec?.Image ?? [],
+  );
+  const send = (guard: object): Promise<StackResult> => {
+    const sent = postToStack<StackResult>(context, name, "deploy", deploy, { ...query, ...guard });
+    return withImageProgress(context, isCheck ? [] : images, sent);
+  };
+  return await (isCheck ? send({}) : guarded(context, guards, send));
 }
 
 function checkSize(name: string, deploy: StackDeploy): void {

@@ -9,7 +9,6 @@ import { isOnNode, isTerminal, type TaskState } from "../../../shared/domain/tas
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
 import { nodesAmong } from "../../api/api-verdict.ts";
-import { isFromOlderManager } from "../../api/stack-api.ts";
 import { runsOfStack } from "../../api/stack-runs.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, filtersQuery, warn } from "../../context/context.ts";
@@ -31,12 +30,7 @@ export async function changeServices(
 ): Promise<readonly ChangedService[]> {
   const { Services } = await context
     .api()
-    .call<StopResult>(`/skep/v1/${verb}`, { method: "POST", body })
-    .catch((error: unknown) => {
-      if (!isFromOlderManager(error)) throw error;
-      const message = `skep ${verb} needs Skep 0.4.0 on all managers. Upgrade them first`;
-      throw new CliError(EXIT.failed, message);
-    });
+    .call<StopResult>(`/skep/v1/${verb}`, { method: "POST", body });
   for (const { Action, Name } of Services)
     if (Action !== "none") context.write(`${DOING[Action]} service ${Name}\n`);
   return Services;

@@ -24,6 +24,7 @@ import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import type { ApiNode } from "../../api/api-types.ts";
+import { managersLevel } from "../../api/api-verdict.ts";
 import { carefulOption, type GuardOptions, guard } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
@@ -31,7 +32,6 @@ import { formatAgo } from "../../base/units.ts";
 import { type CliContext, gather, parsed, warn, withOutput } from "../../context/context.ts";
 import { askPatiently } from "../../context/follow-progress.ts";
 import { fullVolumeNames } from "../../project/names/volume-names.ts";
-import { managersHave } from "../../project/paths/cluster-facts.ts";
 import { whileStopped } from "../stop/stop-driver.ts";
 import { followMove, successText } from "../volume-moves/follow-move.ts";
 import { chooseSnapshot, doubtOf, listUntil, parseAt } from "./choose-snapshot.ts";
@@ -177,7 +177,8 @@ function registerExtract(volume: Command, context: CliContext): void {
 
 /** An older leader would ignore the other volume's name, or answer that it knows no such request. */
 async function requireReading(context: CliContext, what: string): Promise<void> {
-  if (managersHave(await context.api().call<readonly ApiNode[]>("/nodes"), READING_LEVEL)) return;
+  if (managersLevel(await context.api().call<readonly ApiNode[]>("/nodes")) >= READING_LEVEL)
+    return;
   const needs = `${what} needs ${releasesWith(READING_LEVEL)} on every manager`;
   throw new CliError(EXIT.failed, `${needs}. Run \`skep upgrade\` first`);
 }

@@ -159,14 +159,13 @@ async function discard(context: CliContext, name: string, options: DeleteOptions
   let ids = options.copy;
   if (asks(context, options)) {
     const survey = await surveyCopies(context, name, THOROUGH_MS);
-    if (survey?.IsDone === false) warn(context, "a node still measures, and may find later writes");
-    const all = survey?.Volumes[0]?.Copies ?? [];
+    if (!survey.IsDone) warn(context, "a node still measures, and may find later writes");
+    const all = survey.Volumes[0]?.Copies ?? [];
     const named = ids?.map((typed) => all.find((copy) => isNamedBy(copy, typed)));
     const old = all.filter(({ Role, State }) => Role === "old" && State !== "not yet set aside");
     const listed = named ?? old;
     // The managers say what is wrong with a request that names nothing.
-    if (survey === undefined) await confirm(context, `Delete the old copies of ${name}?`);
-    else if (listed.length > 0 && listed.every((copy) => copy !== undefined)) {
+    if (listed.length > 0 && listed.every((copy) => copy !== undefined)) {
       await confirmDeletion(context, name, listed);
       ids ??= old.map(({ ID }) => ID);
     }
@@ -181,7 +180,7 @@ async function discard(context: CliContext, name: string, options: DeleteOptions
 }
 
 async function remove(context: CliContext, name: string, options: DeleteOptions): Promise<void> {
-  const all = (await surveyCopies(context, name))?.Volumes[0]?.Copies ?? [];
+  const all = (await surveyCopies(context, name)).Volumes[0]?.Copies ?? [];
   const check = { Node: options.node, DryRun: true };
   const [found] = (await post<DeletionReport>(context, name, "remove", check)).Copies;
   const isThis = ({ NodeID, Name }: CopyReport): boolean =>

@@ -10,20 +10,18 @@ import { Readable } from "node:stream";
 import { text as readText } from "node:stream/consumers";
 import type { Command } from "commander";
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
-import { releasesWith } from "../../../shared/domain/feature-level.ts";
 import { isVolumeName } from "../../../shared/domain/volumes/copy-names.ts";
-import { FOLDERS_LEVEL } from "../../../shared/domain/volumes/packed-folders.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../shared/features/migration/api.ts";
 import type { UseReport } from "../../../shared/features/volume-copies/copy-report.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { ApiNode } from "../../api/api-types.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
 import { getNode, selfId } from "../../api/node-calls.ts";
+import { refuseTooOld } from "../../api/node-versions.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { usageError } from "../../base/units.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 import { fullVolumeName } from "../../project/names/volume-names.ts";
-import { managersHave } from "../../project/paths/cluster-facts.ts";
 import { followMove } from "../volume-moves/follow-move.ts";
 
 const VOLUMES = "/skep/v1/volumes";
@@ -106,11 +104,8 @@ async function importFolder(
 }
 
 async function refuseKnown({ api }: CliContext, volume: string): Promise<void> {
-  const nodes = await api().call<readonly ApiNode[]>("/nodes");
-  if (!managersHave(nodes, FOLDERS_LEVEL)) {
-    const message = `an import needs ${releasesWith(FOLDERS_LEVEL)} on all managers. Upgrade them first`;
-    throw new CliError(EXIT.failed, message);
-  }
+  // An older leader would not take the volume, after the whole copy.
+  refuseTooOld(await api().call<readonly ApiNode[]>("/nodes"));
   const all = await api().call<readonly VolumeReport[]>(VOLUMES);
   const known = all.find(({ Name }) => Name === volume);
   if (known === undefined || (known.NodeID === "" && known.Services.length === 0)) return;

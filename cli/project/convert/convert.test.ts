@@ -196,13 +196,12 @@ describe("mounts", () => {
 
   test("a task is not parted from the anonymous volume that it has", () => {
     const Mounts = [{ Type: "volume", Target: "/data" }];
-    const { container, said } = convertWeb(
-      anonymous,
-      {},
-      running({ TaskTemplate: { ContainerSpec: { Mounts } } }),
-    );
-    expect(container.Mounts).toEqual(Mounts);
-    expect(said).toEqual(saying("^notice .*anonymous"));
+    const stored = running({ TaskTemplate: { ContainerSpec: { Mounts } } });
+    const single = convertWeb(anonymous, {}, stored);
+    expect([single.container.Mounts, single.said]).toEqual([Mounts, []]);
+    const several = convertWeb({ ...anonymous, scale: 2 }, {}, stored);
+    expect(several.container.Mounts).toEqual(Mounts);
+    expect(several.said).toEqual(saying("^notice .*anonymous"));
   });
 
   test("volumes_from mounts the other service's volumes", () => {
@@ -331,24 +330,4 @@ describe("labels", () => {
 
 test("a project without services is no application", () => {
   expect(convertProject({}).remarks).toMatchObject([{ verdict: "lost" }]);
-});
-
-test("managers of 0.2.0 get no label that they lack, and no port that they would open", () => {
-  const service = {
-    privileged: true,
-    pid: "host",
-    depends_on: { db: {} },
-    ports: [{ target: 80, host_ip: "127.0.0.1" }],
-  };
-  const { labels, said } = convertWeb(
-    service,
-    { services: { db: { image: "db" } } },
-    { cluster: { level: 2 } },
-  );
-  expect(Object.keys(labels).filter((name) => name.startsWith("skep."))).toEqual(["skep.after"]);
-  expect(said.map((line) => line.split(":")[0])).toEqual([
-    "lost services.web.privileged",
-    "refused services.web.ports",
-    "lost services.web.pid",
-  ]);
 });

@@ -1,7 +1,6 @@
 /** Turns a Compose project into the specs of a stack, and says what it can't carry over. */
 
 import type { StackSpec } from "../../../shared/domain/api/stack.ts";
-import { BASE_LEVEL, releasesWith } from "../../../shared/domain/feature-level.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import type { ContainerSpec, Labels, ServiceSpec, TaskSpec } from "../../../shared/domain/spec.ts";
 import type { Project } from "../read/model.ts";
@@ -132,25 +131,13 @@ function serviceSpecOf(scope: ServiceScope): ServiceSpec {
 }
 
 /** The labels that stand for fields. A label that the file sets itself wins over them. */
-function fieldLabels({ cluster, service, say }: ServiceScope, parts: readonly Part[]): Labels {
-  const labels = parts.flatMap((part) => part.labels ?? []);
+function fieldLabels({ service, say }: ServiceScope, parts: readonly Part[]): Labels {
   const options = parts
-    .flatMap((part) => part.engine ?? [])
-    .filter(({ value }) => value !== undefined && value !== "");
-  if (cluster.level <= BASE_LEVEL) {
-    const message = `this needs ${releasesWith(BASE_LEVEL + 1)} on all managers. Upgrade them first`;
-    for (const { field } of labels) if (field) say(field.verdict, field.path, message);
-    for (const field of new Set(options.map((option) => option.field)))
-      say("lost", [field], message);
-    return Object.fromEntries(
-      labels
-        .filter(({ name }) => name === LABELS.after.name)
-        .map(({ name, value }) => [name, value]),
-    );
-  }
-  const engine = Object.fromEntries(options.map(({ name, value }) => [name, value]));
+    .flatMap((part) => Object.entries(part.engine ?? {}))
+    .filter(([, value]) => value !== undefined && value !== "");
+  const engine = Object.fromEntries(options);
   const all: Labels = {
-    ...Object.fromEntries(labels.map(({ name, value }) => [name, value])),
+    ...Object.assign({}, ...parts.map((part) => part.labels)),
     ...(options.length > 0 && { [LABELS.engineOptions.name]: JSON.stringify(engine) }),
   };
   const own = { ...service.labels, ...service.deploy?.labels };

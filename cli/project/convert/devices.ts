@@ -5,7 +5,7 @@ import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { Device, DeviceRequest } from "../read/model.ts";
 import type { Remark } from "../remark.ts";
-import type { FieldLabel, Part, ServiceScope } from "./scope.ts";
+import { listLabel, type Part, type ServiceScope } from "./scope.ts";
 
 export interface DevicesPart extends Part {
   /** How many GPUs of its own each task gets. */
@@ -43,17 +43,11 @@ export function devicesOf(scope: ServiceScope): DevicesPart {
   const counts = gpus.filter(({ device_ids }) => device_ids === undefined).map(countOf);
   return {
     gpus: counts.reduce<number>((sum, count) => sum + (count === "all" ? 0 : count), 0),
-    labels: [
-      ...listLabel(LABELS.device.name, devices, devicesPath),
-      ...listLabel(LABELS.gpus.name, ids.includes("all") ? ["all"] : ids, gpus[0]?.path),
-    ],
-    engine: [
-      {
-        field: "device_cgroup_rules",
-        name: "DeviceCgroupRules",
-        value: service.device_cgroup_rules,
-      },
-    ],
+    labels: {
+      ...listLabel(LABELS.device.name, devices),
+      ...listLabel(LABELS.gpus.name, ids.includes("all") ? ["all"] : ids),
+    },
+    engine: { DeviceCgroupRules: service.device_cgroup_rules },
   };
 }
 
@@ -118,13 +112,4 @@ function deviceText(device: Device | string): string {
   const { source, target = source, permissions = "rwm" } = device;
   if (permissions !== "rwm") return `${source}:${target}:${permissions}`;
   return target === source ? source : `${source}:${target}`;
-}
-
-function listLabel(
-  name: string,
-  items: readonly string[],
-  path: Remark["path"] = [],
-): readonly FieldLabel[] {
-  if (items.length === 0) return [];
-  return [{ name, value: [...new Set(items)].join(","), field: { path, verdict: "lost" } }];
 }

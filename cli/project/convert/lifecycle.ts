@@ -5,19 +5,13 @@ import type { StartCondition } from "../../../shared/domain/labels/start-conditi
 import { ownerOfStep } from "../../../shared/domain/labels/step-label.ts";
 import {
   DEFAULTS,
+  type Labels,
   type ServiceSpec,
   type TaskSpec,
   type UpdateConfig,
 } from "../../../shared/domain/spec.ts";
 import type { Changes, Dependency, Project, Service } from "../read/model.ts";
-import {
-  defined,
-  type FieldLabel,
-  nanoseconds,
-  type Part,
-  type ServiceScope,
-  someOf,
-} from "./scope.ts";
+import { defined, nanoseconds, type Part, type ServiceScope, someOf } from "./scope.ts";
 
 type RestartPolicy = NonNullable<TaskSpec["RestartPolicy"]>;
 type Placement = NonNullable<TaskSpec["Placement"]>;
@@ -61,7 +55,7 @@ export function lifecycleOf(scope: ServiceScope): Part {
   return {
     ...(service && { service }),
     ...(task && { task }),
-    labels: [...startTimeoutOf(scope), ...orderOf(scope)],
+    labels: { ...startTimeoutOf(scope), ...orderOf(scope) },
   };
 }
 
@@ -160,7 +154,7 @@ export function conditionOf({ condition = "" }: Dependency): StartCondition {
   return CONDITIONS[condition] ?? "started";
 }
 
-function orderOf({ project, service, say }: ServiceScope): readonly FieldLabel[] {
+function orderOf({ project, service, say }: ServiceScope): Labels {
   const awaited = Object.entries(service.depends_on ?? {}).filter(
     ([name]) => project.services?.[name] !== undefined,
   );
@@ -172,23 +166,20 @@ function orderOf({ project, service, say }: ServiceScope): readonly FieldLabel[]
       `the service waits for ${name} even if that fails`,
     );
   }
-  if (awaited.length === 0) return [];
+  if (awaited.length === 0) return {};
   const after = awaited.map(([name, dependency]) => `${name}:${conditionOf(dependency)}`);
-  return [
-    { name: LABELS.after.name, value: after.join(",") },
-    { name: LABELS.afterUpdates.name, value: "on" },
-  ];
+  return { [LABELS.after.name]: after.join(","), [LABELS.afterUpdates.name]: "on" };
 }
 
-function startTimeoutOf({ startTimeoutMs, stored }: ServiceScope): readonly FieldLabel[] {
+function startTimeoutOf({ startTimeoutMs, stored }: ServiceScope): Labels {
   const { name } = LABELS.startTimeout;
   // Another label would run a step again, and stop its service for that.
   if (stored !== undefined && (startTimeoutMs === undefined || ownerOfStep(stored))) {
     const value = stored.Labels?.[name];
-    return value === undefined ? [] : [{ name, value }];
+    return value === undefined ? {} : { [name]: value };
   }
   const seconds = Math.ceil((startTimeoutMs ?? DEFAULT_TIMEOUT_MS) / 1_000);
-  return [{ name, value: seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s` }];
+  return { [name]: seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s` };
 }
 
 function placementOf(scope: ServiceScope): Placement | undefined {

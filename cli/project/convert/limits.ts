@@ -7,8 +7,7 @@ import type { Amount, BlockLimits, BlockRate, Service } from "../read/model.ts";
 import {
   byText,
   defined,
-  type EngineOption,
-  labelFor,
+  type EngineOptions,
   numberOf,
   type Part,
   type ServiceScope,
@@ -18,38 +17,28 @@ import {
 type Limits = NonNullable<ResourceRequirements["Limits"]>;
 type Reservations = NonNullable<ResourceRequirements["Reservations"]>;
 
-/** The fields that are one number of the engine's, which a service's spec does not have. */
-const ENGINE_NUMBERS = {
-  cpu_shares: "CpuShares",
-  cpu_period: "CpuPeriod",
-  cpu_quota: "CpuQuota",
-  cpu_rt_period: "CpuRealtimePeriod",
-  cpu_rt_runtime: "CpuRealtimeRuntime",
-  memswap_limit: "MemorySwap",
-  mem_swappiness: "MemorySwappiness",
-} as const;
-
 /** @param gpus how many GPUs of its own each task gets */
 export function limitsOf({ service }: ServiceScope, gpus: number): Part {
   const Resources = resourcesOf(service, gpus);
   const Ulimits = someOf(ulimitsOf(service));
   const { shm_size: shm, oom_score_adj: OomScoreAdj } = service;
-  const numbers = Object.keys(ENGINE_NUMBERS) as (keyof typeof ENGINE_NUMBERS)[];
   return {
     ...(Resources && { task: { Resources } }),
     container: { ...(Ulimits && { Ulimits }), ...(OomScoreAdj !== undefined && { OomScoreAdj }) },
-    labels: shm === undefined ? [] : [labelFor("shm_size", LABELS.shmSize.name, String(shm))],
-    engine: [
-      ...numbers.map((field) => ({
-        field,
-        name: ENGINE_NUMBERS[field],
-        value: numberOf(service[field]),
-      })),
-      { field: "cpuset", name: "CpusetCpus", value: service.cpuset },
-      { field: "cgroup_parent", name: "CgroupParent", value: service.cgroup_parent },
-      { field: "oom_kill_disable", name: "OomKillDisable", value: service.oom_kill_disable },
+    labels: shm === undefined ? {} : { [LABELS.shmSize.name]: String(shm) },
+    engine: {
+      CpuShares: numberOf(service.cpu_shares),
+      CpuPeriod: numberOf(service.cpu_period),
+      CpuQuota: numberOf(service.cpu_quota),
+      CpuRealtimePeriod: numberOf(service.cpu_rt_period),
+      CpuRealtimeRuntime: numberOf(service.cpu_rt_runtime),
+      MemorySwap: numberOf(service.memswap_limit),
+      MemorySwappiness: numberOf(service.mem_swappiness),
+      CpusetCpus: service.cpuset,
+      CgroupParent: service.cgroup_parent,
+      OomKillDisable: service.oom_kill_disable,
       ...blockOptions(service.blkio_config ?? {}),
-    ],
+    },
   };
 }
 
@@ -90,10 +79,10 @@ function ulimitsOf({ ulimits = {} }: Service): readonly Ulimit[] {
     );
 }
 
-function blockOptions(limits: BlockLimits): readonly EngineOption[] {
+function blockOptions(limits: BlockLimits): EngineOptions {
   const rates = (given: readonly BlockRate[] | undefined): unknown =>
     given?.map(({ path, rate }) => ({ Path: path, Rate: Number(rate) }));
-  return Object.entries({
+  return {
     BlkioWeight: numberOf(limits.weight),
     BlkioWeightDevice: limits.weight_device?.map(({ path, weight }) => ({
       Path: path,
@@ -103,5 +92,5 @@ function blockOptions(limits: BlockLimits): readonly EngineOption[] {
     BlkioDeviceReadIOps: rates(limits.device_read_iops),
     BlkioDeviceWriteBps: rates(limits.device_write_bps),
     BlkioDeviceWriteIOps: rates(limits.device_write_iops),
-  }).map(([name, value]) => ({ field: "blkio_config", name, value }));
+  };
 }

@@ -1,7 +1,6 @@
 /** Converts volumes, binds and tmpfs. paths/ then decides where a bind's path must lie. */
 
 import type { Driver, Mount } from "../../../shared/domain/spec.ts";
-import { keepsImageVolumes } from "../../../shared/domain/volumes/image-volumes.ts";
 import { lastingName } from "../../../shared/node/lasting-name.ts";
 import type { VolumeUse } from "../read/model.ts";
 import { hasSeveralTasks } from "./lifecycle.ts";
@@ -48,9 +47,7 @@ export function mountsOf(scope: ServiceScope): Part {
   const withOptions = someOf(tmpfs.filter(([, options]) => options));
   return {
     ...(Mounts && { container: { Mounts } }),
-    engine: [
-      { field: "tmpfs", name: "Tmpfs", value: withOptions && Object.fromEntries(withOptions) },
-    ],
+    engine: { Tmpfs: withOptions && Object.fromEntries(withOptions) },
   };
 }
 
@@ -122,12 +119,11 @@ function checkBoundFolder(
 
 /** A name would replace the running task, and its anonymous volume would end with it. */
 function keepsAnonymous(scope: ServiceScope, { target }: VolumeUse, at: number): boolean {
-  const { stored, service, cluster, say } = scope;
+  const { stored, service, say } = scope;
   const mounts = stored?.TaskTemplate?.ContainerSpec?.Mounts ?? [];
   const keeps = mounts.some((one) => one.Target === target && one.Type === "volume" && !one.Source);
   // The managers give a single replica's volume the name that it has.
-  const isAdopted = keepsImageVolumes(cluster.level) && !hasSeveralTasks(service);
-  if (keeps && !isAdopted) {
+  if (keeps && hasSeveralTasks(service)) {
     const message = "the service runs with an anonymous volume, whose data ends with its task";
     say("notice", ["volumes", at], `${message}. Give the volume a name to keep new data`);
   }

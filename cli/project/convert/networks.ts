@@ -4,6 +4,7 @@ import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import type {
   ContainerSpec,
   IpamPool,
+  Labels,
   NetworkAttachmentConfig,
   NetworkSpec,
 } from "../../../shared/domain/spec.ts";
@@ -13,9 +14,8 @@ import { SHARED_NAMESPACE } from "./privileges.ts";
 import {
   byText,
   defined,
-  type FieldLabel,
   fullName,
-  labelFor,
+  listLabel,
   type Part,
   type Say,
   type ServiceScope,
@@ -201,7 +201,7 @@ function checkGateway({ service, cluster, say }: ServiceScope): void {
   say("notice", ["extra_hosts"], `host-gateway is the node that the task runs on. ${instead}`);
 }
 
-function addressesOf({ project, service, say }: ServiceScope): readonly FieldLabel[] {
+function addressesOf({ project, service, say }: ServiceScope): Labels {
   const entries = Object.entries(service.networks ?? {}).flatMap(([key, attachment]) =>
     (["ipv4_address", "ipv6_address"] as const).flatMap((field) => {
       const address = attachment?.[field];
@@ -213,5 +213,5 @@ function addressesOf({ project, service, say }: ServiceScope): readonly FieldLab
       return [];
     }),
   );
-  return entries.length === 0 ? [] : [labelFor("networks", LABELS.address.name, entries.join(","))];
+  return listLabel(LABELS.address.name, entries);
 }

@@ -4,7 +4,7 @@ import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import type { EndpointSpec } from "../../../shared/domain/spec.ts";
 import type { Port, Project } from "../read/model.ts";
 import { networkKeysOf, PORTS_ADDRESS_OPTION } from "./networks.ts";
-import { defined, type FieldLabel, type Part, type ServiceScope, someOf } from "./scope.ts";
+import { defined, listLabel, type Part, type ServiceScope, someOf } from "./scope.ts";
 
 type PortConfig = Required<Omit<NonNullable<EndpointSpec["Ports"]>[number], "Name">>;
 
@@ -38,7 +38,7 @@ export function portsOf(scope: ServiceScope): Part {
   });
   return {
     service: { EndpointSpec: EndpointSpec ?? {} },
-    labels: bindLabel([...byPort.values()].flatMap(bindsOf)),
+    labels: listLabel(LABELS.publishBind.name, [...byPort.values()].flatMap(bindsOf)),
   };
 }
 
@@ -122,10 +122,4 @@ function bindsOf(group: readonly Published[]): readonly string[] {
     const host = address.includes(":") ? `[${address}]` : address;
     return `${host}:${PublishedPort || ""}:${TargetPort}/${Protocol}`;
   });
-}
-
-function bindLabel(entries: readonly string[]): readonly FieldLabel[] {
-  if (entries.length === 0) return [];
-  const value = [...new Set(entries)].join(",");
-  return [{ name: LABELS.publishBind.name, value, field: { path: ["ports"], verdict: "refused" } }];
 }

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import type { ContainerSpec, Privileges } from "../../../shared/domain/spec.ts";
 import type { Service } from "../read/model.ts";
-import { defined, labelFor, type Part, type ServiceScope, someOf } from "./scope.ts";
+import { defined, type Part, type ServiceScope, someOf } from "./scope.ts";
 
 const SELINUX_PARTS: Readonly<Record<string, string>> = {
   user: "User",
@@ -28,16 +28,15 @@ export function privilegesOf(scope: ServiceScope): Part {
   });
   return {
     ...(container && { container }),
-    labels:
-      service.privileged === true ? [labelFor("privileged", LABELS.privileged.name, "on")] : [],
-    engine: [
-      { field: "security_opt", name: "SecurityOpt", value: someOf(others) },
-      { field: "pid", name: "PidMode", value: namespaceOf(scope, "pid") },
-      { field: "ipc", name: "IpcMode", value: namespaceOf(scope, "ipc") },
-      { field: "uts", name: "UTSMode", value: service.uts },
-      { field: "userns_mode", name: "UsernsMode", value: service.userns_mode },
-      { field: "cgroup", name: "CgroupnsMode", value: service.cgroup },
-    ],
+    labels: service.privileged === true ? { [LABELS.privileged.name]: "on" } : {},
+    engine: {
+      SecurityOpt: someOf(others),
+      PidMode: namespaceOf(scope, "pid"),
+      IpcMode: namespaceOf(scope, "ipc"),
+      UTSMode: service.uts,
+      UsernsMode: service.userns_mode,
+      CgroupnsMode: service.cgroup,
+    },
   };
 }
 

@@ -1,15 +1,13 @@
 /** Converts what a container runs, as whom, and how it is checked and stopped. */
 
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
-import type { ContainerSpec, Driver, HealthConfig } from "../../../shared/domain/spec.ts";
+import type { ContainerSpec, Driver, HealthConfig, Labels } from "../../../shared/domain/spec.ts";
 import { expandHostname } from "../../../shared/domain/specs/expand-spec.ts";
 import { TemplateError } from "../../../shared/domain/specs/template.ts";
 import type { Healthcheck, Hook } from "../read/model.ts";
 import {
   byText,
   defined,
-  type FieldLabel,
-  labelFor,
   nanoseconds,
   type Part,
   type ServiceScope,
@@ -44,24 +42,20 @@ export function processOf(scope: ServiceScope): Part {
   return {
     ...(container && { container }),
     ...(LogDriver && { task: { LogDriver } }),
-    labels: [
-      ...hooksLabel("post_start", LABELS.postStart.name, service.post_start),
-      ...hooksLabel("pre_stop", LABELS.preStop.name, service.pre_stop),
-    ],
-    engine: [
-      { field: "domainname", name: "Domainname", value: service.domainname },
-      { field: "runtime", name: "Runtime", value: service.runtime },
-      { field: "annotations", name: "Annotations", value: service.annotations },
-      { field: "storage_opt", name: "StorageOpt", value: service.storage_opt },
-    ],
+    labels: {
+      ...hooksLabel(LABELS.postStart.name, service.post_start),
+      ...hooksLabel(LABELS.preStop.name, service.pre_stop),
+    },
+    engine: {
+      Domainname: service.domainname,
+      Runtime: service.runtime,
+      Annotations: service.annotations,
+      StorageOpt: service.storage_opt,
+    },
   };
 }
 
-function hooksLabel(
-  field: "post_start" | "pre_stop",
-  name: string,
-  hooks: readonly Hook[] = [],
-): readonly FieldLabel[] {
+function hooksLabel(name: string, hooks: readonly Hook[] = []): Labels {
   const commands = hooks.map(({ command, user, privileged, working_dir, environment = {} }) => ({
     Cmd: command,
     User: user,
@@ -71,7 +65,7 @@ function hooksLabel(
       Object.entries(environment).map(([key, value]) => (value === null ? key : `${key}=${value}`)),
     ),
   }));
-  return commands.length === 0 ? [] : [labelFor(field, name, JSON.stringify(commands))];
+  return commands.length === 0 ? {} : { [name]: JSON.stringify(commands) };
 }
 
 /** One empty word tells the engine to drop the image's entrypoint, and its command with it. */

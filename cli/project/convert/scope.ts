@@ -55,32 +55,22 @@ export interface ServiceScope extends Input {
   readonly say: Say;
 }
 
-/** A label that the conversion writes for a field. Managers of 0.2.0 know none of these. */
-export interface FieldLabel {
-  readonly name: string;
-  readonly value: string;
-  /** The field, and the verdict on it if the cluster is too old. Defaults need neither. */
-  readonly field?: { readonly path: Remark["path"]; readonly verdict: Verdict };
-}
-
 /** A share of one service's spec. */
 export interface Part {
   readonly service?: Omit<ServiceSpec, "Name" | "Labels" | "TaskTemplate">;
   readonly task?: Omit<TaskSpec, "ContainerSpec">;
   readonly container?: ContainerSpec;
-  readonly labels?: readonly FieldLabel[];
-  /** Entries of the label for the engine's options, each with the field that asks for it. */
-  readonly engine?: readonly EngineOption[];
+  /** The labels that stand for fields. */
+  readonly labels?: Labels;
+  /** Entries of the label for the engine's options. */
+  readonly engine?: EngineOptions;
 }
 
-export interface EngineOption {
-  readonly field: keyof Service;
-  readonly name: string;
-  readonly value: unknown;
-}
+export type EngineOptions = Readonly<Record<string, unknown>>;
 
-export function labelFor(field: keyof Service, name: string, value: string): FieldLabel {
-  return { name, value, field: { path: [field], verdict: "lost" } };
+/** A label whose value lists each item once. An empty list gives no label. */
+export function listLabel(name: string, items: readonly string[]): Labels {
+  return items.length === 0 ? {} : { [name]: [...new Set(items)].join(",") };
 }
 
 /** The full name of a network, a volume, a secret or a config. */

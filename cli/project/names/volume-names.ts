@@ -25,14 +25,14 @@ export async function fullVolumeName(
     return project ? volumeOfFolder(project.name, normalize(name).replace(/\/$/, "")) : name;
   }
   if (name.includes("/")) return name;
-  const all = (await context.api().find<readonly VolumeReport[]>("/skep/v1/volumes")) ?? [];
+  const all = await context.api().call<readonly VolumeReport[]>("/skep/v1/volumes");
   const isKnown = all.some(({ Name }) => Name === name);
   if (isKnown && !refusesTwo) return name;
   const project = await folderProject(context, refusesTwo);
   const full = project && volumeCalled(project, name);
   if (full === undefined || full === name) return name;
   // A volume that no service has mounted is known only to its node.
-  if (!isKnown && !(await surveyCopies(context, name))?.Volumes[0]?.Copies.length) return full;
+  if (!isKnown && !(await surveyCopies(context, name)).Volumes[0]?.Copies.length) return full;
   if (!refusesTwo) return name;
   const other = `the volume ${name}, which is not the project's (run the command in another folder)`;
   throw twoMeanings(name, [`the project's volume (type ${full})`, other]);

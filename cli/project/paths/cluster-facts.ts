@@ -1,16 +1,9 @@
-/** Reads the facts about nodes and tasks from the API's answers. */
+/** Reads the facts about tasks from the API's answers. */
 
-import { BASE_LEVEL } from "../../../shared/domain/feature-level.ts";
 import { isBind } from "../../../shared/domain/labels/api-access.ts";
 import type { TaskSpec } from "../../../shared/domain/spec.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
+import type { ApiService, ApiTask } from "../../api/api-types.ts";
 import type { PastTask } from "./facts.ts";
-
-export function managersHave(nodes: readonly ApiNode[], level: number = BASE_LEVEL): boolean {
-  return nodes
-    .filter(({ Spec, ManagerStatus }) => Spec.Role === "manager" || ManagerStatus !== undefined)
-    .every(({ FeatureLevel = BASE_LEVEL }) => FeatureLevel >= level);
-}
 
 /** Returns the newest task first. */
 export function tasksFrom(

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { isFolderVolume } from "../../../shared/domain/volumes/folder-volumes.ts";
 import { bind, FILLED, file, plain, plan, service, task } from "./testing.ts";
 
-const LAPTOP = { seesProject: false, takesFolders: true };
+const LAPTOP = { seesProject: false };
 const DATA = "/app/data:/data";
 const HTML = "/app/html:/srv:ro";
 const WITH_DATA = { ...LAPTOP, paths: { "/app/data": FILLED } };
@@ -45,7 +45,6 @@ describe("a data folder that no node has", () => {
   });
 
   test.for([
-    ["a manager runs 0.3.0", bind(DATA), { takesFolders: false }],
     ["the file forbids to make it", plain(DATA), {}],
     ["it is the whole project", bind("/app:/app"), {}],
   ])("is no volume if %s", ([, mount, given]) => {
@@ -154,7 +153,7 @@ describe("a read-only folder", () => {
   });
 
   test("is mounted on a manager that has the project, unless other nodes need it", () => {
-    const given = { takesFolders: true, ...packed(9) };
+    const given = { ...packed(9) };
     expect(plan([service([bind(HTML)])], given).container.Mounts).toEqual([bind(HTML)]);
     const global = service([bind(HTML)], { Mode: { Global: {} } });
     expect(plan([global], given).container.Configs).toHaveLength(1);

@@ -43,7 +43,7 @@ function writtenIn(facts: Facts, peers: Peers): readonly string[] {
  */
 export function asDataFolder(facts: Facts, bind: Bind, given: BindPlacing, peers: Peers): Placing {
   const isWritten = writtenIn(facts, peers).some((path) => isAtOrIn(bind.source, path));
-  const isAway = facts.takesFolders && facts.seesProject === false && isLost(given);
+  const isAway = !facts.seesProject && isLost(given);
   if (!isAway || !isWritten || !isFolder(facts, bind)) return given;
   const many = peers.find(
     ({ bind: one }) =>
@@ -91,7 +91,7 @@ export function shouldCopy(
     isAtOrIn(source, path) ||
     (isInFolder(path, source) && !volumes.some((one) => isAtOrIn(path, join(facts.folder, one))));
   if (writtenIn(facts, peers).some(isHidden)) return false;
-  return storedParts(facts, source).length > 0 || (facts.takesFolders && isLost(given));
+  return storedParts(facts, source).length > 0 || isLost(given);
 }
 
 export function asCopy(facts: Facts, bind: Bind, given: BindPlacing, peers: Peers): Placing {

@@ -46,12 +46,8 @@ export interface Facts extends Project {
   readonly nodes: readonly ConstrainedNode[];
   /** The node of the skepd that the CLI talks to. */
   readonly ownNodeId: string;
-  /** Whether that node has the very folder that the CLI reads. A skepd of 0.2.0 can't tell. */
-  readonly seesProject: boolean | undefined;
-  /** False while a manager runs 0.2.0, which knows neither the label nor homes. */
-  readonly storesLabels: boolean;
-  /** True if all managers keep folders off nodes that can't unpack them, and take imported volumes. */
-  readonly takesFolders: boolean;
+  /** Whether that node has the very folder that the CLI reads. */
+  readonly seesProject: boolean;
   /** By source: as the CLI sees a path inside the project, and as skepd sees any other path. */
   readonly paths: ReadonlyMap<string, PathReport>;
   /** By source: the project's files that fit into configs. */

@@ -19,8 +19,8 @@ import {
 import type { Facts, PastTask, ProjectFile } from "./facts.ts";
 import { digestOf } from "./travelling-files.ts";
 
-/** While a manager runs 0.2.0, a constraint with this start stands for the label. */
-export const NODE_CONSTRAINT = "node.id==";
+/** In a service that was deployed while a manager ran 0.2.0, such a constraint stands for the label. */
+const NODE_CONSTRAINT = "node.id==";
 
 /**
  * @param file set if the mount could become a config
@@ -45,7 +45,7 @@ export function keptMount(
   // A project's path that has served no task gets another chance, as from the right machine.
   const isPlaced = bind.scope === "project" ? note?.Node !== undefined : kept.isMade || note;
   // A service at zero has no task that could say where its data are.
-  const isAtRest = bind.scope === "project" && tasks.length === 0 && facts.seesProject === false;
+  const isAtRest = bind.scope === "project" && tasks.length === 0 && !facts.seesProject;
   if (nodes.length === 0 && !isPlaced && !isAtRest) return undefined;
   const next = note ?? (kept.isMade ? undefined : adopted(facts, bind, nodes));
   const isNews = note === undefined || plainPath(source) !== plainPath(bind.source);
@@ -84,7 +84,7 @@ function isOfOtherCheckout(facts: Facts, bind: Bind, stored: ServiceSpec, mount:
     const wasInProject = note?.Node !== undefined && note.Found !== true;
     return !wasInProject && facts.absoluteSources?.has(source) !== true;
   }
-  if (note === undefined) return !isMade(mount) || !facts.storesLabels;
+  if (note === undefined) return !isMade(mount);
   // Of a project's paths, only files and shared folders may be found on other nodes.
   return (
     !note.Found || note.Digest !== undefined || facts.paths.get(bind.source)?.IsShared === true

@@ -37,21 +37,7 @@ export function placeNewMount(facts: Facts, bind: Bind, peers: Peers): BindPlaci
   const choice =
     besidePeer(facts, bind, peers) ??
     (bind.scope === "project" ? inProject(facts, bind, path, peers) : outside(facts, bind, path));
-  const placing = { ...given, ...choice };
-  return facts.storesLabels ? placing : withoutHomes(bind, path, placing);
-}
-
-/** A leader of 0.2.0 would start the next task on another node, which would make an empty folder. */
-function withoutHomes(bind: Bind, path: PathReport, placing: BindPlacing): BindPlacing {
-  const needsHome = bind.mount.ReadOnly !== true && hasOneTask(bind.service);
-  if (!placing.isMade || !needsHome || placing.note?.Node !== undefined) return placing;
-  const message = `no node makes ${bind.source} while a manager runs Skep 0.2.0: upgrade, or make it`;
-  const own = path.Kind === "missing" ? lost(message) : notice(message);
-  return {
-    ...placing,
-    isMade: false,
-    remark: placing.remark?.verdict === "lost" ? placing.remark : own,
-  };
+  return { ...given, ...choice };
 }
 
 type Choice = Partial<Omit<BindPlacing, "kind">>;
@@ -105,10 +91,6 @@ function inProject(facts: Facts, bind: Bind, path: PathReport, peers: Peers): Ch
   }
   const what = `${source} ${whyItStays(bind, path)}`;
   const host = hostnameOf(facts, facts.ownNodeId);
-  if (facts.seesProject === undefined) {
-    const why = `${host} runs Skep 0.2.0 and can't tell whether it has this folder: upgrade it`;
-    return { ...unplaced, remark: lost(`${what}, and ${why}`) };
-  }
   if (facts.isLimited) {
     const why = "only an admin can give a service a folder of a manager's own checkout";
     return { ...unplaced, remark: lost(`${what}, and ${why}: ${WAYS_OUT}`) };

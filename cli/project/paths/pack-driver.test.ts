@@ -21,7 +21,7 @@ async function pack(folder: string, { stored, isBare, mounts = [], paths = new M
   const source = join(folder, "html");
   const Services = [service([bind(`${source}:/srv:ro`), ...mounts])];
   const folders = new Map([[source, { data: stored, uid: 0, gid: 0 }]]);
-  const laptop = { folder, folders, seesProject: false, takesFolders: true };
+  const laptop = { folder, folders, seesProject: false };
   const running = stored ? plan(Services, laptop).spec.Services : [];
   const call = async () => ({ Spec: { Data: stored.toString("base64") } });
   const bareFolders = new Set(isBare ? [source] : []);

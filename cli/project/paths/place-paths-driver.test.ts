@@ -12,7 +12,7 @@ import { placePaths } from "./place-paths-driver.ts";
 import { bind, service } from "./testing.ts";
 
 const { signal } = new AbortController();
-const NODE = { ID: "m1", Spec: { Role: "manager" }, Status: {}, FeatureLevel: 3 };
+const NODE = { ID: "m1", Spec: { Role: "manager" }, Status: {} };
 
 /** @param seenBySkepd the folder that skepd's machine has at the project's path */
 async function place(seenBySkepd: "app" | "copy") {
@@ -58,7 +58,8 @@ test("sends the file behind a link, keeps a large one here, and makes nothing", 
 test("does not take a unix socket for proof that skepd has the project", async () => {
   const { spec, remarks } = await place("copy");
   expect(spec.Configs).toHaveLength(1);
-  expect(remarks.map(({ verdict }) => verdict)).toEqual(["lost", "lost"]);
+  expect(spec.Services[0].TaskTemplate.ContainerSpec.Mounts.at(-1).Type).toBe("volume");
+  expect(remarks.map(({ verdict }) => verdict)).toEqual(["lost", "notice"]);
 });
 
 test("tells a slot's current task from its history, and a rejected one from one that ran", () => {

@@ -8,14 +8,13 @@ import { isBind, isInFolder, plainPath } from "../../../shared/domain/labels/api
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
 import { nodeFrom } from "../../../shared/domain/specs/api-node.ts";
-import { PATHS_LABEL } from "../../../shared/domain/volumes/folders.ts";
-import { FOLDERS_LEVEL } from "../../../shared/domain/volumes/packed-folders.ts";
 import type { PathReport } from "../../../shared/domain/volumes/path-report.ts";
 import { lookAtPath, UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
+import { requirePeers } from "../../api/node-versions.ts";
 import { type CliContext, filtersQuery } from "../../context/context.ts";
 import { type Bind, bindsOf, mountsOf } from "./binds.ts";
-import { managersHave, tasksFrom } from "./cluster-facts.ts";
+import { tasksFrom } from "./cluster-facts.ts";
 import type { Facts, Project, ProjectFile } from "./facts.ts";
 import { packFolders } from "./pack-driver.ts";
 import { type PlacedPaths, planPaths } from "./plan-paths.ts";
@@ -39,9 +38,9 @@ export async function placePaths(context: CliContext, project: Project): Promise
     const path = await (scope === "project"
       ? lookAtPath(source, context.signal)
       : askNode(context, project, source));
-    if (path !== undefined) paths.set(source, path);
+    paths.set(source, path);
   }
-  const seesProject = seen && own.Stamp !== "" && seen.Stamp === own.Stamp;
+  const seesProject = own.Stamp !== "" && seen.Stamp === own.Stamp;
   const files = await readFiles(binds, paths);
   const checkouts = {
     absoluteSources: absoluteSources(project),
@@ -51,6 +50,8 @@ export async function placePaths(context: CliContext, project: Project): Promise
   const facts = { ...project, ...cluster, ...checkouts, ...here, seesProject };
   const { unread, ...placed } = planPaths(facts);
   if (unread.length === 0) return placed;
+  // An older leader would give the task to a node that mounts the folder's archive as a file.
+  await requirePeers(context);
   return planPaths({ ...facts, folders: await packFolders(context, facts, unread) });
 }
 
@@ -89,22 +90,19 @@ function innerCheckouts({ folder, running, sources = [] }: Project): readonly st
     .filter((inner) => sources.some(({ name }) => existsSync(join(inner, basename(name)))));
 }
 
-/** Returns undefined if skepd is of 0.2.0, which lacks the route. */
 async function askNode(
   { api }: CliContext,
   { isLimited }: Project,
   path: string,
-): Promise<PathReport | undefined> {
+): Promise<PathReport> {
   if (isLimited) return UNKNOWN_PATH;
-  return api().find<PathReport>(`/skep/v1/path?${new URLSearchParams({ path })}`);
+  return api().call<PathReport>(`/skep/v1/path?${new URLSearchParams({ path })}`);
 }
 
 async function askCluster(
   context: CliContext,
   { stack, running }: Project,
-): Promise<
-  Pick<Facts, "nodes" | "ownNodeId" | "storesLabels" | "takesFolders" | "homes" | "tasks">
-> {
+): Promise<Pick<Facts, "nodes" | "ownNodeId" | "homes" | "tasks">> {
   const api = context.api();
   const { signal } = context;
   const ofStack = async <Item>(path: string): Promise<readonly Item[]> => {
@@ -114,16 +112,14 @@ async function askCluster(
   const [info, nodes, homes, services, tasks] = await Promise.all([
     api.call<{ readonly Swarm: { readonly NodeID: string } }>("/info", { signal }),
     api.call<ApiNode[]>("/nodes", { signal }),
-    api.find<VolumeReport[]>("/skep/v1/volumes"),
+    api.call<VolumeReport[]>("/skep/v1/volumes", { signal }),
     ofStack<ApiService>("/services"),
     ofStack<ApiTask>("/tasks"),
   ]);
   return {
     nodes: nodes.map(nodeFrom),
     ownNodeId: info.Swarm.NodeID,
-    storesLabels: managersHave(nodes, PATHS_LABEL.level),
-    takesFolders: managersHave(nodes, FOLDERS_LEVEL),
-    homes: homes ?? [],
+    homes,
     tasks: tasksFrom(tasks, services),
   };
 }

@@ -124,13 +124,10 @@ describe("what can't travel", () => {
     expect(notesAfter("staging_app")).toEqual({ "/app/data": { Node: "m1" } });
   });
 
-  test("is held by a constraint while a manager runs 0.2.0, and by the label afterwards", () => {
+  test("gets the label in place of the constraint that a deploy under 0.2.0 has stored", () => {
     const services = [service([bind(DATA)])];
-    const running = plan(services, { storesLabels: false }).spec.Services;
     const pinned = { TaskTemplate: { Placement: { Constraints: ["node.id==m1"] } } };
-    expect(running).toEqual([service([bind(DATA)], pinned)]);
-    const fromM2 = { running, ownNodeId: "m2" };
-    expect(plan(services, { ...fromM2, storesLabels: false }).spec.Services).toEqual(running);
+    const fromM2 = { running: [service([bind(DATA)], pinned)], ownNodeId: "m2" };
     expect(plan(services, fromM2).notes).toEqual({ "/app/data": { Node: "m1" } });
   });
 });
@@ -150,12 +147,6 @@ describe("a path outside the project", () => {
     expect([container?.Mounts, notes["/srv/pg"]]).toEqual([[expected(text)], note]);
     expect(said).not.toContain("lost");
   });
-});
-
-test("no node makes a database's folder while a manager of 0.2.0 could move it", () => {
-  const { container, said } = plan([service([bind("/srv/pg:/data")])], { storesLabels: false });
-  expect(container?.Mounts).toEqual([plain("/srv/pg:/data")]);
-  expect(said).toMatch(/^lost: no node makes/);
 });
 
 describe("a redeploy", () => {

@@ -17,7 +17,7 @@ import {
 } from "./data-folders.ts";
 import { asCopy, asDataFolder, shouldCopy } from "./distant-mounts.ts";
 import type { Facts } from "./facts.ts";
-import { keptMount, NODE_CONSTRAINT } from "./kept-mounts.ts";
+import { keptMount } from "./kept-mounts.ts";
 import { placeNewMount } from "./new-mounts.ts";
 import { configOf, referenceTo, travellingFile } from "./travelling-files.ts";
 import { partsOf } from "./travelling-folders.ts";
@@ -41,7 +41,7 @@ export function planPaths(facts: Facts): PlacedPaths & { readonly unread: readon
   const Services = facts.spec.Services.map((service) => {
     const own = all.filter(({ bind }) => bind.service === service);
     if (own.length === 0) return service;
-    return withNotes(facts, withLabels(withMounts(facts, service, own, volumes), own), own);
+    return withNotes(withLabels(withMounts(facts, service, own, volumes), own), own);
   });
   const volumesOf = ({ Name = "" }: ServiceSpec): Remark["path"] => [
     "services",
@@ -151,21 +151,11 @@ function withLabels(service: ServiceSpec, own: readonly Placed[]): ServiceSpec {
   return { ...service, Labels };
 }
 
-function withNotes(facts: Facts, service: ServiceSpec, own: readonly Placed[]): ServiceSpec {
+function withNotes(service: ServiceSpec, own: readonly Placed[]): ServiceSpec {
   const notes = own.flatMap(({ placing }): [string, PathNote][] =>
     placing.kind === "bind" && placing.note ? [[placing.source, placing.note]] : [],
   );
   if (notes.length === 0) return service;
-  if (facts.storesLabels) {
-    const text = JSON.stringify(Object.fromEntries(notes));
-    return { ...service, Labels: { ...service.Labels, [PATHS_LABEL.name]: text } };
-  }
-  const node = notes.find(([, { Node, Found }]) => Node !== undefined && !Found)?.[1].Node;
-  if (node === undefined) return service;
-  const { Placement: given } = service.TaskTemplate ?? {};
-  const Constraints = [...new Set([...(given?.Constraints ?? []), `${NODE_CONSTRAINT}${node}`])];
-  return {
-    ...service,
-    TaskTemplate: { ...service.TaskTemplate, Placement: { ...given, Constraints } },
-  };
+  const text = JSON.stringify(Object.fromEntries(notes));
+  return { ...service, Labels: { ...service.Labels, [PATHS_LABEL.name]: text } };
 }

@@ -73,8 +73,6 @@ export function plan(Services: readonly ServiceSpec[], given: Given = {}) {
     nodes: nodes(),
     ownNodeId: "m1",
     seesProject: true,
-    storesLabels: true,
-    takesFolders: false,
     folders: new Map(),
     bareFolders: new Set(),
     homes: [],

@@ -26,8 +26,6 @@ export interface ClusterSearch {
   readonly targets: readonly SearchTarget[];
   /** The cluster has nothing of these names. Some node must have logs of each. */
   readonly goneNames: readonly string[];
-  /** The client applies the pattern too, so a node that can't may send all its lines. */
-  readonly takesUnfiltered: boolean;
 }
 
 const MAX_NAMES = 500;
@@ -71,7 +69,7 @@ export function planSearch(
   const targets = nodes
     .map((node) => ({ node, tasks: byNode.get(node.id) ?? [] }))
     .filter((target) => mayHaveLines(target, fromMs));
-  return { search, targets, goneNames, takesUnfiltered: strictBooleanOf(query, "unfiltered") };
+  return { search, targets, goneNames };
 }
 
 /** A node that has been down since before the wanted time must not fail every search. */

@@ -18,13 +18,13 @@ import { planSearch } from "./plan-search.ts";
 
 /** The request's signal ends the search on all nodes, also after a refusal. */
 export const searchLogs: Handler = async ({ query, signal, now }, ports) => {
-  const { reachNode, store, logs } = ports;
+  const { reachNode, store } = ports;
   if (reachNode === undefined) refuse("", "a plan has no logs to search");
   const plan = await read(ports, signal, (tx) =>
     planSearch(tx, query, now, ports.searchedServices?.()),
   );
   const nodes = plan.targets.map(
-    (target) => new NodeSearch({ reachNode, store, logs }, plan, target, signal),
+    (target) => new NodeSearch({ reachNode, store }, plan, target, signal),
   );
   const started = await Promise.all(nodes.map((node) => node.start()));
   const refusing = nodes.filter(({ answer }) => answer.refusal !== undefined);

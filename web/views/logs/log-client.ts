@@ -137,19 +137,13 @@ export class LogClient {
     }
   }
 
-  /** Returns undefined if this client does not search, or if the manager is too old for that. */
+  /** Returns undefined if this client does not search. */
   async #searchPage(until: string): Promise<Page | undefined> {
     if (this.#search === undefined) return undefined;
     const { params, last } = this.#search;
     const found = new FoundLines();
-    const path = `${LOG_SEARCH_PATH}?${new URLSearchParams(params)}&unfiltered=1&last=${last}${until}`;
-    try {
-      await readAll(path, (bytes) => found.push(bytes), this.#closed.signal);
-    } catch (error) {
-      if (reasonOf(error).reason !== "page not found") throw error;
-      this.#search = undefined;
-      return undefined;
-    }
+    const path = `${LOG_SEARCH_PATH}?${new URLSearchParams(params)}&last=${last}${until}`;
+    await readAll(path, (bytes) => found.push(bytes), this.#closed.signal);
     if (!found.hasEnded) throw new Error("the search broke off");
     this.#searchedMs ||= found.startMs;
     for (const task of found.tasks) this.tasks.set(task.id, task);

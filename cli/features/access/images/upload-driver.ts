@@ -36,7 +36,7 @@ export function uploadsPath(stack: string): string {
   return `${UPLOADS_PATH}/${encodeURIComponent(stack)}`;
 }
 
-/** Returns undefined for a stack of no team, and on a cluster of an older version. */
+/** Returns undefined for a stack of no team. */
 export async function readUploads(
   context: CliContext,
   stack: string,

@@ -37,7 +37,7 @@ describe("a new cluster", () => {
       expect.stringContaining("not encrypted"),
     ]);
     expect(planOf(bare("a"), { version: "0.3.0" }).refusals.get("root@a")).toContain(
-      "can't encrypt",
+      "sets up Skep 0.4.0 or later",
     );
   });
 

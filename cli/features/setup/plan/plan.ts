@@ -3,8 +3,8 @@
  * no steps, and a run after an interruption has those that are left.
  */
 
-import { levelOfVersion, releasesWith } from "../../../../shared/domain/feature-level.ts";
-import { DEFAULT_ENCRYPTION_LEVEL } from "../../../../shared/domain/network/encrypted.ts";
+import { PEER_LEVEL, releasesWith } from "../../../../shared/domain/feature-level.ts";
+import { isTooOld } from "../../../../shared/domain/live-peers.ts";
 import { formatCidr, type IpNetwork } from "../../../../shared/util/ip.ts";
 import type { Facts } from "../survey/facts.ts";
 import { type ClusterFacts, nodeOf, type Probe, type Surveyed } from "../survey/survey.ts";
@@ -175,10 +175,10 @@ function joinFault(
   if (installsSkep && facts.hasOtherSkepd) {
     return "it has a skepd that is not the package's, and would run instead. Remove that (`npm uninstall -g skep`), and the file /etc/systemd/system/skepd.service";
   }
-  if (cluster === undefined) {
-    if (!isEncrypted || levelOfVersion(version) >= DEFAULT_ENCRYPTION_LEVEL) return undefined;
-    return `Skep ${version} can't encrypt all networks. Use ${releasesWith(DEFAULT_ENCRYPTION_LEVEL)}, or add --no-encrypt`;
+  if (isTooOld(version)) {
+    return `it would get Skep ${version}, and this skep sets up ${releasesWith(PEER_LEVEL)}. Use that version's skep`;
   }
+  if (cluster === undefined) return undefined;
   const versions = new Set(cluster.nodes.flatMap((one) => (one.isManager ? one.version : [])));
   if (!versions.has(version)) {
     const theirs = [...versions].join(" and ") || "0.2.0";

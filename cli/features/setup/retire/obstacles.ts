@@ -1,6 +1,5 @@
 /** Says why a node can't be retired. Each obstacle is whole sentences, and names its remedy. */
 
-import { levelOfVersion, releasesWith } from "../../../../shared/domain/feature-level.ts";
 import { LABELS } from "../../../../shared/domain/gen/labels.ts";
 import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
 import { nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
@@ -9,6 +8,7 @@ import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
 import { shellWord } from "../../../../shared/util/plain-text.ts";
 import type { ApiNode, ApiService } from "../../../api/api-types.ts";
 import { isJob } from "../../../api/api-verdict.ts";
+import { tooOldAmong } from "../../../api/node-versions.ts";
 import { capital } from "../../../base/output.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
 import {
@@ -23,20 +23,11 @@ import {
   usersOf,
 } from "./facts.ts";
 
-/** Managers of this level know the copies of volumes. */
-const COPIES_LEVEL = 4;
-
 /** With one of these, the node's holdings can't be read, or must not be trusted. */
 export function obstaclesToAsking(facts: ClusterFacts): readonly string[] {
   const { node, others } = facts;
   if (!isReady(node)) return [absenceText(facts)];
-  return [node, ...others]
-    .filter((one) => isManager(one) && levelOfVersion(one.SkepVersion ?? "") < COPIES_LEVEL)
-    .map(
-      (one) =>
-        `The manager ${nameOf(one)} needs ${releasesWith(COPIES_LEVEL)} to say which data a node ` +
-        "has. Run `skep upgrade` first.",
-    );
+  return tooOldAmong([node, ...others.filter(isManager)]);
 }
 
 function absenceText(facts: ClusterFacts): string {

@@ -205,7 +205,7 @@ test("a node that is down is refused, with its volumes and the tasks that must n
 
 test("a manager of 0.3.0 can't say what a node has", () => {
   const mixed = facts({ others: [manager("a", { SkepVersion: "0.3.0" })] });
-  expect(obstaclesToAsking(mixed).join()).toContain("Run `skep upgrade` first");
+  expect(obstaclesToAsking(mixed).join()).toContain("Upgrade every node to 0.4.0 first");
 });
 
 describe("after the drain", () => {

@@ -64,8 +64,7 @@ export async function readHoldings(context: CliContext, facts: ClusterFacts): Pr
     copies: await readCopies(context, facts),
     mounts: await readMounts(context, facts),
     builtImages: await readBuiltImages(context, facts),
-    // A worker of 0.3.0 can't say. The managers have what it has given them.
-    keptImages: (await api.find<string[]>(`/skep/v1/images/missing?node=${ID}`)) ?? [],
+    keptImages: await api.call<string[]>(`/skep/v1/images/missing?node=${ID}`),
   };
 }
 
@@ -89,10 +88,10 @@ async function askEngine<Answer>(
 /** Has the node look at its copies again, because somebody may have written to one. */
 async function readCopies(context: CliContext, { node }: ClusterFacts): Promise<NodeCopy[]> {
   const survey = await surveyCopies(context, undefined, SURVEY_MS);
-  const copies = (survey?.Volumes ?? []).flatMap(({ Name: Volume, Copies }) =>
+  const copies = survey.Volumes.flatMap(({ Name: Volume, Copies }) =>
     Copies.filter(({ NodeID }) => NodeID === node.ID).map((copy) => ({ ...copy, Volume })),
   );
-  if (survey?.IsDone || copies.every(({ Role }) => Role === "current")) return copies;
+  if (survey.IsDone || copies.every(({ Role }) => Role === "current")) return copies;
   const hint = "Try again when `skep volume ls` shows their sizes";
   throw new CliError(EXIT.unavailable, `the nodes still measure the copies of volumes. ${hint}`);
 }

@@ -9,7 +9,6 @@ import { bareHost } from "../../../../shared/util/host-port.ts";
 import { isLoopback, parseCidr, parseIpAddress } from "../../../../shared/util/ip.ts";
 import { parseHostname, plainLine } from "../../../../shared/util/plain-text.ts";
 import type { ApiNode } from "../../../api/api-types.ts";
-import { managerWithoutEncryption } from "../../../api/node-calls.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
 import { type CliContext, filtersQuery } from "../../../context/context.ts";
 import type { MachineAddress } from "../machines/address.ts";
@@ -62,12 +61,11 @@ export async function readCluster(api: ApiClient, signal: AbortSignal): Promise<
     api.call<readonly NetworkSpec[]>("/networks", { query, signal }),
     api.call<readonly unknown[]>("/services", { signal }),
   ]);
-  const isDefault = swarm.Spec.NetworkDefaults?.Encrypted === true;
   return {
     nodes: nodes.map(clusterNode),
     managerAddresses: managerAddressesOf(nodes),
     hasServices: services.length > 0,
-    encryptsByDefault: isDefault && managerWithoutEncryption(nodes) === undefined,
+    encryptsByDefault: swarm.Spec.NetworkDefaults?.Encrypted === true,
     hasEncryptedNetwork: networks.some(isEncrypted),
     plainNetworks: networks
       .filter(({ Driver, Options }) => Driver === "overlay" && Options?.["encrypted"] === undefined)

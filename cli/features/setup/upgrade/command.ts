@@ -30,10 +30,7 @@ export function registerUpgrade(program: Command, context: CliContext): void {
     .argument("[machine...]", "[USER@]HOST[:PORT] of nodes whose address Skep can't guess")
     .addOption(packageOption())
     .option("--skip <node>", "Leave this node out; can be repeated", gather)
-    .option(
-      "--backup <file>",
-      "A new file for an unencrypted backup (default: one in ~/.local/state/skep if a manager is older than 0.4.0)",
-    )
+    .option("--backup <file>", "A new file for an unencrypted backup")
     .addOption(parsed("--timeout <duration>", "How long a node may take to be well (default: 2m)"));
   withLoginOptions(command)
     .option("--dry-run", "Check the machines and print the plan, and change nothing")

@@ -42,10 +42,21 @@ describe("the plan", () => {
     expect(inOrder(nodes).map(({ ID }) => ID)).toEqual(["b", "c", "a", "w2", "w10"]);
   });
 
-  test("counts the version of a node that is down, or that reports none", () => {
-    const nodes = [manager("a", OLD), worker("w", { ...DOWN, SkepVersion: "" })];
-    expect(versionObstacles(nodes, "0.4.0")).toEqual([
-      "w runs Skep 0.2.0, and 0.4.0 would skip a version. Upgrade it to 0.3 first.",
+  test.each(["0.4.0", "0.5.0"])("refuses %s beside an older node, also one that is down", (to) => {
+    const nodes = [
+      manager("a", { SkepVersion: "0.4.0" }),
+      worker("v", OLD),
+      worker("w", { ...DOWN, SkepVersion: "" }),
+    ];
+    expect(versionObstacles(nodes, to)).toEqual([
+      expect.stringMatching(/^v runs Skep 0\.3\.0, and .* Upgrade every node to 0\.4\.0 first/),
+      expect.stringMatching(/^w runs a Skep before 0\.4\.0, and /),
+    ]);
+  });
+
+  test("refuses a package that would skip a version", () => {
+    expect(versionObstacles([manager("a", { SkepVersion: "0.4.0" })], "0.6.0")).toEqual([
+      "a runs Skep 0.4.0, and 0.6.0 would skip a version. Upgrade it to 0.5 first.",
     ]);
   });
 

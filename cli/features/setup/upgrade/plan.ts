@@ -1,5 +1,6 @@
 /** Decides whether a cluster can be upgraded, and in which order, and words the plan. */
 
+import { isTooOld, tooOldText } from "../../../../shared/domain/live-peers.ts";
 import type { Problem } from "../../../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
@@ -9,9 +10,9 @@ import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
 import { joinLines, table } from "../../../base/output.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
-import { SILENT_VERSION, seriesAfter, stepBetween } from "./versions.ts";
+import { seriesAfter, stepBetween } from "./versions.ts";
 
-/** What one manager says of the cluster. Managers of 0.3.0 know all of it. */
+/** What one manager says of the cluster. */
 export interface Cluster {
   readonly nodes: readonly ApiNode[];
   readonly services: readonly ApiService[];
@@ -25,7 +26,7 @@ export interface Cluster {
 }
 
 export function versionOf({ SkepVersion }: ApiNode): string {
-  return SkepVersion || SILENT_VERSION;
+  return SkepVersion ?? "";
 }
 
 export function needsUpgrade(node: ApiNode, version: string): boolean {
@@ -36,6 +37,7 @@ export function needsUpgrade(node: ApiNode, version: string): boolean {
 export function versionObstacles(nodes: readonly ApiNode[], version: string): readonly string[] {
   return nodes.flatMap((node) => {
     const own = versionOf(node);
+    if (isTooOld(own)) return `${tooOldText(nameOf(node), own)}.`;
     const runs = `${nameOf(node)} runs Skep ${own}`;
     const step = stepBetween(own, version);
     if (step === undefined) return `${runs}, which can't be compared with ${version}.`;
@@ -45,10 +47,7 @@ export function versionObstacles(nodes: readonly ApiNode[], version: string): re
     if (step === "skip") {
       return `${runs}, and ${version} would skip a version. Upgrade it to ${seriesAfter(own)} first.`;
     }
-    const isSilent = step === "next" && !node.SkepVersion;
-    return isSilent
-      ? `${runs}, which reports too little for this command. Upgrade it by hand.`
-      : [];
+    return [];
   });
 }
 

@@ -1,10 +1,8 @@
 /** Checks the cluster and its machines, shows the plan, asks, backs up, and begins the rollout. */
 import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
-import { homedir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { levelOfVersion } from "../../../../shared/domain/feature-level.ts";
 import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import type { ApiNode } from "../../../api/api-types.ts";
@@ -36,7 +34,6 @@ import {
   needsUpgrade,
   planText,
   versionObstacles,
-  versionOf,
 } from "./plan.ts";
 import { rollOut, type Target } from "./rollout-driver.ts";
 
@@ -61,7 +58,6 @@ interface Swarm {
   readonly Spec?: { readonly EncryptionConfig?: { readonly AutoLockManagers?: boolean } };
 }
 
-const LOCAL_BACKUPS_LEVEL = 4;
 const SETTLE_MS = 20_000;
 const POLL_MS = 1_000;
 
@@ -94,8 +90,7 @@ export function upgrade(
     }
     // A manager that is only restarting is judged later, when an earlier run's job has ended.
     refuse(managerObstacles(entry.nodes.filter(isDown)));
-    const file = options.backupFile ?? defaultBackupFile(context, entry.nodes);
-    const backupFile = file === undefined ? undefined : resolve(file);
+    const backupFile = options.backupFile === undefined ? undefined : resolve(options.backupFile);
     if (backupFile !== undefined && existsSync(backupFile))
       refuse([`--backup: ${backupFile} exists already. Name a new file.`]);
     const nodes = old.filter((node) => !isDown(node));
@@ -245,18 +240,6 @@ function refuse(obstacles: readonly string[]): void {
   if (obstacles.length === 0) return;
   const lines = obstacles.map((obstacle) => `\n  ${escapedLine(obstacle)}`);
   throw new CliError(EXIT.failed, `cannot upgrade, and nothing was changed:${lines.join("")}`);
-}
-
-/**
- * Not in the working folder, which may be a repository. Each run has a file of its own. That file
- * is not encrypted, so there is none if the managers keep local backups.
- */
-function defaultBackupFile({ now }: CliContext, nodes: readonly ApiNode[]): string | undefined {
-  const isOld = (node: ApiNode): boolean => levelOfVersion(versionOf(node)) < LOCAL_BACKUPS_LEVEL;
-  if (!nodes.filter(isManager).some(isOld)) return undefined;
-  const state = process.env["XDG_STATE_HOME"] || join(homedir(), ".local", "state");
-  const time = new Date(now()).toISOString().replace(/[-:]|\.\d+/g, "");
-  return join(state, "skep", "backups", `before-upgrade-${time}.backup`);
 }
 
 async function backUp(context: CliContext, managers: Managers, file: string): Promise<void> {

@@ -3,9 +3,6 @@ import { compareNames } from "../../../../shared/util/compare-names.ts";
 
 export type VersionStep = "same" | "next" | "down" | "skip";
 
-/** Nodes and managers of this version report none. */
-export const SILENT_VERSION = "0.2.0";
-
 const VERSION = /^(\d+)\.(\d+)\.(\d+)(?:-([\w.-]+))?(?:\+[\w.-]+)?$/;
 
 /** Returns undefined if one of the texts is no version. */

@@ -98,10 +98,10 @@ export async function findVolumes(
   if (project.volumes === undefined && mounted.size === 0) return { remarks: [] };
   const api = context.api();
   const { signal } = context;
-  const [info, all, homes = []] = await Promise.all([
+  const [info, all, homes] = await Promise.all([
     api.call<{ readonly Swarm: { readonly NodeID: string } }>("/info", { signal }),
     api.call<readonly ApiService[]>("/services", { signal }),
-    api.find<readonly VolumeReport[]>("/skep/v1/volumes"),
+    api.call<readonly VolumeReport[]>("/skep/v1/volumes", { signal }),
   ]);
   const known = new Set([
     ...homes.map(({ Name }) => Name),

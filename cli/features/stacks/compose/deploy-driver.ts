@@ -8,9 +8,9 @@ import type {
   StackSpec,
 } from "../../../../shared/domain/api/stack.ts";
 import { FEATURE_LEVEL } from "../../../../shared/domain/feature-level.ts";
-import { keepsImageVolumes } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { type GuardOptions, requireGuards } from "../../../api/guard-driver.ts";
+import { requirePeers } from "../../../api/node-versions.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { type CliContext, warn } from "../../../context/context.ts";
 import { type Conversion, convert } from "../../../project/convert/convert.ts";
@@ -65,7 +65,8 @@ export async function deployProject(
   await requireGuards(context, options);
   const { cluster, ...converted } = await convertForCluster(context, resolved, options);
   const { running, isLimited = false } = cluster;
-  const AnonymousVolumes = anonymousVolumesOf(cluster, options);
+  // An older leader would ignore the request without a word.
+  if (options.renewAnonVolumes) await requirePeers(context);
   const paths = await placePaths(context, {
     stack,
     folder,
@@ -111,7 +112,7 @@ export async function deployProject(
     ...(removals.length > 0 && { Prune: false, Keep: [] }),
     RegistryAuth: logins,
     RerunJobs: options.rerunsJobs === true,
-    ...(AnonymousVolumes && { AnonymousVolumes }),
+    AnonymousVolumes: options.renewAnonVolumes ? ("renew" as const) : ("keep" as const),
     ...(isPlan && isLimited && { Unbuilt: buildableImages(project) }),
     ...(volumes.found && { FoundVolumes: volumes.found }),
   };
@@ -131,17 +132,6 @@ export async function deployProject(
 export function unbuiltNote(services: readonly string[]): string {
   const names = services.join(", ");
   return `The build of ${names} was not compared, because a plan builds no image. A deploy builds it, and replaces the tasks if the image has changed.\n`;
-}
-
-/** An older leader would ignore the request without a word. skepd warns of what is not kept. */
-function anonymousVolumesOf(
-  { level }: ClusterFacts,
-  { renewAnonVolumes }: DeployOptions,
-): StackDeploy["AnonymousVolumes"] {
-  if (keepsImageVolumes(level)) return renewAnonVolumes ? "renew" : "keep";
-  if (!renewAnonVolumes) return undefined;
-  const message = "--renew-anon-volumes needs Skep 0.4.0 on all managers. Upgrade them first";
-  throw new CliError(EXIT.failed, message);
 }
 
 /** A device may be seconds old, so a strict deploy awaits the nodes' next reports before it refuses. */

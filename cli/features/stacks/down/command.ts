@@ -128,8 +128,7 @@ async function down(
   const exists = members.length + others.flat().length > 0;
   const discards = deletes || discardAnonVolumes === true;
   const { unkept } = await findUnkept(context, discards ? [] : services, "down", { yes, careful });
-  const read = (): Promise<StackVolumes> =>
-    readStackVolumes(context, stack, { project, services, deletes });
+  const read = (): Promise<StackVolumes> => readStackVolumes(context, stack, { project, deletes });
   let listed = await read();
   const doomed = deletes ? listed.Volumes.filter(({ Kept }) => Kept === undefined) : [];
   if (!yes && (exists || doomed.length > 0)) {

@@ -5,10 +5,8 @@ import type {
   StackVolumes,
   StackVolumesRequest,
 } from "../../../../shared/domain/api/stack-volumes.ts";
-import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
-import type { ApiService } from "../../../api/api-types.ts";
-import { isFromOlderManager, stackPath } from "../../../api/stack-api.ts";
-import { CliError, EXIT } from "../../../base/exit.ts";
+import { stackPath } from "../../../api/stack-api.ts";
+import { CliError } from "../../../base/exit.ts";
 import { type CliContext, warn } from "../../../context/context.ts";
 import { fullName } from "../../../project/convert/scope.ts";
 import type { Project } from "../../../project/read/model.ts";
@@ -24,7 +22,6 @@ const IN_USE = /a container mounts volume|is in use by service/;
 
 interface Known {
   readonly project: Project | undefined;
-  readonly services: readonly ApiService[];
   /** The command has `--volumes`. */
   readonly deletes: boolean;
 }
@@ -32,7 +29,7 @@ interface Known {
 export async function readStackVolumes(
   context: CliContext,
   stack: string,
-  { project, services, deletes }: Known,
+  { project, deletes }: Known,
 ): Promise<StackVolumes> {
   const { signal } = context;
   const ask = (Refresh: boolean): Promise<StackVolumes> => {
@@ -40,22 +37,13 @@ export async function readStackVolumes(
     return context.api().call(stackPath(stack, "volumes"), { method: "POST", body, signal });
   };
   const deadline = context.now() + (deletes ? LISTING_MS : SHORT_LISTING_MS);
-  try {
-    let answer = await ask(true);
-    while (!answer.IsDone && context.now() < deadline) {
-      await sleep(POLL_MS, undefined, { signal });
-      answer = await ask(false);
-    }
-    if (!answer.IsDone) warn(context, "a node has not listed its volumes, so some may be missing");
-    return answer;
-  } catch (error) {
-    if (!isFromOlderManager(error)) throw error;
-    if (!deletes) return { IsDone: true, Volumes: await homesOf(context, services), Unlisted: [] };
-    throw new CliError(
-      EXIT.failed,
-      "--volumes needs Skep 0.4.0 on all managers. Upgrade them first",
-    );
+  let answer = await ask(true);
+  while (!answer.IsDone && context.now() < deadline) {
+    await sleep(POLL_MS, undefined, { signal });
+    answer = await ask(false);
   }
+  if (!answer.IsDone) warn(context, "a node has not listed its volumes, so some may be missing");
+  return answer;
 }
 
 function declaredBy(project: Project): StackVolumesRequest {
@@ -64,17 +52,6 @@ function declaredBy(project: Project): StackVolumesRequest {
       .filter(([, volume]) => (volume.external === true) === isExternal)
       .map(([key, volume]) => fullName(project, key, volume));
   return { Declared: namesOf(false), External: namesOf(true) };
-}
-
-/** What managers of 0.3.0 can tell. */
-async function homesOf(
-  context: CliContext,
-  services: readonly ApiService[],
-): Promise<readonly StackVolume[]> {
-  const all = (await context.api().find<readonly VolumeReport[]>("/skep/v1/volumes")) ?? [];
-  return all
-    .filter(({ Services }) => services.some(({ Spec }) => Services.includes(Spec.Name ?? "")))
-    .map(({ Name, NodeID, Node }) => ({ Name, NodeID, Node }));
 }
 
 /** Goes on after a refusal. Returns the volumes that stay. */

@@ -1,6 +1,5 @@
 /** Builds a project's images, and names each service's image so that skepd can pin it. */
 
-import { BASE_LEVEL } from "../../../../../shared/domain/feature-level.ts";
 import { taggedImage } from "../../../../../shared/domain/images/image-name.ts";
 import { IMAGE_ID_LABEL } from "../../../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
@@ -54,11 +53,6 @@ interface Platform {
   readonly OS?: string;
 }
 
-interface Distribution {
-  readonly Descriptor: { readonly digest: string };
-  readonly Platforms?: readonly { readonly architecture: string; readonly os: string }[] | null;
-}
-
 /** From this level on, skepd leaves a service its image's id while the digest stays the same. */
 const KEEPS_ID_LEVEL = 5;
 
@@ -97,7 +91,7 @@ export async function buildImages(
       const login = options.withRegistryAuth
         ? await loginFor(image, process.env, context.signal)
         : undefined;
-      return (await askForPin(context, image, login)) !== undefined;
+      return isInRegistry(context, image, login);
     };
     const build = { resolved, cluster, flag: options.build, variables: BUILD_VARIABLES, isFound };
     const uploads = await buildAndUpload(context, build);
@@ -122,7 +116,7 @@ export async function buildImages(
     if (await isThere()) continue;
     // Another manager may have built it, or only other nodes have its platform.
     const mayAsk = source !== "never" || options.build === false;
-    if (mayAsk && (await askForPin(context, image, undefined)) !== undefined) continue;
+    if (mayAsk && (await isInRegistry(context, image, undefined))) continue;
     if (options.build === false) {
       const message = `${name}: found no image ${image}. Deploy without --no-build, to build it`;
       throw new CliError(EXIT.failed, message);
@@ -172,8 +166,6 @@ export async function nameImages(
     const when = options.resolveImage ?? (keeps ? "changed" : "always");
     const isSame = stored?.Labels?.[IMAGE_LABEL] === image;
     const kept = when !== "always" && stored && isSame ? pinOf(stored) : undefined;
-    const asks = when !== "never" && cluster.level <= BASE_LEVEL;
-    const pin = kept ?? (asks ? await askForPin(context, image, login) : undefined);
     // The id changes only with the image, because a changed or lost label replaces the tasks.
     const before = isSame ? stored : undefined;
     const mayDiffer =
@@ -182,7 +174,7 @@ export async function nameImages(
       (isRebuilt && cluster.level >= KEEPS_ID_LEVEL);
     const takesId = mayDiffer && seesEngine && !kept?.image.includes("@");
     const id = takesId ? await builtId(context, image, before) : idOf(before);
-    services.push(withImage(spec, pin ?? { image: taggedImage(image), platforms: [] }, id));
+    services.push(withImage(spec, kept ?? { image: taggedImage(image), platforms: [] }, id));
   }
   return { services, logins };
 }
@@ -200,31 +192,21 @@ function pinOf({ TaskTemplate: task }: ServiceSpec): Pin {
   return { image: task?.ContainerSpec?.Image ?? "", platforms: task?.Placement?.Platforms ?? [] };
 }
 
-/** A skepd of 0.2.0 leaves this to its client. Without an answer, each node pulls the tag. */
-async function askForPin(
+/** skepd also answers for an image that only the cluster has. */
+async function isInRegistry(
   context: CliContext,
   image: string,
   login: string | undefined,
-): Promise<Pin | undefined> {
-  const name = taggedImage(image);
+): Promise<boolean> {
   try {
-    const { Descriptor, Platforms } = await context
-      .api()
-      .call<Distribution>(`/distribution/${name}/json`, {
-        headers: login === undefined ? {} : { "X-Registry-Auth": login },
-        signal: context.signal,
-        timeoutMs: NEW_IMAGE_TIMEOUT_MS,
-      });
-    return {
-      image: name.includes("@") ? name : `${name}@${Descriptor.digest}`,
-      // Nodes report `armv7l` and the like, so Docker's CLI leaves `arm` out too.
-      platforms: (Platforms ?? []).map(({ architecture, os }) => ({
-        ...(architecture !== "arm" && { Architecture: architecture }),
-        OS: os,
-      })),
-    };
+    await context.api().call(`/distribution/${taggedImage(image)}/json`, {
+      headers: login === undefined ? {} : { "X-Registry-Auth": login },
+      signal: context.signal,
+      timeoutMs: NEW_IMAGE_TIMEOUT_MS,
+    });
+    return true;
   } catch (error) {
-    if (error instanceof CliError && error.exitCode !== EXIT.interrupted) return undefined;
+    if (error instanceof CliError && error.exitCode !== EXIT.interrupted) return false;
     throw error;
   }
 }
