@@ -278,6 +278,19 @@ test("the agent starts programs only through agent/programs, which asks for a bo
   expect(starters).toEqual(["agent/programs/run-driver.ts", "agent/programs/start-driver.ts"]);
 });
 
+test("the CLI pauses only in poll(), which knows deadlines and Ctrl-C", () => {
+  const pausing = product
+    .filter((file) => file.startsWith("cli/"))
+    .filter((file) => /timers\/promises"|\/sleep\.ts"|\bsetInterval\(/.test(read(file)));
+  expect(pausing).toEqual([
+    "cli/base/poll.ts",
+    // It gives the pause to a loop that also runs on virtual time, with a limit for each step.
+    "cli/features/migration/move/travel-driver.ts",
+    // It gives a container's last output some time, and asks nothing.
+    "cli/features/run/attach-driver.ts",
+  ]);
+});
+
 test("cores read no clock and no random source", () => {
   const wrong = product
     .filter((file) => !isShell(file))

@@ -1,11 +1,11 @@
 /** Shows how far a new image is, while a create or an update waits for the managers to have it. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import {
   describeProgress,
   IMAGE_PROGRESS_PATH,
   type ImageProgress,
 } from "../../shared/domain/images/image-progress.ts";
+import { poll } from "../base/poll.ts";
 import type { CliContext } from "../context/context.ts";
 import { progressPrinter } from "../context/follow-progress.ts";
 
@@ -23,16 +23,20 @@ export async function withImageProgress<Answer>(
   const print = progressPrinter(context);
   const answered = new AbortController();
   const { signal } = answered;
-  const follow = async (): Promise<void> => {
-    for (;;) {
-      await sleep(POLL_MS, undefined, { signal });
-      const all = await context.api().call<ImageProgress[]>(IMAGE_PROGRESS_PATH, { signal });
-      // An engine packs one image at a time, and the others have no bytes yet.
-      const [first] = all.filter(({ Name }) => names.has(Name)).sort((a, b) => b.Bytes - a.Bytes);
-      if (first !== undefined) print(`${first.Step} ${first.Name}`, describeProgress(first));
-    }
-  };
-  const followed = follow().catch(() => {
+  const followed = poll(
+    { now: context.now, signal },
+    {
+      everyMs: POLL_MS,
+      pausesFirst: true,
+      ask: () => context.api().call<ImageProgress[]>(IMAGE_PROGRESS_PATH, { signal }),
+      until: () => false,
+      meanwhile: (all) => {
+        // An engine packs one image at a time, and the others have no bytes yet.
+        const [first] = all.filter(({ Name }) => names.has(Name)).sort((a, b) => b.Bytes - a.Bytes);
+        if (first !== undefined) print(`${first.Step} ${first.Name}`, describeProgress(first));
+      },
+    },
+  ).catch(() => {
     // The write was answered. The write itself reports a skepd that is gone.
   });
   try {

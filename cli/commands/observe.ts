@@ -1,12 +1,11 @@
 /** `skep top` and `skep events`. */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { formatBytes } from "../../shared/util/size.ts";
-import { CliError, EXIT } from "../base/exit.ts";
 import type { OutputOptions, OutputRow } from "../base/output.ts";
 import { expand, renderRows } from "../base/output.ts";
+import { poll } from "../base/poll.ts";
 import { parseCount, usageError } from "../base/units.ts";
 import type { CliContext, ListOptions } from "../context/context.ts";
 import { filtersQuery, parsed, withFilter, withOutput } from "../context/context.ts";
@@ -67,16 +66,16 @@ async function top(
   const pauseMs = parseCount(options.interval, "--interval", 1) * 1000;
   const stream = options.stream && options.json !== true && context.interactive;
   context.endWithReader?.();
-  while (true) {
-    const entries = await context.api().call<TopEntry[]>("/skep/v1/top", { query: { by } });
-    const text = renderRows(entries.map(topRow), COLUMNS, entries, options);
-    if (stream) context.raw("\u001b[H\u001b[2J");
-    context.write(text);
-    if (!stream) return;
-    await sleep(pauseMs, undefined, { signal: context.signal }).catch(() => {
-      throw new CliError(EXIT.interrupted, "");
-    });
-  }
+  await poll(context, {
+    everyMs: pauseMs,
+    ask: async () => {
+      const entries = await context.api().call<TopEntry[]>("/skep/v1/top", { query: { by } });
+      const text = renderRows(entries.map(topRow), COLUMNS, entries, options);
+      if (stream) context.raw("\u001b[H\u001b[2J");
+      context.write(text);
+    },
+    until: () => !stream,
+  });
 }
 
 function topRow(entry: TopEntry): OutputRow {

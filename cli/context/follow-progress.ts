@@ -1,7 +1,7 @@
 /** Polls and prints the progress of work that the cluster does in the background. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../base/exit.ts";
+import { type Poll, poll } from "../base/poll.ts";
 import type { CliContext } from "./context.ts";
 
 const POLL_MS = 250;
@@ -11,25 +11,39 @@ const LINE_MS = 5_000;
 const UNAVAILABLE_MS = 120_000;
 
 /**
- * Asks after a short pause, and again while the managers are away.
+ * Polls after a short pause, and goes on while the managers are away.
  *
  * @param hint follows the error if they stay away
  */
-export async function askPatiently<Answer>(
+export function pollPatiently<Answer>(
+  context: CliContext,
+  hint: string,
+  how: Pick<Poll<Answer>, "ask" | "until" | "meanwhile" | "deadline">,
+): Promise<Answer> {
+  const ask = (round: number): Promise<Answer> =>
+    poll(context, {
+      everyMs: POLL_MS,
+      deadline: context.now() + UNAVAILABLE_MS,
+      ask: () => how.ask(round),
+      until: () => true,
+      retries: mayPass,
+    }).catch((error: unknown) => {
+      throw mayPass(error) ? new CliError(error.exitCode, `${error.message}; ${hint}`) : error;
+    });
+  return poll(context, { ...how, ask, everyMs: POLL_MS, pausesFirst: true });
+}
+
+/** Like `pollPatiently`, for one answer. */
+export function askPatiently<Answer>(
   context: CliContext,
   hint: string,
   ask: () => Promise<Answer>,
 ): Promise<Answer> {
-  const { signal } = context;
-  for (const until = context.now() + UNAVAILABLE_MS; ; ) {
-    await sleep(POLL_MS, undefined, { signal });
-    try {
-      return await ask();
-    } catch (error) {
-      if (!(error instanceof CliError) || error.exitCode === EXIT.notFound) throw error;
-      if (context.now() >= until) throw new CliError(error.exitCode, `${error.message}; ${hint}`);
-    }
-  }
+  return pollPatiently(context, hint, { ask, until: () => true });
+}
+
+function mayPass(error: unknown): error is CliError {
+  return error instanceof CliError && error.exitCode !== EXIT.notFound;
 }
 
 /** Returns a function that prints a phase's line. On a terminal, an empty phase ends the open line. */

@@ -4,10 +4,10 @@ import { spawn } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { startTicks } from "../../agent/runtime/process/task-folder-driver.ts";
 import { packageFile } from "../../shared/node/package-file.ts";
 import { CliError, EXIT } from "../base/exit.ts";
+import { poll, UNINTERRUPTED } from "../base/poll.ts";
 import type { LocalNode, LocalPlan } from "./plan.ts";
 
 const STOP_TIMEOUT_MS = 20_000;
@@ -75,11 +75,16 @@ export async function endProcesses(
   const started = new Map(pids.map((pid) => [pid, startTicks(pid)]));
   const left = (): readonly number[] =>
     pids.filter((pid) => started.get(pid) !== null && startTicks(pid) === started.get(pid));
-  for (const pid of left()) kill(pid, first);
-  const deadline = Date.now() + STOP_TIMEOUT_MS;
-  while (left().length > 0 && Date.now() < deadline) await sleep(POLL_MS);
-  for (const pid of left()) kill(pid, "SIGKILL");
-  while (left().length > 0 && Date.now() < deadline + STOP_TIMEOUT_MS) await sleep(POLL_MS);
+  for (const signal of [first, "SIGKILL"] as const) {
+    for (const pid of left()) kill(pid, signal);
+    const deadline = Date.now() + STOP_TIMEOUT_MS;
+    await poll(UNINTERRUPTED, {
+      everyMs: POLL_MS,
+      deadline,
+      ask: left,
+      until: (all) => !all.length,
+    });
+  }
 }
 
 /** Sends a signal; does nothing when the process has ended. */

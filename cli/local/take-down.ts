@@ -5,7 +5,6 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { clearNetworks } from "../../agent/daemon/clear-networks-driver.ts";
 import { removeCgroup } from "../../agent/runtime/process/cgroup-driver.ts";
 import type { StartedRecord } from "../../agent/runtime/process/launch.ts";
@@ -13,6 +12,7 @@ import { systemClock } from "../../shared/node/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import type { ApiService, ApiTask } from "../api/api-types.ts";
+import { poll, UNINTERRUPTED } from "../base/poll.ts";
 import { ApiClient, targetFrom } from "../connection/api-client.ts";
 import { filtersQuery } from "../context/context.ts";
 import { isRunning, readClusterFile } from "./cluster-file.ts";
@@ -127,8 +127,12 @@ async function removeServices(folder: string): Promise<void> {
       for (const service of await api.call<ApiService[]>("/services", { signal: signal() })) {
         await api.call(`/services/${service.ID}`, { method: "DELETE", signal: signal() });
       }
-      const tasks = (): Promise<ApiTask[]> => api.call("/tasks", { signal: signal() });
-      while (Date.now() < deadline && (await tasks()).length > 0) await sleep(POLL_MS);
+      await poll(UNINTERRUPTED, {
+        everyMs: POLL_MS,
+        deadline,
+        ask: () => api.call<ApiTask[]>("/tasks", { signal: signal() }),
+        until: (tasks) => tasks.length === 0,
+      });
       return;
     } catch {
       // A worker, or no quorum: try the next node.
@@ -151,19 +155,23 @@ async function removeNetworks(engine: string): Promise<void> {
 
 /** Repeats, because the engine refuses to remove a container twice at once. */
 async function removeAll(api: ApiClient, filters: string | undefined): Promise<void> {
-  const deadline = Date.now() + CONTAINERS_TIMEOUT_MS;
   const query = { all: true, filters };
-  for (let problem: unknown; ; await sleep(POLL_MS)) {
-    const left = await api.call<{ Id: string }[]>("/containers/json", { query });
-    if (left.length === 0) return;
-    if (Date.now() > deadline) throw problem ?? new Error(`${left.length} containers are left`);
-    for (const { Id } of left) {
-      const gone = { method: "DELETE", query: { force: true, v: true } } as const;
-      await api.call(`/containers/${Id}`, gone).catch((error: unknown) => {
-        problem = error;
-      });
-    }
-  }
+  const gone = { method: "DELETE", query: { force: true, v: true } } as const;
+  let problem: unknown;
+  const left = await poll(UNINTERRUPTED, {
+    everyMs: POLL_MS,
+    deadline: Date.now() + CONTAINERS_TIMEOUT_MS,
+    ask: () => api.call<{ Id: string }[]>("/containers/json", { query }),
+    until: (left) => left.length === 0,
+    meanwhile: async (left) => {
+      for (const { Id } of left) {
+        await api.call(`/containers/${Id}`, gone).catch((error: unknown) => {
+          problem = error;
+        });
+      }
+    },
+  });
+  if (left.length > 0) throw problem ?? new Error(`${left.length} containers are left`);
 }
 
 function nodeIdIn(home: string): string | undefined {

@@ -2,11 +2,11 @@
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { connect, type Socket } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
 import { CONTROL_PORT, METRICS_PORT } from "../../shared/domain/nodes/default-ports.ts";
 import { findOwnFolder, makeOwnFolder } from "../../shared/node/own-folder.ts";
 import type { ApiNode } from "../api/api-types.ts";
 import { CliError, EXIT } from "../base/exit.ts";
+import { poll, UNINTERRUPTED } from "../base/poll.ts";
 import { ApiClient, type ApiTarget, targetFrom } from "../connection/api-client.ts";
 import type { CliContext } from "../context/context.ts";
 import { type LocalPage, openPage } from "../page/page.ts";
@@ -79,11 +79,15 @@ export async function down(context: CliContext, path: string): Promise<void> {
   const folder = findOwnFolder(path);
   if (folder === undefined) return context.note("There is no local cluster.\n");
   context.finishFirst();
-  const deadline = context.now() + OWNER_TIMEOUT_MS;
   const owner = ownerOf(folder);
   if (owner !== undefined) {
     kill(owner, "SIGINT");
-    while (ownerOf(folder) === owner && context.now() < deadline) await sleep(POLL_MS);
+    await poll(UNINTERRUPTED, {
+      everyMs: POLL_MS,
+      deadline: Date.now() + OWNER_TIMEOUT_MS,
+      ask: () => ownerOf(folder),
+      until: (present) => present !== owner,
+    });
   }
   await takeDownFolder(folder, context.note);
   context.note("The local cluster is down.\n");

@@ -1,6 +1,6 @@
 /** Waits that end early at Ctrl-C or when a node dies. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { CliError, EXIT } from "../base/exit.ts";
+import { poll } from "../base/poll.ts";
 import type { CliContext } from "../context/context.ts";
 import { hasEnded, type RunningNode, tailOfLog } from "./processes.ts";
 
@@ -21,25 +21,28 @@ export async function until<T>(
   what: string,
   check: () => Promise<T | undefined>,
 ): Promise<T> {
-  const deadline = context.now() + timeoutMs;
   let problem = "";
-  while (context.now() < deadline) {
-    if (context.signal.aborted) throw new CliError(EXIT.interrupted, "");
-    const dead = running.find(hasEnded);
-    if (dead !== undefined) {
-      throw new CliError(EXIT.failed, `${dead.node.name} has ended:\n${tailOfLog(dead.node)}`);
-    }
-    try {
-      const value = await check();
-      if (value !== undefined) return value;
+  const value = await poll(context, {
+    everyMs: POLL_MS,
+    deadline: context.now() + timeoutMs,
+    interrupted: "",
+    ask: () => {
+      if (context.signal.aborted) throw new CliError(EXIT.interrupted, "");
+      const dead = running.find(hasEnded);
+      if (dead !== undefined) {
+        throw new CliError(EXIT.failed, `${dead.node.name} has ended:\n${tailOfLog(dead.node)}`);
+      }
       problem = "";
-    } catch (error) {
-      if (error instanceof WaitFailed) throw error;
-      // The timeout's message includes this error.
-      problem = error instanceof Error ? `: ${error.message}` : "";
-    }
-    await sleep(POLL_MS);
-  }
+      return check().catch((error: unknown) => {
+        if (error instanceof WaitFailed) throw error;
+        // The timeout's message includes this error.
+        if (error instanceof Error) problem = `: ${error.message}`;
+        return undefined;
+      });
+    },
+    until: (value) => value !== undefined,
+  });
+  if (value !== undefined) return value;
   throw new CliError(
     EXIT.notConverged,
     `timed out after ${timeoutMs / 1000} s waiting until ${what}${problem}`,

@@ -1,5 +1,4 @@
 /** Waits until the services of a deploy run, and shows their progress. waiting/README.md has the rules. */
-import { setTimeout as sleep } from "node:timers/promises";
 import type { StackResult } from "../../shared/domain/api/stack.ts";
 import { stoppedText } from "../../shared/domain/specs/stopped.ts";
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
@@ -23,7 +22,7 @@ import {
   QUICK_POLL_MS,
   type StackProgress,
 } from "./stack-progress.ts";
-import { outlastProblems, WaitProblems } from "./wait-driver.ts";
+import { awaitServices, type Look, outlastProblems } from "./wait-driver.ts";
 import { names } from "./wait-rules.ts";
 import { afterOutage, applySnapshot, newWatch } from "./watch.ts";
 
@@ -87,6 +86,16 @@ export async function awaitStack(
   }
 }
 
+/** A reading has failed. An election or a restart of skepd fails requests in many ways that pass. */
+class Outage extends CliError {
+  readonly problem: string;
+
+  constructor(stack: string, problem: string) {
+    super(EXIT.unavailable, `${stack} is deployed, but its state is unknown: ${problem}`);
+    this.problem = problem;
+  }
+}
+
 /** Returns when the outcome is known, or the time is up. */
 async function follow(
   context: CliContext,
@@ -95,56 +104,52 @@ async function follow(
   result: StackResult,
   deadline: number,
 ): Promise<Followed> {
-  const listed = new WaitProblems(context);
   let watch = newWatch(result);
   let firstRead: number | undefined;
-  while (true) {
-    const began = context.now();
-    firstRead ??= began;
-    let pauseMs = POLL_MS;
-    // An election or a restart of skepd fails requests in many ways, and all of them pass.
-    const read = await readSnapshot(context, name, watch.services).then(
-      (snapshot) => ({ snapshot }),
-      (error: unknown) => ({ problem: messageOf(error) }),
-    );
-    context.signal.throwIfAborted();
-    const now = context.now();
-    if ("snapshot" in read) {
-      const { snapshot } = read;
+  const last = await awaitServices(context, {
+    everyMs: POLL_MS,
+    deadline,
+    look: async () => {
+      const began = context.now();
+      firstRead ??= began;
+      const snapshot = await readSnapshot(context, name, watch.services).catch((error: unknown) => {
+        context.signal.throwIfAborted();
+        throw new Outage(name, messageOf(error));
+      });
+      context.signal.throwIfAborted();
+      const now = context.now();
       watch = applySnapshot(watch, snapshot, now);
       const progress = judgeStack(watch, snapshot, now);
-      const { problems, blocker, notices } = await listed.look(awaitedOf(progress), now);
-      if (blocker !== undefined && progress.outcome !== "failed") {
-        const failed = failedBy(blocker, progress);
-        display.show(failed.services);
-        return { snapshot, progress: failed, problems: [blocker.problem] };
-      }
-      // Tasks that began to run in time are watched to the end.
-      const goesOn =
-        progress.outcome === "settling" || (progress.outcome === "waiting" && now < deadline);
-      if (!goesOn) display.show(progress.services);
-      else
-        display.show(
-          addresses.withServing(progress.services, snapshot),
-          notices.map(({ text }) => text),
-        );
-      // Any other failure has its own explanation.
-      const untold = progress.outcome === "waiting" ? problems : [];
-      if (!goesOn) return { snapshot, progress, problems: untold };
-      const wanted = addresses.isTrying
-        ? QUICK_POLL_MS
-        : pauseAfter(progress, now - firstRead, now);
+      const { outcome } = progress;
+      const state: Look["state"] =
+        outcome === "waiting" || outcome === "settling" ? outcome : "over";
+      return { state, awaited: awaitedOf(progress), now, began, snapshot, progress };
+    },
+    meanwhile: ({ progress, snapshot, notices }) =>
+      display.show(
+        addresses.withServing(progress.services, snapshot),
+        notices.map(({ text }) => text),
+      ),
+    pauseAfter: ({ progress, began, now }) => {
+      const waitedMs = now - (firstRead ?? began);
+      const wanted = addresses.isTrying ? QUICK_POLL_MS : pauseAfter(progress, waitedMs, now);
       // A manager that is slow to answer gets as long a rest.
-      pauseMs = Math.max(wanted, now - began);
-    } else if (now < deadline) {
+      return Math.max(wanted, now - began);
+    },
+    retries: (error) => {
+      if (!(error instanceof Outage)) return false;
       watch = afterOutage(watch);
-      display.warn(`no answer from the cluster, trying again: ${read.problem}`);
-    } else {
-      const message = `${name} is deployed, but its state is unknown: ${read.problem}`;
-      throw new CliError(EXIT.unavailable, message);
-    }
-    await sleep(pauseMs, undefined, { signal: context.signal });
-  }
+      display.warn(`no answer from the cluster, trying again: ${error.problem}`);
+      return true;
+    },
+  });
+  const { snapshot, blocker } = last;
+  const isBlocked = blocker !== undefined && last.progress.outcome !== "failed";
+  const progress = isBlocked ? failedBy(blocker, last.progress) : last.progress;
+  display.show(progress.services);
+  // Any other failure has its own explanation.
+  const untold = progress.outcome === "waiting" ? last.problems : [];
+  return { snapshot, progress, problems: isBlocked ? [blocker.problem] : untold };
 }
 
 async function failure(

@@ -1,6 +1,5 @@
 /** Waits until a service has converged. */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import { isUpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
 import { verdictOf } from "../../shared/domain/verdict/verdict.ts";
@@ -12,7 +11,7 @@ import type { CliContext } from "../context/context.ts";
 import { adviceLines } from "./problem-text.ts";
 import { countArrived, type MarkedTask, type Obstacle, obstacleOf, rolloutOf } from "./rollout.ts";
 import { readTasks } from "./rollout-driver.ts";
-import { outlastProblems, WaitProblems } from "./wait-driver.ts";
+import { awaitServices, outlastProblems } from "./wait-driver.ts";
 
 export interface ConvergeProgress {
   readonly running: number;
@@ -149,11 +148,10 @@ async function follow(
   line: ProgressLine,
 ): Promise<ApiService | undefined> {
   const api = context.api();
-  const listed = new WaitProblems(context);
   const told = new Set<string>();
   let rolledBack = "";
   let stableSince: number | undefined;
-  while (true) {
+  const look = async () => {
     const service = await api.call<ApiService>(`/services/${id}`);
     const tasks = await readTasks(context, [id]);
     const progress = progressOf(service, tasks, await api.call<ApiNode[]>("/nodes"));
@@ -168,28 +166,34 @@ async function follow(
     if (rolledBack !== "" && done) {
       throw new CliError(EXIT.notConverged, `${Name}: ${plainLine(rolledBack)}`);
     }
+    const now = context.now();
     if (progress.schedule !== "") {
       line.show(progress.schedule);
-      return undefined;
+      return { state: "over", awaited: [], now, service: undefined, why: "" } as const;
     }
     const why = done || reason === "" ? "" : `: ${reason}`;
     line.show(`overall progress: ${running} out of ${desired} tasks${why}`);
-    const now = context.now();
     stableSince = done ? (stableSince ?? now) : undefined;
-    if (stableSince !== undefined && now - stableSince >= STABLE_MS) return service;
-    const awaited = { id: service.ID, hasArrived: done, obstacle };
-    const { problems, blocker, notices } = await listed.look([awaited], now);
-    if (blocker !== undefined) throw failure(`${Name} cannot converge.`, [blocker.problem]);
-    if (now >= deadline) {
-      const next = `The cluster keeps trying: see \`skep why ${Name}\``;
-      throw failure(`not converged within the time given${why}. ${next}`, problems);
-    }
-    for (const notice of notices.filter((one) => !told.has(one.id))) {
-      told.add(notice.id);
-      line.say(notice.text);
-    }
-    await sleep(POLL_MS, undefined, { signal: context.signal });
-  }
+    const state = stableSince !== undefined && now - stableSince >= STABLE_MS ? "over" : "waiting";
+    const awaited = [{ id: service.ID, hasArrived: done, obstacle }];
+    return { state, awaited, now, service, why } as const;
+  };
+  const { state, service, why, blocker, problems } = await awaitServices(context, {
+    everyMs: POLL_MS,
+    deadline,
+    look,
+    meanwhile: ({ notices }) => {
+      for (const { id, text } of notices.filter((one) => !told.has(one.id))) {
+        told.add(id);
+        line.say(text);
+      }
+    },
+  });
+  if (state === "over") return service;
+  const { Name } = service.Spec;
+  if (blocker !== undefined) throw failure(`${Name} cannot converge.`, [blocker.problem]);
+  const next = `The cluster keeps trying: see \`skep why ${Name}\``;
+  throw failure(`not converged within the time given${why}. ${next}`, problems);
 }
 
 function failure(message: string, problems: readonly Problem[]): CliError {

@@ -1,9 +1,9 @@
 /** Tries the addresses of a stack that runs, and asks the nodes about those that don't answer. */
 import { setMaxListeners } from "node:events";
 import { connect } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
 import { cached } from "../../shared/util/cached.ts";
 import { CliError } from "../base/exit.ts";
+import { poll } from "../base/poll.ts";
 import type { CliContext } from "../context/context.ts";
 import { type Address, addressesIn } from "./addresses.ts";
 import { listensForAll, type Reach, reachOf } from "./reach.ts";
@@ -96,15 +96,15 @@ async function tryAddress(context: CliContext, one: Address, isOnNode: boolean):
   if (endpoint === undefined || (endpoint.isLocal && !isOnNode)) {
     return reachOf(one, behind && (await listenersOf(context, behind)), { kind: "untried" });
   }
-  const until = context.now() + RETRY_FOR_MS;
   const isServer = async (): Promise<boolean> =>
     behind === undefined || listensForAll(await listenersOf(context, behind));
-  for (;;) {
-    const answer = await knock(endpoint, context.signal, isServer);
-    if (answer === "accepted") return { kind: "open" };
-    if (answer === "unreachable" || context.now() >= until) break;
-    await sleep(RETRY_PAUSE_MS, undefined, { signal: context.signal });
-  }
+  const answer = await poll(context, {
+    everyMs: RETRY_PAUSE_MS,
+    deadline: context.now() + RETRY_FOR_MS,
+    ask: () => knock(endpoint, context.signal, isServer),
+    until: (answer) => answer === "accepted" || answer === "unreachable",
+  });
+  if (answer === "accepted") return { kind: "open" };
   context.signal.throwIfAborted();
   return reachOf(one, behind && (await listenersOf(context, behind)));
 }

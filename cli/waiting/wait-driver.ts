@@ -1,10 +1,10 @@
-/** Reads the cluster's problems for a command that waits for services. wait-rules.ts decides. */
+/** The one wait for services, which also reads the cluster's problems. wait-rules.ts decides. */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Problem, ProblemList } from "../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import { asCliError, type CliError, EXIT } from "../base/exit.ts";
+import { type Poll, poll } from "../base/poll.ts";
 import type { CliContext } from "../context/context.ts";
 import { noticeOf } from "./problem-text.ts";
 import {
@@ -24,7 +24,7 @@ const READ_MS = 1_000;
 const POLL_MS = 500;
 const ANSWER_MS = 5_000;
 
-export interface Outlook {
+interface Outlook {
   /** Those of the services that have not arrived. */
   readonly problems: readonly Problem[];
   readonly blocker?: Blocker | undefined;
@@ -43,7 +43,35 @@ interface Reading {
   readonly failure?: CliError;
 }
 
-export class WaitProblems {
+/** What a command makes of one reading of its services. */
+export interface Look {
+  /** Services that settle have begun to run in time, and are watched to the end. */
+  readonly state: "waiting" | "settling" | "over";
+  readonly awaited: readonly Awaited[];
+  readonly now: Instant;
+}
+
+/**
+ * Looks until the command's own rules end the wait, a problem that needs a person holds a service,
+ * or the time is up. Returns the last look.
+ */
+export function awaitServices<Own extends Look>(
+  context: CliContext,
+  how: Omit<Poll<Own & Outlook>, "ask" | "until"> & { readonly look: () => Promise<Own> },
+): Promise<Own & Outlook> {
+  const listed = new WaitProblems(context);
+  return poll(context, {
+    ...how,
+    ask: async () => {
+      const look = await how.look();
+      return { ...look, ...(await listed.look(look.awaited, look.now)) };
+    },
+    until: ({ state, blocker }) => state === "over" || blocker !== undefined,
+    outlasts: ({ state }) => state === "settling",
+  });
+}
+
+class WaitProblems {
   readonly #context: CliContext;
   #standstills: Standstills = new Map();
   #listed: Reading = { problems: [] };
@@ -91,29 +119,33 @@ export async function outlastProblems(
   const began = context.now();
   const said = new Set<string>();
   let reading: Reading = { problems: [] };
-  while (true) {
-    reading = await readProblems(context, reading);
-    const { problems, failure } = reading;
-    const left = leftOver(problems, services);
-    const now = context.now();
-    const ending = left.filter(({ waitMs }) => now - began < waitMs).map(({ problem }) => problem);
-    const asksAgain = failure !== undefined && now - began < patienceAfter(failure);
-    if ((ending.length === 0 && !asksAgain) || now >= deadline) {
-      if (failure !== undefined) say(`${warningOf(failure)}. Check with \`skep status\``);
-      for (const { problem } of left) {
-        say(`warning: \`skep status\` still lists a problem: ${plainLine(problem.title)}`);
+  const last = await poll(context, {
+    everyMs: POLL_MS,
+    deadline,
+    ask: async () => {
+      reading = await readProblems(context, reading);
+      const { problems, failure } = reading;
+      const left = leftOver(problems, services);
+      const waitedMs = context.now() - began;
+      const ending = left.filter(({ waitMs }) => waitedMs < waitMs).map(({ problem }) => problem);
+      const asksAgain = failure !== undefined && waitedMs < patienceAfter(failure);
+      return { left, ending, failure, asksAgain };
+    },
+    until: ({ ending, asksAgain }) => ending.length === 0 && !asksAgain,
+    meanwhile: ({ ending, failure }) => {
+      for (const { id, title } of ending.filter(({ id }) => !said.has(id))) {
+        said.add(id);
+        say(`Waiting for the end of an earlier problem: ${plainLine(title)}`);
       }
-      return;
-    }
-    for (const { id, title } of ending.filter(({ id }) => !said.has(id))) {
-      said.add(id);
-      say(`Waiting for the end of an earlier problem: ${plainLine(title)}`);
-    }
-    if (failure !== undefined && !said.has("")) {
-      said.add("");
-      say(`Waiting for the cluster's list of problems: ${plainLine(failure.message)}`);
-    }
-    await sleep(POLL_MS, undefined, { signal: context.signal });
+      if (failure !== undefined && !said.has("")) {
+        said.add("");
+        say(`Waiting for the cluster's list of problems: ${plainLine(failure.message)}`);
+      }
+    },
+  });
+  if (last.failure !== undefined) say(`${warningOf(last.failure)}. Check with \`skep status\``);
+  for (const { problem } of last.left) {
+    say(`warning: \`skep status\` still lists a problem: ${plainLine(problem.title)}`);
   }
 }
 

@@ -6,11 +6,10 @@ import {
   PORT_PATH,
   type PortStatus,
 } from "../../../shared/features/access/api.ts";
-import { systemClock } from "../../../shared/node/clock.ts";
 import { formatPeer } from "../../../shared/node/listener/peer-address.ts";
-import { sleep } from "../../../shared/node/sleep.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { factLines, renderRows } from "../../base/output.ts";
+import { poll } from "../../base/poll.ts";
 import { type CliContext, gather, parsed } from "../../context/context.ts";
 
 interface ListenOptions {
@@ -66,14 +65,15 @@ async function listen(context: CliContext, options: ListenOptions): Promise<void
 }
 
 /** Waits until each manager that is up has tried to open the port. */
-async function reportedStatus({ api, now, signal }: CliContext): Promise<PortStatus> {
-  const endMs = now() + WAIT_MS;
-  for (;;) {
-    const status = await api().call<PortStatus>(PORT_PATH, { signal });
-    const isKnown = status.Managers.every(({ State }) => State !== "unknown");
-    if (status.Port === undefined || isKnown || now() >= endMs) return status;
-    await sleep(systemClock, LOOK_MS, signal);
-  }
+function reportedStatus(context: CliContext): Promise<PortStatus> {
+  return poll(context, {
+    everyMs: LOOK_MS,
+    deadline: context.now() + WAIT_MS,
+    interrupted: "interrupted",
+    ask: () => context.api().call<PortStatus>(PORT_PATH, { signal: context.signal }),
+    until: ({ Port, Managers }) =>
+      Port === undefined || Managers.every(({ State }) => State !== "unknown"),
+  });
 }
 
 function statusText({ Port: port, Names, Fingerprint, Managers }: PortStatus): string {

@@ -1,12 +1,12 @@
 /** `skep cron` shows and controls scheduled jobs: those with the label `skep.cron`. */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import type { Schedule, ScheduledRun } from "../../../shared/domain/api/service-report.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, type OutputRow, renderRows } from "../../base/output.ts";
+import { poll } from "../../base/poll.ts";
 import { formatAgo } from "../../base/units.ts";
 import { type CliContext, withOutput } from "../../context/context.ts";
 import { act } from "../../waiting/service-action.ts";
@@ -95,16 +95,14 @@ function getSchedule(context: CliContext, name: string): Promise<Schedule> {
 
 async function waitForRun(context: CliContext, name: string): Promise<void> {
   const started = (await getSchedule(context, name)).Runs.findLast((run) => !run.DueAt);
-  while (true) {
-    const { Runs } = await getSchedule(context, name);
-    const run = Runs.find((one) => one.StartedAt === started?.StartedAt);
-    if (run?.Result === "complete") return;
-    if (run?.Result !== "running") {
-      const why = `the run was not successful: ${run?.Result ?? "it is no longer in the history"}`;
-      throw new CliError(EXIT.failed, `${name}: ${why}; see \`skep service ps ${name}\``);
-    }
-    await sleep(POLL_MS, undefined, { signal: context.signal }).catch(() => {
-      throw new CliError(EXIT.interrupted, "The run continues in the background.");
-    });
-  }
+  const run = await poll(context, {
+    everyMs: POLL_MS,
+    interrupted: "The run continues in the background.",
+    ask: async () =>
+      (await getSchedule(context, name)).Runs.find((one) => one.StartedAt === started?.StartedAt),
+    until: (run) => run?.Result !== "running",
+  });
+  if (run?.Result === "complete") return;
+  const why = `the run was not successful: ${run?.Result ?? "it is no longer in the history"}`;
+  throw new CliError(EXIT.failed, `${name}: ${why}; see \`skep service ps ${name}\``);
 }

@@ -1,10 +1,10 @@
 /** Reaches the engines of all nodes through skepd, and keeps two runs of `skep migrate` apart. */
 import type { IncomingMessage } from "node:http";
-import { setTimeout as pause } from "node:timers/promises";
 import { NODE_CALLS, NODES_PATH } from "../../../shared/features/migration/api.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import type { ApiNode } from "../../api/api-types.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
+import { poll, UNINTERRUPTED } from "../../base/poll.ts";
 import type { ApiClient } from "../../connection/api-client.ts";
 import { hostnameOf } from "./swarm/snapshot.ts";
 import type { Engine } from "./swarm/swarm-driver.ts";
@@ -102,13 +102,12 @@ export async function locked<Result>(
   }
 }
 
-async function lock(skep: ApiClient, nodeId: string): Promise<IncomingMessage> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      return await skep.stream(`${NODES_PATH}/${nodeId}${NODE_CALLS.lock}`, { method: "POST" });
-    } catch (error) {
-      if (attempt === LOCK_ATTEMPTS) throw error;
-      await pause(LOCK_PAUSE_MS);
-    }
-  }
+function lock(skep: ApiClient, nodeId: string): Promise<IncomingMessage> {
+  return poll(UNINTERRUPTED, {
+    everyMs: LOCK_PAUSE_MS,
+    maxRounds: LOCK_ATTEMPTS,
+    ask: () => skep.stream(`${NODES_PATH}/${nodeId}${NODE_CALLS.lock}`, { method: "POST" }),
+    until: () => true,
+    retries: () => true,
+  });
 }

@@ -1,9 +1,9 @@
 /** `skep status` says whether all is well, and if not, what is wrong and what to do next. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "commander";
 import { SEVERITIES, type Severity } from "../../../shared/domain/verdict/problem.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { joinLines, renderObject } from "../../base/output.ts";
+import { poll } from "../../base/poll.ts";
 import type { CliContext } from "../../context/context.ts";
 import { type ClusterStatus, isUndecided, readStatus } from "./read-driver.ts";
 import { statusLines } from "./status-text.ts";
@@ -49,15 +49,16 @@ async function showStatus(context: CliContext, { json, failOn }: StatusOptions):
   }
 }
 
-async function awaitVerdict(context: CliContext): Promise<ClusterStatus> {
-  const deadline = context.now() + SETTLING_MS;
-  let status = await readStatus(context);
-  if (isUndecided(status.list) && context.interactive) {
-    context.note("Waiting some seconds for the managers, after a start or an election.\n");
-  }
-  while (isUndecided(status.list) && context.now() < deadline) {
-    await sleep(POLL_MS);
-    status = await readStatus(context);
-  }
-  return status;
+function awaitVerdict(context: CliContext): Promise<ClusterStatus> {
+  return poll(context, {
+    everyMs: POLL_MS,
+    deadline: context.now() + SETTLING_MS,
+    interrupted: "interrupted",
+    ask: () => readStatus(context),
+    until: ({ list }) => !isUndecided(list),
+    meanwhile: (_status, round) => {
+      if (round > 1 || !context.interactive) return;
+      context.note("Waiting some seconds for the managers, after a start or an election.\n");
+    },
+  });
 }

@@ -1,7 +1,7 @@
 /** Follows a cluster's status until Ctrl-C: redraws a terminal, or prints what has changed. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { asCliError, CliError, EXIT } from "../../base/exit.ts";
 import { joinLines } from "../../base/output.ts";
+import { poll } from "../../base/poll.ts";
 import type { CliContext } from "../../context/context.ts";
 import { painted, type Style, timeText } from "../../waiting/problem-text.ts";
 import { changesBetween, type Look, noticesBetween } from "./changes.ts";
@@ -26,23 +26,25 @@ export function styleOf({ screen }: CliContext): Style {
 }
 
 /** The first request must succeed, so that a wrong address is an error. */
-export async function watchStatus(context: CliContext, asJson: boolean): Promise<never> {
+export async function watchStatus(context: CliContext, asJson: boolean): Promise<void> {
   const canRedraw = context.screen !== "none" && process.env["TERM"] !== "dumb";
   const show = asJson ? printLists(context) : canRedraw ? redraw(context) : printChanges(context);
   context.endWithReader?.();
   let look: Look = { status: await readStatus(context) };
   show(look, undefined);
-  let pauseMs = MIN_PAUSE_MS;
-  while (true) {
-    await sleep(pauseMs, undefined, { signal: context.signal }).catch(() => {
-      throw new CliError(EXIT.interrupted, "");
-    });
-    const [before, began] = [look, context.now()];
-    look = await lookAgain(context, before);
-    show(look, before);
-    const tookMs = context.now() - began;
-    pauseMs = Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, tookMs * PAUSE_PER_MS));
-  }
+  await poll(context, {
+    everyMs: MIN_PAUSE_MS,
+    pausesFirst: true,
+    pauseAfter: (_none, tookMs) =>
+      Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, tookMs * PAUSE_PER_MS)),
+    interrupted: "",
+    ask: async () => {
+      const before = look;
+      look = await lookAgain(context, before);
+      show(look, before);
+    },
+    until: () => false,
+  });
 }
 
 async function lookAgain(context: CliContext, { status }: Look): Promise<Look> {

@@ -1,9 +1,9 @@
 /** `skep rebalance` moves running tasks to where the scheduler would place them today. */
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { table } from "../../base/output.ts";
+import { poll } from "../../base/poll.ts";
 import type { CliContext } from "../../context/context.ts";
 
 interface Plan {
@@ -122,32 +122,32 @@ async function untilDone(
   total: number,
 ): Promise<number> {
   let last = "";
-  for (;;) {
-    const askedAt = context.now();
-    const { Services } = await ask(context, names);
-    const states = Services.flatMap(({ ID, Name, Rebalance }) =>
-      Rebalance === undefined || !ids.has(ID) ? [] : [{ Name, ...Rebalance }],
-    );
-    const moved = states.reduce((sum, { Moved }) => sum + Moved, 0);
-    const line = `overall progress: ${moved} out of ${Math.max(moved, total)} tasks\n`;
-    if (line !== last) context.note(line);
-    last = line;
-    if (!states.some(({ State }) => State === "moving")) {
-      const unfinished = states.filter(({ State }) => State !== "done");
-      if (unfinished.length === 0) return moved;
-      const reasons = unfinished.map(({ Name, Message }) => `${Name}: ${Message || "stopped"}`);
-      throw new CliError(EXIT.notConverged, escapedLine(reasons.join("; ")));
-    }
-    try {
-      // In a large cluster the answer is work.
-      const tookMs = context.now() - askedAt;
-      await sleep(Math.max(POLL_MS, 10 * tookMs), undefined, { signal: context.signal });
-    } catch {
-      context.finishFirst();
-      for (const id of ids) await act(context, id, { Stop: true });
-      throw new CliError(EXIT.interrupted, "stopped; moves that have begun will finish");
-    }
-  }
+  const { states, moved } = await poll(context, {
+    everyMs: POLL_MS,
+    // In a large cluster the answer is work.
+    pauseAfter: (_answer, tookMs) => Math.max(POLL_MS, 10 * tookMs),
+    ask: async () => {
+      const { Services } = await ask(context, names);
+      const states = Services.flatMap(({ ID, Name, Rebalance }) =>
+        Rebalance === undefined || !ids.has(ID) ? [] : [{ Name, ...Rebalance }],
+      );
+      const moved = states.reduce((sum, { Moved }) => sum + Moved, 0);
+      const line = `overall progress: ${moved} out of ${Math.max(moved, total)} tasks\n`;
+      if (line !== last) context.note(line);
+      last = line;
+      return { states, moved };
+    },
+    until: ({ states }) => !states.some(({ State }) => State === "moving"),
+  }).catch(async (error: unknown) => {
+    if (!context.signal.aborted) throw error;
+    context.finishFirst();
+    for (const id of ids) await act(context, id, { Stop: true });
+    throw new CliError(EXIT.interrupted, "stopped; moves that have begun will finish");
+  });
+  const unfinished = states.filter(({ State }) => State !== "done");
+  if (unfinished.length === 0) return moved;
+  const reasons = unfinished.map(({ Name, Message }) => `${Name}: ${Message || "stopped"}`);
+  throw new CliError(EXIT.notConverged, escapedLine(reasons.join("; ")));
 }
 
 function act(context: CliContext, id: string, body: object): Promise<unknown> {

@@ -3,10 +3,9 @@
  */
 
 import { CONTROL_PORT } from "../../../shared/domain/nodes/default-ports.ts";
-import { systemClock } from "../../../shared/node/clock.ts";
-import { sleep } from "../../../shared/node/sleep.ts";
 import type { ApiNode, Finding } from "../../api/api-types.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
+import { poll } from "../../base/poll.ts";
 import type { ApiClient } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
 import { type Machine, MachineError } from "./machines/machine.ts";
@@ -70,46 +69,55 @@ export async function awaitNode(
   manager: ApiClient,
 ): Promise<ClusterNode> {
   const { signal } = context;
-  const deadline = context.now() + READY_TIMEOUT_MS;
-  for (let id = ""; ; await sleep(systemClock, POLL_MS, signal)) {
-    let cause = "";
-    try {
-      if (id === "") {
-        ({ NodeID: id, Error: cause } = (await machine.api.call<Info>("/info", { signal })).Swarm);
+  let [id, cause] = ["", ""];
+  const node = await poll(context, {
+    everyMs: POLL_MS,
+    deadline: context.now() + READY_TIMEOUT_MS,
+    interrupted: "interrupted",
+    ask: async () => {
+      cause = "";
+      try {
+        if (id === "") {
+          ({ NodeID: id, Error: cause } = (
+            await machine.api.call<Info>("/info", { signal })
+          ).Swarm);
+        }
+        const nodes = await manager.call<readonly ApiNode[]>("/nodes", { signal });
+        return nodes.map(clusterNode).find((one) => one.id === id && one.isReady);
+      } catch (error) {
+        // The managers may elect a leader, or a restarted one may not answer yet.
+        if (!(error instanceof CliError) || error.exitCode !== EXIT.unavailable) throw error;
+        cause = error.message;
+        return undefined;
       }
-      const nodes = await manager.call<readonly ApiNode[]>("/nodes", { signal });
-      const node = nodes.map(clusterNode).find((one) => one.id === id);
-      if (node?.isReady === true) return node;
-    } catch (error) {
-      // The managers may elect a leader, or a restarted one may not answer yet.
-      if (!(error instanceof CliError) || error.exitCode !== EXIT.unavailable) throw error;
-      cause = error.message;
-    }
-    if (context.now() < deadline) continue;
-    const reason = `its node is not ready after ${READY_TIMEOUT_MS / 1000} s${cause && ` (${cause})`}`;
-    throw new MachineError(machine.address, `${reason}. See \`journalctl -u skepd\` there`);
-  }
+    },
+    until: (node) => node !== undefined,
+  });
+  if (node !== undefined) return node;
+  const reason = `its node is not ready after ${READY_TIMEOUT_MS / 1000} s${cause && ` (${cause})`}`;
+  throw new MachineError(machine.address, `${reason}. See \`journalctl -u skepd\` there`);
 }
 
 /**
  * Returns what the machine's doctor finds wrong. To the doctor a silent peer without tasks is only
  * a warning, because it may be off. Of a node that is ready, it is a problem.
  */
-export async function askDoctor(
+export function askDoctor(
   context: CliContext,
   machine: Machine,
   nodes: readonly ClusterNode[],
 ): Promise<readonly Finding[]> {
   const { signal } = context;
   const peers = new Set(nodes.flatMap(({ name, isReady }) => (isReady ? `peer ${name}` : [])));
-  const deadline = context.now() + DOCTOR_TIMEOUT_MS;
-  for (; ; await sleep(systemClock, POLL_MS, signal)) {
-    const options = { signal, timeoutMs: DOCTOR_ANSWER_MS };
-    const all = await machine.api.call<readonly Finding[]>("/skep/v1/network/doctor", options);
-    const findings = all
-      .filter(({ level }) => level !== "ok")
-      .map((one): Finding => (peers.has(one.subject) ? { ...one, level: "problem" } : one));
-    const isWell = findings.every(({ level }) => level !== "problem");
-    if (isWell || context.now() >= deadline) return findings;
-  }
+  const options = { signal, timeoutMs: DOCTOR_ANSWER_MS };
+  return poll(context, {
+    everyMs: POLL_MS,
+    deadline: context.now() + DOCTOR_TIMEOUT_MS,
+    interrupted: "interrupted",
+    ask: async () =>
+      (await machine.api.call<readonly Finding[]>("/skep/v1/network/doctor", options))
+        .filter(({ level }) => level !== "ok")
+        .map((one): Finding => (peers.has(one.subject) ? { ...one, level: "problem" } : one)),
+    until: (findings) => findings.every(({ level }) => level !== "problem"),
+  });
 }

@@ -1,6 +1,5 @@
 /** `skep http acme` names the cluster's ACME account, and `skep http ca` prints the local CA. */
 import { readFileSync } from "node:fs";
-import { setTimeout as pause } from "node:timers/promises";
 import { type Command, Option } from "commander";
 import type {
   AcmeSettings,
@@ -9,6 +8,7 @@ import type {
 } from "../../../shared/features/sites/certificate-report.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { factLines, type OutputOptions, renderObject } from "../../base/output.ts";
+import { poll } from "../../base/poll.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import { type CliContext, warn, withOutput } from "../../context/context.ts";
 
@@ -71,11 +71,12 @@ async function acme(context: CliContext, options: AcmeOptions): Promise<void> {
       : ({ method: "DELETE" } as const);
     const { Warnings } = await context.api().call<{ Warnings: string[] }>(ACME_PATH, call);
     for (const warning of Warnings) warn(context, warning);
-    const deadline = context.now() + REGISTER_MS;
-    for (status = await read(); status.State === "registering" && context.now() < deadline; ) {
-      await pause(POLL_MS, undefined, { signal: context.signal });
-      status = await read();
-    }
+    status = await poll(context, {
+      everyMs: POLL_MS,
+      deadline: context.now() + REGISTER_MS,
+      ask: read,
+      until: ({ State }) => State !== "registering",
+    });
   }
   context.write(renderObject(status, options, () => accountText(status)));
   if (!isChange || status.State === "registered") return;

@@ -1,12 +1,12 @@
 /** Removes a stack, and waits until its names are free for the next deploy. Volumes stay. */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { runsOfStack } from "../../api/stack-runs.ts";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
+import { poll } from "../../base/poll.ts";
 import type { CliContext } from "../../context/context.ts";
 
 const POLL_MS = 400;
@@ -127,11 +127,18 @@ async function waitWhile(
   deadline: number,
   obstacle: () => Promise<string | undefined>,
 ): Promise<void> {
-  for (let why = await obstacle(); why !== undefined; why = await obstacle()) {
-    if (context.now() >= deadline) {
-      throw new CliError(EXIT.notConverged, `${why}. Run the command again to remove the rest`);
-    }
-    await sleep(POLL_MS);
-    if (context.signal.aborted) throw new CliError(EXIT.interrupted, `interrupted: ${why}`);
-  }
+  let why: string | undefined;
+  await poll(context, {
+    everyMs: POLL_MS,
+    deadline,
+    ask: async () => {
+      why = await obstacle();
+    },
+    until: () => why === undefined,
+  }).catch((error: unknown) => {
+    const isCut = context.signal.aborted && why !== undefined;
+    throw isCut ? new CliError(EXIT.interrupted, `interrupted: ${why}`) : error;
+  });
+  if (why === undefined) return;
+  throw new CliError(EXIT.notConverged, `${why}. Run the command again to remove the rest`);
 }

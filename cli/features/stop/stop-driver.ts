@@ -12,7 +12,7 @@ import { nodesAmong } from "../../api/api-verdict.ts";
 import { runsOfStack } from "../../api/stack-runs.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, filtersQuery, warn } from "../../context/context.ts";
-import { askPatiently } from "../../context/follow-progress.ts";
+import { pollPatiently } from "../../context/follow-progress.ts";
 import { DEFAULT_TIMEOUT_MS } from "../../project/convert/lifecycle.ts";
 import { awaitStack } from "../../waiting/await-stack.ts";
 import { waitUntilConverged } from "../../waiting/converge.ts";
@@ -123,13 +123,13 @@ async function awaitEnd(
   services: readonly ApiService[],
   deadline: number,
 ): Promise<readonly string[]> {
-  for (;;) {
-    // This call begins with a pause.
-    const left = await askPatiently(context, "see `skep ps`", () => readLeft(context, services));
-    if (left.ending.length === 0) return left.unseen;
-    if (context.now() >= deadline)
-      throw new CliError(EXIT.notConverged, `tasks of ${namesOf(left.ending)} are still stopping`);
-  }
+  const { ending, unseen } = await pollPatiently(context, "see `skep ps`", {
+    deadline,
+    ask: () => readLeft(context, services),
+    until: ({ ending }) => ending.length === 0,
+  });
+  if (ending.length === 0) return unseen;
+  throw new CliError(EXIT.notConverged, `tasks of ${namesOf(ending)} are still stopping`);
 }
 
 function mayRun(task: ApiTask): boolean {

@@ -7,7 +7,7 @@ import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
-import { askPatiently, progressPrinter } from "../../context/follow-progress.ts";
+import { pollPatiently, progressPrinter } from "../../context/follow-progress.ts";
 
 const STEPS: Readonly<Record<BackupStep, string>> = {
   queued: "Waiting for the node",
@@ -28,17 +28,17 @@ export async function followBackup(
   const { signal } = context;
   const shows = name === CLUSTER_REPOSITORY ? "skep backup schedule" : "skep volume ls";
   try {
-    for (;;) {
-      const progress = await askPatiently(context, `the backup goes on: see \`${shows}\``, () =>
-        context.api().call<BackupProgress>(route, { query: { name, run }, signal }),
-      );
-      const { State, DoneBytes = 0, TotalBytes = 0, Message } = progress;
-      if (State === "done" || State === "failed") return progress;
-      const amount =
-        TotalBytes > 0 ? `: ${formatBytes(DoneBytes)} of ${formatBytes(TotalBytes)}` : "";
-      const stall = Message === undefined ? "" : `; ${escapedLine(Message)}`;
-      show(State + stall, `${STEPS[State]}${amount}${stall}`);
-    }
+    return await pollPatiently(context, `the backup goes on: see \`${shows}\``, {
+      ask: () => context.api().call<BackupProgress>(route, { query: { name, run }, signal }),
+      until: ({ State }) => State === "done" || State === "failed",
+      meanwhile: ({ State, DoneBytes = 0, TotalBytes = 0, Message }) => {
+        if (State === "done" || State === "failed") return;
+        const amount =
+          TotalBytes > 0 ? `: ${formatBytes(DoneBytes)} of ${formatBytes(TotalBytes)}` : "";
+        const stall = Message === undefined ? "" : `; ${escapedLine(Message)}`;
+        show(State + stall, `${STEPS[State]}${amount}${stall}`);
+      },
+    });
   } catch (error) {
     if (!signal.aborted) throw error;
     const hint = `\`${backupCommand(name, "cancel")}\` ends it`;

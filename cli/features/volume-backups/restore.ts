@@ -30,7 +30,7 @@ import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
 import { type CliContext, gather, parsed, warn, withOutput } from "../../context/context.ts";
-import { askPatiently } from "../../context/follow-progress.ts";
+import { pollPatiently } from "../../context/follow-progress.ts";
 import { fullVolumeNames } from "../../project/names/volume-names.ts";
 import { whileStopped } from "../stop/stop-driver.ts";
 import { followMove, successText } from "../volume-moves/follow-move.ts";
@@ -233,20 +233,21 @@ async function listSnapshots(
   const { at: UntilMs, node: Node } = options;
   const request = { Name, Node, Secrets: secretsIn(options), Prefix, UntilMs };
   const { signal } = context;
-  for (let list: SnapshotList | undefined; ; ) {
-    const body = { ...request, Query: list?.Query };
-    const ask = (): Promise<SnapshotList> =>
-      context.api().call(`${PATH}/snapshots`, { method: "POST", body, signal });
-    list = list === undefined ? await ask() : await askPatiently(context, "try again later", ask);
-    if (list.Snapshots !== undefined)
-      return UntilMs === undefined ? list : listUntil(Name, list, UntilMs);
-    if (list.Error !== undefined) {
-      throw new CliError(
-        EXIT.failed,
-        escapedLine(`cannot read the backups of ${Name}: ${list.Error}`),
-      );
-    }
-  }
+  let Query: SnapshotList["Query"] | undefined;
+  const ask = async (): Promise<SnapshotList> => {
+    const call = { method: "POST", body: { ...request, Query }, signal } as const;
+    const list = await context.api().call<SnapshotList>(`${PATH}/snapshots`, call);
+    Query = list.Query;
+    return list;
+  };
+  const until = (list: SnapshotList): boolean => (list.Snapshots ?? list.Error) !== undefined;
+  const first = await ask();
+  const list = until(first)
+    ? first
+    : await pollPatiently(context, "try again later", { ask, until });
+  if (list.Snapshots !== undefined)
+    return UntilMs === undefined ? list : listUntil(Name, list, UntilMs);
+  throw new CliError(EXIT.failed, escapedLine(`cannot read the backups of ${Name}: ${list.Error}`));
 }
 
 interface Pair {

@@ -15,7 +15,7 @@ import { CliError, EXIT } from "../../base/exit.ts";
 import { formatAgo } from "../../base/units.ts";
 import { confirm } from "../../context/confirm-driver.ts";
 import { type CliContext, gather, warn } from "../../context/context.ts";
-import { askPatiently } from "../../context/follow-progress.ts";
+import { pollPatiently } from "../../context/follow-progress.ts";
 import { fullVolumeName, fullVolumeNames } from "../../project/names/volume-names.ts";
 import { followMove, successText } from "../volume-moves/follow-move.ts";
 
@@ -210,17 +210,13 @@ async function awaitDeletion(
   { ID, Node, Name }: DeletionReport["Copies"][number],
 ): Promise<void> {
   const { signal } = context;
-  const ask = (): Promise<DeletionProgress> =>
-    context.api().call(`${COPIES}/${ID}/deletion`, { signal });
-  for (;;) {
-    const {
-      IsDone,
-      IsDeferred,
-      Error: error,
-    } = await askPatiently(context, "see `skep volume ls`", ask);
-    if (error !== undefined)
-      throw new CliError(EXIT.failed, escapedLine(`cannot delete ${Name} on ${Node}: ${error}`));
-    if (IsDeferred) warn(context, `${Node} is down, and deletes ${Name} when it returns`);
-    if (IsDone) return;
-  }
+  await pollPatiently(context, "see `skep volume ls`", {
+    ask: () => context.api().call<DeletionProgress>(`${COPIES}/${ID}/deletion`, { signal }),
+    until: ({ IsDone, IsDeferred, Error: error }) => {
+      if (error !== undefined)
+        throw new CliError(EXIT.failed, escapedLine(`cannot delete ${Name} on ${Node}: ${error}`));
+      if (IsDeferred) warn(context, `${Node} is down, and deletes ${Name} when it returns`);
+      return IsDone;
+    },
+  });
 }

@@ -6,7 +6,7 @@ import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { escapedTexts } from "../../base/output.ts";
 import type { CliContext } from "../../context/context.ts";
-import { askPatiently, progressPrinter } from "../../context/follow-progress.ts";
+import { pollPatiently, progressPrinter } from "../../context/follow-progress.ts";
 import { MoveProgress, volumesText } from "./move-progress.ts";
 
 export const MOVES_PATH = "/skep/v1/volume-moves";
@@ -16,14 +16,21 @@ export async function followMove(context: CliContext, first: MoveReport): Promis
   const show = progressPrinter(context);
   const progress = new MoveProgress();
   let move = first;
+  const { signal } = context;
+  const hint = "the move goes on when the managers are back: see `skep volume moves`";
+  const ask = (): Promise<MoveReport> => context.api().call(`${MOVES_PATH}/${move.ID}`, { signal });
+  const meanwhile = (next: MoveReport): void => {
+    move = next;
+    show(`${move.Step} ${move.Pass}`, progress.lineOf(move, context.now()));
+  };
   try {
-    while (!hasEnded(move)) {
-      show(`${move.Step} ${move.Pass}`, progress.lineOf(move, context.now()));
-      move = await nextReport(context, move);
+    if (!hasEnded(move)) {
+      meanwhile(move);
+      move = await pollPatiently(context, hint, { ask, until: hasEnded, meanwhile });
     }
   } catch (error) {
     show("", "");
-    throw context.signal.aborted ? await interrupt(context, move) : error;
+    throw signal.aborted ? await interrupt(context, move) : error;
   }
   show("", "");
   if (move.Error !== undefined) throw new CliError(EXIT.failed, escapedLine(failureText(move)));
@@ -61,12 +68,6 @@ function failureText(move: MoveReport): string {
   const [verb] = verbsOf(move);
   const left = move.From === "" ? "Nothing was changed" : `The data on ${move.From} are untouched`;
   return `cannot ${verb} ${volumesText(move)}: ${move.Error}. ${left}`;
-}
-
-function nextReport(context: CliContext, { ID }: MoveReport): Promise<MoveReport> {
-  const hint = "the move goes on when the managers are back: see `skep volume moves`";
-  const { signal } = context;
-  return askPatiently(context, hint, () => context.api().call(`${MOVES_PATH}/${ID}`, { signal }));
 }
 
 export function cancelMove(context: CliContext, subject: string): Promise<MoveReport> {

@@ -12,7 +12,7 @@ import { CliError, EXIT } from "../../../base/exit.ts";
 import { joinLines, table } from "../../../base/output.ts";
 import { formatAgo } from "../../../base/units.ts";
 import type { CliContext } from "../../../context/context.ts";
-import { askPatiently, progressPrinter } from "../../../context/follow-progress.ts";
+import { pollPatiently, progressPrinter } from "../../../context/follow-progress.ts";
 
 interface DrillOptions {
   readonly node?: string;
@@ -94,15 +94,16 @@ async function follow(context: CliContext, first: DrillStatus): Promise<DrillSta
   const show = progressPrinter(context);
   const { signal } = context;
   const goesOn = "the drill goes on; `skep backup drill --last` shows it, and --cancel ends it";
+  const isOver = ({ Run }: DrillStatus): boolean => Run === undefined || Run.ID !== first.Run?.ID;
+  const meanwhile = ({ Run }: DrillStatus): void => {
+    if (Run?.Step) show(Run.Step, `${Run.Node}: ${Run.Step}`);
+  };
   let status = first;
   try {
-    while (status.Run !== undefined && status.Run.ID === first.Run?.ID) {
-      const { Node, Step } = status.Run;
-      if (Step !== "") show(Step, `${Node}: ${Step}`);
-      status = await askPatiently(context, goesOn, () =>
-        context.api().call(DRILL_PATH, { signal }),
-      );
-    }
+    meanwhile(first);
+    const ask = (): Promise<DrillStatus> => context.api().call(DRILL_PATH, { signal });
+    if (!isOver(first))
+      status = await pollPatiently(context, goesOn, { ask, until: isOver, meanwhile });
   } catch (error) {
     throw signal.aborted ? new CliError(EXIT.interrupted, goesOn) : error;
   } finally {

@@ -11,7 +11,7 @@ import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { EXIT, RefusalError } from "../../../base/exit.ts";
 import type { CliContext } from "../../../context/context.ts";
-import { askPatiently, progressPrinter } from "../../../context/follow-progress.ts";
+import { pollPatiently, progressPrinter } from "../../../context/follow-progress.ts";
 import { MOVES_PATH } from "../../volume-moves/follow-move.ts";
 import { sourceOf, twinOf, type VolumeStep } from "./plan.ts";
 import { choiceText, dumpText, type Waiting } from "./words.ts";
@@ -139,15 +139,16 @@ async function follow(
   const hint = "the restore goes on; run `skep recover` again";
   const { signal } = context;
   try {
-    for (;;) {
-      const move = await askPatiently(context, hint, () =>
-        context.api().call<MoveReport>(`${MOVES_PATH}/${id}`, { signal }),
-      );
-      if (move.Error !== undefined) return move.Error;
-      if (["starting", "keeping", "discarding"].includes(move.Step)) return undefined;
-      const amount = `${formatBytes(move.BytesDone)} of ${formatBytes(move.Bytes || (Snapshot?.Bytes ?? 0))}`;
-      show("restore", `Restoring ${titleOf(Name)}: ${move.Waits ?? amount}`);
-    }
+    const last = await pollPatiently(context, hint, {
+      ask: () => context.api().call<MoveReport>(`${MOVES_PATH}/${id}`, { signal }),
+      until: (move) =>
+        move.Error !== undefined || ["starting", "keeping", "discarding"].includes(move.Step),
+      meanwhile: (move) => {
+        const amount = `${formatBytes(move.BytesDone)} of ${formatBytes(move.Bytes || (Snapshot?.Bytes ?? 0))}`;
+        show("restore", `Restoring ${titleOf(Name)}: ${move.Waits ?? amount}`);
+      },
+    });
+    return last.Error;
   } finally {
     show("", "");
   }

@@ -2,7 +2,6 @@
  * Retires a node. It decides each step from what the cluster shows at that moment, and keeps no
  * record of its own, so a second run goes on where the first one has ended.
  */
-import { setTimeout as sleep } from "node:timers/promises";
 import { EDGE_LABEL } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
 import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
@@ -11,11 +10,13 @@ import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { getNode, updateNode } from "../../../api/node-calls.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { capital } from "../../../base/output.ts";
+import { poll } from "../../../base/poll.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
 import { type CliContext, warn } from "../../../context/context.ts";
 import { askPatiently, progressPrinter } from "../../../context/follow-progress.ts";
 import { followMove, MOVES_PATH, successText } from "../../volume-moves/follow-move.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
+import { awaitSteady } from "../steady-driver.ts";
 import {
   awaitedAfterDrain,
   type Baseline,
@@ -93,15 +94,20 @@ async function examine(context: CliContext, nodeId: string): Promise<Retirement>
 /** A killed run leaves its move under way. Ctrl-C does not cancel it, because it may be another's. */
 async function followMovesUnderWay(context: CliContext, first: ClusterFacts): Promise<void> {
   const show = progressPrinter(context);
-  for (let facts = first; isReady(facts.node); facts = await readCluster(context, first.node.ID)) {
-    const { node } = facts;
-    const moving = facts.volumes.find(
-      ({ NodeID, Move }) => Move && !Move.Error && (NodeID === node.ID || Move.To === nameOf(node)),
-    );
-    if (moving === undefined) break;
-    show("move", `waiting for the volume ${moving.Name}, which is ${moving.State}`);
-    await sleep(POLL_MS, undefined, { signal: context.signal });
-  }
+  await poll(context, {
+    everyMs: POLL_MS,
+    ask: async (round) => {
+      const { node, volumes } = round === 1 ? first : await readCluster(context, first.node.ID);
+      if (!isReady(node)) return undefined;
+      return volumes.find(
+        ({ NodeID, Move }) =>
+          Move && !Move.Error && (NodeID === node.ID || Move.To === nameOf(node)),
+      );
+    },
+    until: (moving) => moving === undefined,
+    meanwhile: (moving) =>
+      show("move", `waiting for the volume ${moving?.Name}, which is ${moving?.State}`),
+  });
   show("", "");
 }
 
@@ -233,21 +239,19 @@ class Run {
   ): Promise<void> {
     const context = this.#context;
     const show = progressPrinter(context);
-    const deadline = context.now() + this.#timeoutMs;
     const ask = async (): Promise<string | undefined> =>
       awaited(await readCluster(context, this.#id));
     try {
-      for (let lateAt = context.now(); ; ) {
-        const reason = await askPatiently(context, AGAIN, ask);
-        if (reason === undefined && context.now() - lateAt >= steadyMs) return;
-        if (reason !== undefined) {
-          lateAt = context.now();
-          const text = escapedLine(reason);
-          if (lateAt >= deadline) throw new CliError(EXIT.notConverged, `timed out: ${text}`);
-          show("wait", `waiting: ${reason}`);
-        }
-        await sleep(POLL_MS, undefined, { signal: context.signal });
-      }
+      const { trouble } = await awaitSteady(context, {
+        steadyMs,
+        timeoutMs: this.#timeoutMs,
+        look: async () => {
+          const text = await askPatiently(context, AGAIN, ask);
+          return { trouble: text === undefined ? undefined : { text } };
+        },
+        show: (text) => show("wait", `waiting: ${text}`),
+      });
+      if (trouble) throw new CliError(EXIT.notConverged, `timed out: ${escapedLine(trouble.text)}`);
     } finally {
       show("", "");
     }

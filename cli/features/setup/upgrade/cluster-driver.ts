@@ -1,10 +1,10 @@
 /** Reads the cluster from whichever manager answers, because each one restarts in turn. */
-import { setTimeout as sleep } from "node:timers/promises";
 import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
 import { verdictsOf } from "../../../api/api-verdict.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
+import { poll } from "../../../base/poll.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
 import type { CliContext } from "../../../context/context.ts";
 import type { Cluster } from "./plan.ts";
@@ -29,18 +29,17 @@ export async function readInfo(api: ApiClient, signal: AbortSignal): Promise<Nod
 }
 
 /** Runs `ask` again for a while if nobody answers. */
-export async function whenAvailable<Answer>(
+export function whenAvailable<Answer>(
   context: CliContext,
   ask: () => Promise<Answer>,
 ): Promise<Answer> {
-  const { signal } = context;
-  for (const until = context.now() + PATIENCE_MS; ; await sleep(RETRY_MS, undefined, { signal })) {
-    try {
-      return await ask();
-    } catch (error) {
-      if (asCliError(error)?.exitCode !== EXIT.unavailable || context.now() >= until) throw error;
-    }
-  }
+  return poll(context, {
+    everyMs: RETRY_MS,
+    deadline: context.now() + PATIENCE_MS,
+    ask,
+    until: () => true,
+    retries: (error) => asCliError(error)?.exitCode === EXIT.unavailable,
+  });
 }
 
 export class Managers {

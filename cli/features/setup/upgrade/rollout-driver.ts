@@ -1,5 +1,4 @@
 /** Upgrades the nodes one at a time, and stops at the first one that is not well afterwards. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import type { ApiNode } from "../../../api/api-types.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
@@ -8,6 +7,7 @@ import { sendPackage } from "../machines/install-driver.ts";
 import { type Machine, outputOf } from "../machines/machine.ts";
 import { MachineProgress } from "../machines/progress.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
+import { awaitSteady } from "../steady-driver.ts";
 import type { Managers } from "./cluster-driver.ts";
 import { troubleAfter } from "./health.ts";
 import { JOB_TIMEOUT_MS } from "./machines-driver.ts";
@@ -30,7 +30,6 @@ export interface Rollout {
   readonly timeoutMs: number;
 }
 
-const POLL_MS = 1_000;
 /** The managers need some seconds to notice a problem. */
 const STEADY_MS = 3_000;
 
@@ -116,25 +115,20 @@ class NodeUpgrade {
   }
 
   async #awaitHealth(before: Cluster): Promise<Cluster> {
-    const context = this.#context;
     const { managers, version, timeoutMs } = this.#rollout;
-    const deadline = context.now() + timeoutMs;
     this.#show("checking the node and its services");
-    for (let troubleAt = context.now(); ; ) {
-      const cluster = await managers.read();
-      const trouble = troubleAfter(before, cluster, this.#node.ID, version);
-      if (trouble === undefined && context.now() - troubleAt >= STEADY_MS) return cluster;
-      if (trouble !== undefined) {
-        troubleAt = context.now();
-        const text = escapedLine(trouble.text);
-        if (trouble.isFinal || troubleAt >= deadline) {
-          const next = "`skep status` may say more";
-          throw new CliError(EXIT.notConverged, `it has Skep ${version}, but ${text}. ${next}`);
-        }
-        this.#show(`waiting: ${text}`);
-      }
-      await sleep(POLL_MS, undefined, { signal: context.signal });
-    }
+    const { cluster, trouble } = await awaitSteady(this.#context, {
+      steadyMs: STEADY_MS,
+      timeoutMs,
+      look: async () => {
+        const cluster = await managers.read();
+        return { cluster, trouble: troubleAfter(before, cluster, this.#node.ID, version) };
+      },
+      show: (text) => this.#show(`waiting: ${escapedLine(text)}`),
+    });
+    if (trouble === undefined) return cluster;
+    const what = `it has Skep ${version}, but ${escapedLine(trouble.text)}`;
+    throw new CliError(EXIT.notConverged, `${what}. \`skep status\` may say more`);
   }
 
   #show(text: string | undefined): void {

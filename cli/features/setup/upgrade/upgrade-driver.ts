@@ -2,11 +2,11 @@
 import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import type { ApiNode } from "../../../api/api-types.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
+import { poll } from "../../../base/poll.ts";
 import { updateKnownClusters } from "../../../connection/known-clusters.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
 import { type CliContext, warn } from "../../../context/context.ts";
@@ -157,18 +157,18 @@ function unwellIn(cluster: Cluster, version: string, options: UpgradeOptions): r
 }
 
 /** Gives a node that an earlier run has just restarted the time to be well. */
-async function readSettled(
+function readSettled(
   context: CliContext,
   managers: Managers,
   version: string,
   options: UpgradeOptions,
 ): Promise<Cluster> {
-  const until = context.now() + Math.min(SETTLE_MS, options.timeoutMs);
-  for (;;) {
-    const cluster = await managers.read();
-    if (unwellIn(cluster, version, options).length === 0 || context.now() >= until) return cluster;
-    await sleep(POLL_MS, undefined, { signal: context.signal });
-  }
+  return poll(context, {
+    everyMs: POLL_MS,
+    deadline: context.now() + Math.min(SETTLE_MS, options.timeoutMs),
+    ask: () => managers.read(),
+    until: (cluster) => unwellIn(cluster, version, options).length === 0,
+  });
 }
 
 function endWithoutChange(

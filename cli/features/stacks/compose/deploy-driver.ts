@@ -1,6 +1,5 @@
 /** Deploys a Compose project: converts it, has the manager check it, builds, and commits it. */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import type {
   StackChange,
   StackDeploy,
@@ -12,6 +11,7 @@ import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { type GuardOptions, requireGuards } from "../../../api/guard-driver.ts";
 import { requirePeers } from "../../../api/node-versions.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
+import { poll } from "../../../base/poll.ts";
 import { type CliContext, warn } from "../../../context/context.ts";
 import { type Conversion, convert } from "../../../project/convert/convert.ts";
 import { NOT_REPORTED } from "../../../project/convert/devices.ts";
@@ -51,7 +51,7 @@ export interface DeployOptions extends ImageOptions, GuardOptions {
 }
 
 /** Nodes report their devices every 20 s. */
-const LOOKS_FOR_DEVICES = 25;
+const LOOKS_FOR_DEVICES = 26;
 const LOOK_AGAIN_MS = 1_000;
 
 export async function deployProject(
@@ -135,19 +135,24 @@ export function unbuiltNote(services: readonly string[]): string {
 }
 
 /** A device may be seconds old, so a strict deploy awaits the nodes' next reports before it refuses. */
-async function convertForCluster(
+function convertForCluster(
   context: CliContext,
   resolved: ResolvedProject,
   { strict, isPlan, timeoutMs }: DeployOptions,
 ): Promise<Conversion & { readonly cluster: ClusterFacts }> {
-  for (let look = 0; ; look++) {
-    const cluster = await clusterFacts(context, resolved.project.name);
-    const converted = convert({ ...resolved, cluster, startTimeoutMs: timeoutMs });
-    const lacks = converted.remarks.some(({ message }) => message.startsWith(NOT_REPORTED));
-    if (!lacks || !strict || isPlan || look === LOOKS_FOR_DEVICES) return { ...converted, cluster };
-    if (look === 0) context.note("Waiting for the nodes to report their devices.\n");
-    await sleep(LOOK_AGAIN_MS);
-  }
+  return poll(context, {
+    everyMs: LOOK_AGAIN_MS,
+    maxRounds: strict && !isPlan ? LOOKS_FOR_DEVICES : 1,
+    interrupted: "interrupted",
+    ask: async () => {
+      const cluster = await clusterFacts(context, resolved.project.name);
+      return { ...convert({ ...resolved, cluster, startTimeoutMs: timeoutMs }), cluster };
+    },
+    until: ({ remarks }) => !remarks.some(({ message }) => message.startsWith(NOT_REPORTED)),
+    meanwhile: (_converted, round) => {
+      if (round === 1) context.note("Waiting for the nodes to report their devices.\n");
+    },
+  });
 }
 
 /** The manager names one fault of each service at a time, so a loss leads to another check. */

@@ -1,5 +1,4 @@
 /** Lists and deletes a stack's volumes. manager/features/stacks/volumes.ts decides which may go. */
-import { setTimeout as sleep } from "node:timers/promises";
 import type {
   StackVolume,
   StackVolumes,
@@ -7,6 +6,7 @@ import type {
 } from "../../../../shared/domain/api/stack-volumes.ts";
 import { stackPath } from "../../../api/stack-api.ts";
 import { CliError } from "../../../base/exit.ts";
+import { poll } from "../../../base/poll.ts";
 import { type CliContext, warn } from "../../../context/context.ts";
 import { fullName } from "../../../project/convert/scope.ts";
 import type { Project } from "../../../project/read/model.ts";
@@ -37,11 +37,12 @@ export async function readStackVolumes(
     return context.api().call(stackPath(stack, "volumes"), { method: "POST", body, signal });
   };
   const deadline = context.now() + (deletes ? LISTING_MS : SHORT_LISTING_MS);
-  let answer = await ask(true);
-  while (!answer.IsDone && context.now() < deadline) {
-    await sleep(POLL_MS, undefined, { signal });
-    answer = await ask(false);
-  }
+  const answer = await poll(context, {
+    everyMs: POLL_MS,
+    deadline,
+    ask: (round) => ask(round === 1),
+    until: ({ IsDone }) => IsDone,
+  });
   if (!answer.IsDone) warn(context, "a node has not listed its volumes, so some may be missing");
   return answer;
 }
