@@ -13,7 +13,6 @@ const OLD_TEXTS = "shared/domain/old-texts/";
 const OTHERS: Readonly<Record<string, readonly string[]>> = {
   "a container engine": [
     "agent/engine-proxy/adapters/image-calls.ts",
-    "agent/features/logs/log-text.ts",
     "agent/runtime/docker/log-options-driver.ts",
     "agent/runtime/docker/rejection.ts",
     "agent/runtime/docker/task-containers-driver.ts",

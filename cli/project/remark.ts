@@ -15,4 +15,6 @@ export interface Remark {
   readonly path: readonly (string | number)[];
   /** Says why, and for `refused` and `lost` what to write instead. */
   readonly message: string;
+  /** No node has the device yet, so a node's next report may settle the remark. */
+  readonly awaitsDevice?: true;
 }

@@ -2,7 +2,7 @@
  * The text that a node keeps and searches. Each line is a time, `o` or `e` for its stream, and the
  * task's text: `2026-12-24T03:12:00.123456789Z o listening`.
  */
-import { ENGINE_ERROR } from "../../../shared/features/logs/engine-errors.ts";
+import { isEngineError } from "../../../shared/features/logs/engine-errors.ts";
 import { logTime } from "../../../shared/features/logs/search.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { LogChunk } from "../../runtime/runtime.ts";
@@ -58,7 +58,7 @@ class BlockWriter {
     const { stream, data } = chunk;
     if (chunk.timestampMs === 0) {
       const text = Buffer.from(data).toString().trim();
-      if (text.startsWith(ENGINE_ERROR)) throw new Error(text);
+      if (isEngineError(text)) throw new Error(text);
     }
     for (let at = 0; at < data.length; ) {
       const newline = data.indexOf(NEWLINE, at);

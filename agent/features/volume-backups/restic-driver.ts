@@ -64,9 +64,10 @@ export interface ResticCall {
 }
 
 export class ResticError extends ClusterError {
-  readonly trouble: Trouble;
+  /** What restic has complained of. Undefined if the error is not from its output. */
+  readonly trouble: Trouble | undefined;
 
-  constructor(message: string, trouble: Trouble = "other") {
+  constructor(message: string, trouble?: Trouble) {
     super("FAILED_PRECONDITION", message);
     this.trouble = trouble;
   }

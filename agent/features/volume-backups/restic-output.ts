@@ -169,6 +169,11 @@ const ADVICE: Readonly<Record<Exclude<Trouble, "other">, string>> = {
 /** restic prints Go's stack after an error that it did not expect: a function, and then its file. */
 const STACK_FRAME = /^\S+\n\s*\S+\.(go|s):\d+$/gm;
 
+/** After this warning restic lists the other snapshots, and exits with 0. */
+export function isAboutUnreadableSnapshot(warning: string): boolean {
+  return /could not load|failed to load|^Ignoring /i.test(warning);
+}
+
 /** The result may still hold secrets. */
 export function explain(complaints: readonly string[]): string {
   const trouble = troubleIn(complaints);

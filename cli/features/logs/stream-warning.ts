@@ -1,16 +1,13 @@
 /** Finds the warnings among the lines of `docker service logs`. */
+
+import { incompleteLogIn } from "../../../shared/domain/old-texts/logs.ts";
 import {
-  ENGINE_ERROR,
   isBeingRemoved,
+  isEngineError,
   keepsNoLog,
 } from "../../../shared/features/logs/engine-errors.ts";
 import { SHORT_ID_LENGTH } from "../../../shared/features/logs/search.ts";
 import type { LogLine } from "./log-line.ts";
-
-/** The API ends a log with these words if a node has failed. */
-const INCOMPLETE = "warning: incomplete log stream";
-/** The manager joins the nodes' reasons, and a node those of its tasks. */
-const BETWEEN_REASONS = /, (?=node \w+)|; (?=task \w+: )/;
 
 export interface StreamWarning {
   readonly text: string;
@@ -20,11 +17,10 @@ export interface StreamWarning {
 
 /** Returns undefined for a line that a task has printed. */
 export function warningOf({ taskId, time, text }: LogLine): StreamWarning | undefined {
-  if (Date.parse(time) === 0 && text.startsWith(ENGINE_ERROR))
+  if (Date.parse(time) === 0 && isEngineError(text))
     return { text: `task ${taskId.slice(0, SHORT_ID_LENGTH)}: ${text}`, lacksLines: true };
-  if (taskId !== "" || !text.startsWith(INCOMPLETE)) return undefined;
-  const lacksLines = text
-    .split(BETWEEN_REASONS)
-    .some((reason) => !keepsNoLog(reason) && !isBeingRemoved(reason));
-  return { text: text.slice("warning: ".length), lacksLines };
+  const log = taskId === "" ? incompleteLogIn(text) : undefined;
+  if (log === undefined) return undefined;
+  const lacksLines = log.reasons.some((reason) => !keepsNoLog(reason) && !isBeingRemoved(reason));
+  return { text: log.text, lacksLines };
 }

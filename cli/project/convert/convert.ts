@@ -58,8 +58,8 @@ export function convert(given: Input): Conversion {
   const remarks = remarksOn(project, PROJECT).filter((remark) => !isImplied(project, remark));
   const sayBelow =
     (...above: readonly string[]): Say =>
-    (verdict, path, message) => {
-      remarks.push({ verdict, path: [...above, ...path], message });
+    (verdict, path, message, more) => {
+      remarks.push({ verdict, path: [...above, ...path], message, ...more });
     };
   const services = Object.entries(project.services ?? {});
   if (services.length === 0) {

@@ -16,9 +16,6 @@ interface Request extends DeviceRequest {
   readonly path: Remark["path"];
 }
 
-/** Begins a remark that the next report of a node may settle. */
-export const NOT_REPORTED = "no node reports";
-
 const RESERVED = ["deploy", "resources", "reservations", "devices"] as const;
 
 export function devicesOf(scope: ServiceScope): DevicesPart {
@@ -68,7 +65,8 @@ function isDeviceOfCluster(
   say(
     "lost",
     path,
-    `${NOT_REPORTED} ${device.split(":")[0]}. Attach it to a node, or remove the line`,
+    `no node reports ${device.split(":")[0]}. Attach it to a node, or remove the line`,
+    { awaitsDevice: true },
   );
   return false;
 }
@@ -99,7 +97,7 @@ function isGpuOfCluster(
   const instead = cluster.nodes.some(({ devices }) => devices !== undefined)
     ? "Write its CDI specification on a node that has one (nvidia-ctk cdi generate), or remove the request"
     : "Nodes report devices if they have an engine, and after an upgrade once skep volume policy home has run";
-  say("lost", path, `${NOT_REPORTED} a GPU. ${instead}`);
+  say("lost", path, `no node reports a GPU. ${instead}`, { awaitsDevice: true });
   return false;
 }
 

@@ -45,7 +45,12 @@ export interface Input {
 }
 
 /** `path` starts below the object that is converted. */
-export type Say = (verdict: Verdict, path: Remark["path"], message: string) => void;
+export type Say = (
+  verdict: Verdict,
+  path: Remark["path"],
+  message: string,
+  more?: Pick<Remark, "awaitsDevice">,
+) => void;
 
 export interface ServiceScope extends Input {
   /** As in the file, without the stack's name. */

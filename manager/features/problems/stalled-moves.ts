@@ -5,6 +5,7 @@ import { sh } from "../../../shared/util/command-line.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import { isUnderWay, STOPPED } from "../../volumes/under-way.ts";
 import type { MovesView } from "../volume-moves/moves-loop.ts";
+import { waitText } from "../volume-moves/wait-text.ts";
 import { type Finding, nodeSubject, ownedBy, type Scene } from "./finding.ts";
 import { namesOf, sentence } from "./wording.ts";
 
@@ -35,7 +36,11 @@ function findingOf({ tx, now }: Scene, move: VolumeMove, moves?: MovesView): Fin
     kind: "waiting-volume",
     severity: "warning",
     title: `The ${what} makes no progress`,
-    cause: sentence(progress.waitsFor ?? `no data have been copied during the step "${move.step}"`),
+    cause: sentence(
+      progress.waitsFor
+        ? waitText(progress.waitsFor)
+        : `no data have been copied during the step "${move.step}"`,
+    ),
     startedMs: progress.sinceMs,
     evidence: {},
     consequences: [],

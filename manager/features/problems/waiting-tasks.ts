@@ -4,11 +4,13 @@ import { NOT_HEALTHY_YET } from "../../../shared/domain/labels/start-timeout.ts"
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { silentPathIn } from "../../../shared/domain/nodes/silent-path.ts";
 import type { Task, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
+import { blamesContainer } from "../../../shared/domain/old-texts/volume.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import { isFaultText } from "../../../shared/domain/volumes/volume-identity.ts";
+import type { MoveWait } from "../../../shared/features/volume-moves/move-report.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
@@ -17,6 +19,7 @@ import { binds } from "../../volumes/home.ts";
 import { holdsTasks, isHeldByMove } from "../../volumes/moving.ts";
 import { clusterWaits, waitsFor } from "../../volumes/policy.ts";
 import { MOVES, type Progress } from "../volume-moves/moves-loop.ts";
+import { waitText } from "../volume-moves/wait-text.ts";
 import { readLogs } from "./failure-cause.ts";
 import { checkTheMount, mountKeyOf } from "./silent-mounts.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
@@ -35,7 +38,7 @@ const ENDS_WITH_A_STOP = /insufficient resources|port already in use|max replica
 const UNAVAILABLE = "not available for new tasks";
 
 /** A move waits for these in its ordinary course, or the problem of a lost node tells them. */
-const USUAL_IN_A_MOVE = /^\S+ (pulls |is down)|^waits for the end of (?!a container)/;
+const USUAL_IN_A_MOVE: readonly MoveWait["kind"][] = ["pull", "task-end", "node-down"];
 export const AWAITS_DECISION = "waits for your decision";
 /** A node says this of a container that is not its own task's, and adds what a person can do. */
 const LEFT_BEHIND = /^waits for the end of .*, which may still write .*\. /;
@@ -144,16 +147,25 @@ function deadMount(scene: ServiceScene, task: Task, path: string): Trouble | und
 function heldByMove(scene: ServiceScene, task: Task, err: string): Trouble | undefined {
   if (err.startsWith(AWAITS_DECISION)) return undefined;
   const { move, progress } = moveOf(scene, task) ?? {};
-  const obstacle = move === undefined ? err : progress?.waitsFor;
-  if (obstacle === undefined || USUAL_IN_A_MOVE.test(obstacle)) return undefined;
+  const wait = progress?.waitsFor;
+  if (move !== undefined && (wait === undefined || USUAL_IN_A_MOVE.includes(wait.kind)))
+    return undefined;
+  if (move === undefined && /^waits for the end of (?!a container)/.test(err)) return undefined;
+  const obstacle = wait === undefined ? err : waitText(wait);
   const { id } = scene.service;
   if (!scene.hasLasted("waiting-volume", id, OBSTACLE_MS, obstacle)) return undefined;
   const cause =
-    move === undefined ? `its task ${err}` : `its task ${err}. That can't go on: ${obstacle}`;
-  if (!obstacle.includes("container")) return waitsForVolume(scene, task, cause);
+    wait === undefined ? `its task ${err}` : `its task ${err}. That can't go on: ${obstacle}`;
+  if (!(wait === undefined ? err.includes("container") : isForContainer(wait)))
+    return waitsForVolume(scene, task, cause);
   const text = "Stop and remove the container that uses the volume.";
   const next = { text, command: sh`skep volume ls` };
   return { ...waitsForVolume(scene, task, cause), next, needsAction: true };
+}
+
+function isForContainer(wait: MoveWait): boolean {
+  if (wait.kind === "order") return blamesContainer(wait.detail);
+  return wait.kind === "container-end" || wait.kind === "outdated-copy";
 }
 
 function waitsForVolume({ name }: ServiceScene, task: Task, cause: string): Trouble {

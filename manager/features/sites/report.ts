@@ -81,10 +81,10 @@ function reportSite(tx: ReadTx, service: Service, around: Around): readonly Rout
     WantedTasks: slotsOf(wanted),
     ...(canary && { CanaryPercent: canary.percent }),
   };
-  const problemOf = (place: string): string | undefined => {
+  const problemOf = (place: string, own = ""): Pick<RouteReport, "Problem" | "TakenBy"> => {
     const owner = ownerOf(tx, place);
-    if (owner?.id !== service.id) return `it belongs to the service ${owner?.spec.Name}`;
-    return around.isServed ? undefined : "no edge runs HAProxy";
+    if (owner?.id !== service.id) return takenBy(owner?.spec.Name ?? "");
+    return { Problem: around.isServed ? own : "no edge runs HAProxy" };
   };
   const ofHost = (Host: HostName): Pick<RouteReport, "Host" | "Certificate"> => {
     const Certificate = around.certificates.get(Host);
@@ -100,16 +100,22 @@ function reportSite(tx: ReadTx, service: Service, around: Around): readonly Rout
       Port: route.port,
       Protocol: route.protocol,
       ...(Rules && { Rules }),
-      Problem: problemOf(placeOf(route)) ?? ofUsers ?? ofTasks,
+      ...problemOf(placeOf(route), ofUsers ?? ofTasks),
     })),
     ...redirectsOf(spec).map(({ host, to }) => ({
       ...ofHost(host),
       Path: ROOT_PATH,
       ...ofService,
       RedirectTo: to,
-      Problem: problemOf(host) ?? "",
+      ...problemOf(host),
     })),
   ];
+}
+
+/** @param name empty if the caller does not see the service */
+export function takenBy(name: string): Pick<RouteReport, "Problem" | "TakenBy"> {
+  const owner = name === "" ? "a service of another stack" : `the service ${name}`;
+  return { Problem: `it belongs to ${owner}`, TakenBy: name };
 }
 
 function whyNoTask(tx: ReadTx, service: Service, tasks: readonly Task[]): string {

@@ -124,12 +124,12 @@ function rowsOf(scene: Scene, name: string): readonly StackVolume[] {
     (parseFolderName(name) !== undefined || isFolderVolume(name)) && "it is a folder",
     isExternal && "it is external",
     uses.some(({ service }) => service.migration !== undefined) && "a Docker Swarm may need it",
-    others.length > 0 &&
-      `${[...new Set(others.map((use) => nameOf(use.service)))].join(", ")} mounts it`,
   ].find(Boolean);
+  const mounting = [...new Set(others.map((use) => nameOf(use.service)))];
+  const kept = reason ? { Kept: reason } : others.length > 0 ? keptFor(mounting) : undefined;
   const Name = shownName(name);
   const rows = placesOf(view, copies, name).map((place): StackVolume => {
-    const verdict = reason ? { Kept: reason } : judge(scene, name, place, mounts);
+    const verdict = kept ?? judge(scene, name, place, mounts);
     return { Name, NodeID: place.nodeId, Node: place.hostname, ...verdict };
   });
   const isElsewhere = mounts.some(({ VolumeOptions }) => VolumeOptions?.DriverConfig !== undefined);
@@ -138,7 +138,7 @@ function rowsOf(scene: Scene, name: string): readonly StackVolume[] {
       Name,
       NodeID: "",
       Node: "",
-      Kept: reason || "its driver or its options name its place",
+      ...(kept ?? { Kept: "its driver or its options name its place" }),
     });
   const Kept = `it is an old copy of ${name}`;
   const old = copiesOf(view, name).filter(({ role }) => role === "old");
@@ -146,6 +146,11 @@ function rowsOf(scene: Scene, name: string): readonly StackVolume[] {
     ...rows,
     ...old.map((one) => ({ Name: one.name, NodeID: one.nodeId, Node: one.hostname, Kept })),
   ];
+}
+
+/** @param MountedBy empty if the caller does not see the services */
+export function keptFor(MountedBy: readonly string[]): Pick<StackVolume, "Kept" | "MountedBy"> {
+  return { Kept: `${MountedBy.join(", ") || "another stack"} mounts it`, MountedBy };
 }
 
 /** @param mounts the stack's own mounts of the volume */

@@ -4,11 +4,11 @@ import { removalOf } from "../../../shared/domain/nodes/node-removal.ts";
 import type { MovedVolume, MoveStep, Task, VolumeMove } from "../../../shared/domain/objects.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
+import type { MoveWait } from "../../../shared/features/volume-moves/move-report.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { isJob, modeOf, restartRulesOf } from "../../orchestrator/policy.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
-import { putAwayReason } from "../../volumes/advice.ts";
 import { copiesOf, hasOtherData, storesCopies } from "../../volumes/copies.ts";
 import { isLive } from "../../volumes/current-home.ts";
 import { isReachable } from "../../volumes/home.ts";
@@ -20,6 +20,7 @@ import type { MoveFacts } from "./facts.ts";
 import { tasksOf } from "./group.ts";
 import { become, canGiveUp, givenUp, STALL_MS, type Verdict, wait, write } from "./steps.ts";
 import { namesOf } from "./transfers.ts";
+import { waitText } from "./wait-text.ts";
 
 const MINUTE_MS = 60_000;
 /** While the tasks run, a node may be down for so long, which is enough for a restart of skepd. */
@@ -50,12 +51,13 @@ function nodeTrouble({ tx, view, move, now }: MoveFacts): Verdict | undefined {
     const hostname = move[`${role}Hostname`];
     if (node === undefined) return write(givenUp(move, `${hostname} was removed`, now));
     if (node.status.state !== "down") continue;
-    const reason = `${hostname} is down`;
-    if (!canGiveUp(move, view.nodeOf))
-      return wait(`${reason}; if it is gone for good: ${removalOf(node)}`);
+    const reason = { kind: "node-down", node: hostname } as const;
+    if (!canGiveUp(move, view.nodeOf)) return wait({ ...reason, removal: removalOf(node) });
     const until = Math.min(node.downSinceMs ?? 0, now) + PATIENCE_MS;
     const isPatient = (move.step === "probing" || move.step === "copying") && now < until;
-    return isPatient ? { kind: "wait", reason, until } : write(givenUp(move, reason, now));
+    return isPatient
+      ? { kind: "wait", reason, until }
+      : write(givenUp(move, waitText(reason), now));
   }
   return undefined;
 }
@@ -71,7 +73,8 @@ function probing(facts: MoveFacts): Verdict {
   const { targetId, targetHostname } = move;
   const probes = move.volumes.map((_, at) => facts.done(at, "target"));
   const outdated = namesOf(move).find((name) => hasOutdatedCopy(view, name, targetId));
-  if (outdated !== undefined) return waitAtMost(facts, putAwayReason(targetHostname, outdated));
+  if (outdated !== undefined)
+    return waitAtMost(facts, { kind: "outdated-copy", node: targetHostname, volume: outdated });
   if (!facts.isDone || probes.includes(undefined)) return waitAtMost(facts, facts.waitsFor);
   const volumes = move.volumes.map((volume, at): MovedVolume => {
     if (volume.copy !== undefined) return volume;
@@ -95,8 +98,7 @@ function probing(facts: MoveFacts): Verdict {
   // No other backup begins while the move is under way.
   const busy = namesOf(move).find((name) => view.backups.get(name)?.run !== undefined);
   if (busy === undefined) return write(nextPass(sized, "copying", now));
-  const reason = `waits for the backup of ${busy}; \`skep volume backup --cancel ${busy}\` ends it`;
-  return waitAtMost(facts, reason, OTHER_WORK_MS);
+  return waitAtMost(facts, { kind: "backup", volume: busy }, OTHER_WORK_MS);
 }
 
 function nextPass(move: VolumeMove, step: "copying" | "finishing", now: Instant): VolumeMove {
@@ -110,7 +112,7 @@ function copying(facts: MoveFacts): Verdict {
   if (run !== undefined)
     return waitAtMost(
       facts,
-      `waits for the end of ${slotName(run)}, which runs only once`,
+      { kind: "task-end", slot: slotName(run), runsOnce: true },
       OTHER_WORK_MS,
     );
   const isLong = now - move.stepSinceMs > SHORT_PASS_MS;
@@ -138,26 +140,32 @@ function stopping(facts: MoveFacts): Verdict {
   if (left !== undefined) {
     const container = view.service(left.serviceId)?.spec.TaskTemplate?.ContainerSpec;
     const graceMs = (container?.StopGracePeriod ?? 0) / 1e6;
-    return waitAtMost(facts, `waits for the end of ${slotName(left)}`, STALL_MS + graceMs);
+    return waitAtMost(
+      facts,
+      { kind: "task-end", slot: slotName(left), runsOnce: false },
+      STALL_MS + graceMs,
+    );
   }
   const used = namesOf(move)
     .flatMap((name) => view.recordedCopiesOf(name))
     .find(({ isInUse, nodeId }) => isInUse && isReachable(view.nodeOf(nodeId)));
   if (used === undefined) return write(nextPass(move, "finishing", now));
-  return waitAtMost(facts, `waits for the end of a container on ${used.hostname}`);
+  return waitAtMost(facts, { kind: "container-end", node: used.hostname });
 }
 
 /** Gives the move up when it has made no progress for too long. */
 function waitAtMost(
   { move, view, now, progressMs }: MoveFacts,
-  reason: string | undefined,
+  reason: MoveWait | undefined,
   limitMs: number = holdsTasks(move) ? STALL_MS : LIVE_STALL_MS,
 ): Verdict {
   if (!canGiveUp(move, view.nodeOf)) return wait(reason);
   const until = progressMs + limitMs;
   if (now < until) return { kind: "wait", reason, until };
   const stalled = `it made no progress for ${Math.round(limitMs / MINUTE_MS)} minutes`;
-  return write(givenUp(move, reason === undefined ? stalled : `${stalled} (${reason})`, now));
+  return write(
+    givenUp(move, reason === undefined ? stalled : `${stalled} (${waitText(reason)})`, now),
+  );
 }
 
 function finishing(facts: MoveFacts): Verdict {

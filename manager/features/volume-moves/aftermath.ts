@@ -94,8 +94,9 @@ function starting(facts: MoveFacts): Verdict {
   if ((late === undefined && !isUndecided) || now >= until)
     return write(become(noted, "keeping", now));
   if (noted !== move) return write(noted);
-  const reason = late && `${slotName(late)}: ${late.status.err ?? late.status.state}`;
-  return { kind: "wait", reason, until };
+  if (late === undefined) return { kind: "wait", until };
+  const detail = late.status.err ?? late.status.state;
+  return { kind: "wait", reason: { kind: "task-start", slot: slotName(late), detail }, until };
 }
 
 /** The move deletes nothing. It stays until its old copies have their records and their week. */

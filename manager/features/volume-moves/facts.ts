@@ -2,6 +2,7 @@
 
 import type { NeedReport, TaskNeed } from "../../../shared/domain/needs-topic.ts";
 import type { VolumeMove } from "../../../shared/domain/objects.ts";
+import type { MoveWait } from "../../../shared/features/volume-moves/move-report.ts";
 import {
   type TransferOrder,
   type TransferReport,
@@ -40,7 +41,7 @@ export interface MoveFacts extends MoveInput {
   /** The first order that has failed, or why none can be given. */
   readonly failure: string | undefined;
   /** What a node says about an order that it has not done. */
-  readonly waitsFor: string | undefined;
+  readonly waitsFor: MoveWait | undefined;
   /** How much of the data the present pass has done. */
   readonly bytesDone: number;
   /** The report on the volume's present order, if that is done. */
@@ -53,7 +54,7 @@ export function factsOf(input: MoveInput, reports: MoveReports): MoveFacts {
   const needs = needOrders(tx, view, move);
   const answers = new Map<string, TransferReport>();
   const failures = error === undefined ? [] : [error];
-  const waits: string[] = [];
+  const waits: MoveWait[] = [];
   let isDone = error === undefined;
   for (const { nodeId, hostname, key, order } of transfers) {
     const report = reports.transfers.reportsOf(nodeId)?.get(key);
@@ -62,8 +63,9 @@ export function factsOf(input: MoveInput, reports: MoveReports): MoveFacts {
     // The source serves a pass until the target has it.
     if (state !== "done" && order.action !== "send") isDone = false;
     if (state === "failed") failures.push(`${hostname}: ${message ?? `${order.action} failed`}`);
-    if (state !== "done" && message) waits.push(`${hostname}: ${message}`);
-    if (view.nodeOf(nodeId)?.status.state === "down") waits.push(`${hostname} is down`);
+    if (state !== "done" && message) waits.push({ kind: "order", node: hostname, detail: message });
+    if (view.nodeOf(nodeId)?.status.state === "down")
+      waits.push({ kind: "node-down", node: hostname });
   }
   const isCopied = isDone;
   for (const { nodeId, hostname, key, order } of needs) {
@@ -71,7 +73,8 @@ export function factsOf(input: MoveInput, reports: MoveReports): MoveFacts {
     if (report?.state === "done") continue;
     isDone = false;
     if (report !== undefined) failures.push(`${hostname}: ${report.message}`);
-    else if (isCopied && order.kind === "image") waits.push(`${hostname} pulls ${order.image}`);
+    else if (isCopied && order.kind === "image")
+      waits.push({ kind: "pull", node: hostname, image: order.image });
   }
   const answerOf = (index: number, role: TransferRole): TransferReport | undefined =>
     answers.get(transferKey(transferIdOf(move, index), role));

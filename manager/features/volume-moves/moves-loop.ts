@@ -2,7 +2,7 @@
 
 import { type NeedReport, TASK_NEEDS, type TaskNeed } from "../../../shared/domain/needs-topic.ts";
 import type { VolumeMove } from "../../../shared/domain/objects.ts";
-import type { SizeReport } from "../../../shared/features/volume-moves/move-report.ts";
+import type { MoveWait, SizeReport } from "../../../shared/features/volume-moves/move-report.ts";
 import {
   TRANSFERS,
   type TransferOrder,
@@ -29,7 +29,7 @@ export interface Progress {
   /** The version of the move that this describes. */
   readonly versionIndex: number;
   readonly bytesDone: number;
-  readonly waitsFor: string | undefined;
+  readonly waitsFor: MoveWait | undefined;
   readonly isNodesTurn: boolean;
   /** When the version or the bytes last changed. */
   readonly sinceMs: Instant;

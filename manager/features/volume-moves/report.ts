@@ -12,6 +12,7 @@ import { sharersOf, tasksOf } from "./group.ts";
 import type { Progress } from "./moves-loop.ts";
 import { canGiveUp } from "./steps.ts";
 import { namesOf } from "./transfers.ts";
+import { waitText } from "./wait-text.ts";
 
 export function reportMove(view: VolumeView, move: VolumeMove, progress?: Progress): MoveReport {
   const { error, stoppedMs, startedMs } = move;
@@ -33,7 +34,10 @@ export function reportMove(view: VolumeView, move: VolumeMove, progress?: Progre
     // The volume may have grown since the probe.
     Bytes: Math.max(bytes, BytesDone),
     BytesDone,
-    ...(progress?.waitsFor !== undefined && { Waits: progress.waitsFor }),
+    ...(progress?.waitsFor !== undefined && {
+      Waits: waitText(progress.waitsFor),
+      WaitsFor: progress.waitsFor,
+    }),
     ...(error !== undefined && { Error: error }),
     ...(TaskError !== undefined && { TaskError }),
     CanCancel: canGiveUp(move, view.nodeOf),

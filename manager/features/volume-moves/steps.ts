@@ -17,6 +17,7 @@
  */
 
 import type { MoveStep, VolumeMove } from "../../../shared/domain/objects.ts";
+import type { MoveWait } from "../../../shared/features/volume-moves/move-report.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { invariant } from "../../../shared/util/errors.ts";
 import { reportsCopies } from "../../volumes/copies.ts";
@@ -40,12 +41,12 @@ export const EDGES: Readonly<Record<MoveStep, readonly MoveStep[]>> = {
 export const STALL_MS: number = 15 * 60_000;
 
 export type Verdict =
-  | { readonly kind: "wait"; readonly reason?: string | undefined; readonly until?: Instant }
+  | { readonly kind: "wait"; readonly reason?: MoveWait | undefined; readonly until?: Instant }
   | { readonly kind: "write"; readonly move: VolumeMove }
   | { readonly kind: "remove" };
 
 export const write = (move: VolumeMove): Verdict => ({ kind: "write", move });
-export const wait = (reason?: string): Verdict => ({ kind: "wait", reason });
+export const wait = (reason?: MoveWait): Verdict => ({ kind: "wait", reason });
 
 /** The only function that changes a move's step. */
 export function become(move: VolumeMove, step: MoveStep, now: Instant): VolumeMove {

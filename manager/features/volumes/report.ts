@@ -1,6 +1,6 @@
 /** Describes volumes for `skep volume ls` and `skep why`. */
 
-import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
+import type { VolumeReport, VolumeState } from "../../../shared/domain/api/volume-report.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { VolumeHome } from "../../../shared/domain/objects.ts";
 import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
@@ -51,7 +51,7 @@ function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeRepor
         ...(shownName(name) !== name && { Homes: [name] }),
         NodeID: binds(home) ? home.nodeId : "",
         Node: binds(home) ? (node === undefined ? home.hostname : hostnameOf(node)) : "",
-        State: unsettledStateOf(view, name) ?? (isBound ? "not local" : stateOf(view, home)),
+        ...(unsettledStateOf(view, name) ?? { State: isBound ? "not local" : stateOf(view, home) }),
         ...(binds(home) && home.identity !== "" && { Identity: home.identity }),
         Services: users.sort(compareNames),
         ...(home?.warning !== undefined && { Warning: home.warning }),
@@ -65,11 +65,15 @@ function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeRepor
   });
 }
 
-function unsettledStateOf(view: VolumeView, name: string): string | undefined {
+function unsettledStateOf(
+  view: VolumeView,
+  name: string,
+): Pick<VolumeReport, "State" | "Moving"> | undefined {
   const move = view.movesOf(name).find(isUnderWay);
-  if (move === undefined) return isDisputed(view, name) ? "disputed" : undefined;
-  const verb = move.cause === "restore" ? "restoring on" : "moving to";
-  return `${verb} ${move.targetHostname} (${move.step})`;
+  if (move === undefined) return isDisputed(view, name) ? { State: "disputed" } : undefined;
+  const Moving = { To: move.targetHostname, IsRestore: move.cause === "restore" };
+  const verb = Moving.IsRestore ? "restoring on" : "moving to";
+  return { State: `${verb} ${Moving.To} (${move.step})`, Moving };
 }
 
 function copyFieldsOf(view: VolumeView, name: string): Pick<VolumeReport, "Copies" | "OldCopies"> {
@@ -126,13 +130,13 @@ function moveOf(view: VolumeView, name: string): Pick<VolumeReport, "Move"> {
   return isShown ? { Move: { To: last.targetHostname, Step: last.step, ...error } } : {};
 }
 
-function stateOf(view: VolumeView, home: VolumeHome | undefined): string {
+function stateOf(view: VolumeView, home: VolumeHome | undefined): VolumeState {
   if (home?.identity === EXTERNAL || isOnEveryNode(home)) return "not local";
   if (!binds(home)) return "no home yet";
   const node = view.nodeOf(home.nodeId);
   if (node === undefined) return "node removed";
   if (node.status.state !== "ready") return `node ${node.status.state}`;
-  if (home.fault !== undefined) return home.fault;
+  if (home.fault !== undefined) return home.fault as VolumeState;
   if (node.spec.Availability === "drain") return "node drained";
   if (node.spec.Availability === "pause") return "node paused";
   return home.used ? "ready" : "new";

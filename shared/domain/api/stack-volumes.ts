@@ -16,6 +16,8 @@ export interface StackVolume {
   readonly Node: string;
   /** Why `skep down --volumes` does not delete it. */
   readonly Kept?: string;
+  /** The other stacks' services that `Kept` names. Empty for a caller who does not see them. */
+  readonly MountedBy?: readonly string[];
   /** It would be deleted if its node could be asked. */
   readonly IsOutOfReach?: boolean;
 }

@@ -2,6 +2,20 @@
 
 import type { BackupSummary } from "../../features/volume-backups/backup-report.ts";
 import type { CopyReport } from "../../features/volume-copies/copy-report.ts";
+import type { NodeState } from "../objects.ts";
+
+export type VolumeState =
+  | "ready"
+  | "new"
+  | "no home yet"
+  | "not local"
+  | "disputed"
+  | "missing"
+  | "replaced"
+  | "node removed"
+  | `node ${NodeState | "drained" | "paused"}`
+  /** These go on with the node and the step, which `Moving` and `Move` have as values. */
+  | `${"moving to" | "restoring on"} ${string}`;
 
 export interface VolumeReport {
   /** A volume's name, or a folder's path. */
@@ -11,8 +25,9 @@ export interface VolumeReport {
   /** The home's id and hostname; empty without a home. */
   readonly NodeID: string;
   readonly Node: string;
-  /** Such as `ready`, `node down` or `missing`. */
-  readonly State: string;
+  readonly State: VolumeState;
+  /** While a move or a restore is under way. Managers of 0.4.0 say it only in `State`. */
+  readonly Moving?: { readonly To: string; readonly IsRestore: boolean };
   /** Tells the home's volume from a later one of the same name: see volume-identity.ts. */
   readonly Identity?: string;
   /** The names of the services that the home binds. */

@@ -1,7 +1,9 @@
 /** Tells the engines' words for a log that is damaged from those for a log that does not exist. */
 
 /** Docker sends this, without a time, in place of the rest of a damaged log. */
-export const ENGINE_ERROR = "Error grabbing logs";
+export function isEngineError(line: string): boolean {
+  return line.startsWith("Error grabbing logs");
+}
 
 /** True if the engine's log driver keeps nothing to read, in Docker's words or in Podman's. */
 export function keepsNoLog(message: string): boolean {

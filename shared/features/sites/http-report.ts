@@ -36,6 +36,8 @@ export interface RouteReport {
   readonly Certificate?: CertificateStatus;
   /** Says why the route does not answer. Empty if it does. */
   readonly Problem: string;
+  /** The service that has the route instead. Empty for a caller who does not see that service. */
+  readonly TakenBy?: string;
 }
 
 export interface EdgeStatus {

@@ -1,6 +1,20 @@
 /** What the routes below /skep/v1/volume-moves answer. */
 import type { MoveCause, MoveStep } from "../../domain/objects.ts";
 
+/** What a move's step waits for, if that is not the data. */
+export type MoveWait =
+  /** `removal` is the command that ends the wait, if the move can't be given up. */
+  | { readonly kind: "node-down"; readonly node: string; readonly removal?: string }
+  | { readonly kind: "pull"; readonly node: string; readonly image: string }
+  | { readonly kind: "backup"; readonly volume: string }
+  | { readonly kind: "task-end"; readonly slot: string; readonly runsOnce: boolean }
+  | { readonly kind: "task-start"; readonly slot: string; readonly detail: string }
+  /** A container that is no task's may write the volume. */
+  | { readonly kind: "container-end"; readonly node: string }
+  | { readonly kind: "outdated-copy"; readonly node: string; readonly volume: string }
+  /** The node says in `detail` why it has not done its order. */
+  | { readonly kind: "order"; readonly node: string; readonly detail: string };
+
 export interface MoveReport {
   readonly ID: string;
   readonly Volumes: readonly string[];
@@ -19,6 +33,7 @@ export interface MoveReport {
   readonly BytesDone: number;
   /** What the step waits for, if that is not the data. */
   readonly Waits?: string;
+  readonly WaitsFor?: MoveWait;
   /** Why the move was given up. The homes are unchanged then. */
   readonly Error?: string;
   /** Why a task has failed at the new home. */

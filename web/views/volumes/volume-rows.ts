@@ -2,6 +2,7 @@
 
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { MoveCause, MoveStep } from "../../../shared/domain/objects.ts";
+import { movingIn } from "../../../shared/domain/old-texts/volume.ts";
 import { dropWarning, stopWarning } from "../../../shared/features/volume-backups/backup-words.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import type { Tone } from "../../service-state.ts";
@@ -44,9 +45,13 @@ export function volumeRows(
     .sort((a, b) => byTrouble(a.state, b.state));
 }
 
-function stateOf({ State, Backup }: VolumeReport, hasNotes: boolean): VolumeRow["state"] {
-  const moving = /^((?:moving to|restoring on) .*) \(\w+\)$/.exec(State)?.[1];
-  if (moving !== undefined) return { word: capitalized(moving), tone: "busy" };
+function stateOf({ State, Moving, Backup }: VolumeReport, hasNotes: boolean): VolumeRow["state"] {
+  const moving = Moving ?? movingIn(State);
+  if (moving !== undefined)
+    return {
+      word: `${moving.IsRestore ? "Restoring on" : "Moving to"} ${moving.To}`,
+      tone: "busy",
+    };
   const tone = TONES.get(State) ?? "critical";
   const trouble =
     (Backup?.Stopped && "Not backed up") ||

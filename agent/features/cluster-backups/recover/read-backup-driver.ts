@@ -27,7 +27,11 @@ import {
   type ResticHost,
   SHORT_CALL,
 } from "../../volume-backups/restic-driver.ts";
-import { listingOf, type ResticSnapshot } from "../../volume-backups/restic-output.ts";
+import {
+  isAboutUnreadableSnapshot,
+  listingOf,
+  type ResticSnapshot,
+} from "../../volume-backups/restic-output.ts";
 import { restoreSnapshot } from "../../volume-backups/restore-driver.ts";
 import { type ClusterSnapshot, clusterSnapshots } from "../snapshots.ts";
 import {
@@ -40,8 +44,6 @@ import {
 
 const INVENTORY_MODULE = "dist/manager/features/cluster-backups/recover/inventory-main.js";
 const INVENTORY_LIMIT_MS = 600_000;
-/** restic lists the other snapshots, and exits with 0. */
-const UNREADABLE_SNAPSHOT = /could not load|failed to load|^Ignoring /i;
 
 export interface Listed {
   readonly restic: Restic;
@@ -56,7 +58,7 @@ async function list(
 ): Promise<Listed> {
   let damage: string | undefined;
   const onWarning = (warning: string): void => {
-    if (UNREADABLE_SNAPSHOT.test(warning)) damage ??= warning;
+    if (isAboutUnreadableSnapshot(warning)) damage ??= warning;
   };
   const restic = await Restic.open({ ...host, onWarning }, access);
   const all = await restic.snapshots(signal);
@@ -72,7 +74,7 @@ export function readFailure(what: string, error: unknown): unknown {
     return refusal(
       "that place has no repository with backups of a cluster. Check its bucket and its path",
     );
-  if (!error.message.startsWith("restic:")) return refusal(`cannot read ${what}: ${error.message}`);
+  if (error.trouble !== "other") return refusal(`cannot read ${what}: ${error.message}`);
   return refusal(
     `cannot read ${what}. The repository is damaged, or its storage fails: ${error.message}`,
   );

@@ -23,7 +23,6 @@ import {
   judge,
   OUTDATE_COMMAND,
   parseProgress,
-  RSYNC_KILLED,
   receiverCommand,
   type Verdict,
 } from "./rsync-command.ts";
@@ -76,7 +75,7 @@ export class Receiver implements Filler<unknown> {
         }
         const { volume } = job.order;
         this.#ports.logger.warn({ volume, err: verdict.why }, "rsync failed, and runs again");
-        if (verdict.why !== RSYNC_KILLED) continue;
+        if (!verdict.wasKilled) continue;
         job.onProgress({ message: verdict.why });
         await sleep(this.#ports.clock, failures * AFTER_KILL_PAUSE_MS, signal);
       } catch (error) {

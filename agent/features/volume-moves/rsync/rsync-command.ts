@@ -116,7 +116,7 @@ export function isAboutLiveChange(line: string): boolean {
 export type Verdict =
   | { readonly kind: "copied" }
   /** `again`: the next attempt may succeed. */
-  | { readonly kind: "again" | "failed"; readonly why: string };
+  | { readonly kind: "again" | "failed"; readonly why: string; readonly wasKilled?: true };
 
 /** rsync is several processes, and this is the code of one whose child was killed. */
 const CHILD_KILLED = 16;
@@ -135,7 +135,7 @@ export function wasKilled({ code, isKilled }: Outcome): boolean {
 
 export function judge(outcome: Outcome, isLast: boolean): Verdict {
   const { code, errors, harmless } = outcome;
-  if (wasKilled(outcome)) return { kind: "again", why: RSYNC_KILLED };
+  if (wasKilled(outcome)) return { kind: "again", why: RSYNC_KILLED, wasKilled: true };
   if (code === 0) return { kind: "copied" };
   const causes = errors.filter((line) => !SUMMARY.test(line));
   const full = causes.find((line) => DISK_FULL.test(line));

@@ -75,13 +75,13 @@ export function renewalSets(ready: readonly TopologyMember[]): ReadonlyMap<Comma
 
 const LISTS = FAMILIES.map((family) => `nft list set ${TABLE} again_${family}`).join(" && ");
 /** A shell's command. It always succeeds, and prints a failure after what it could list. */
-export const LIST_RENEWED: string = `{ ${LISTS}; } 2>&1 || echo "nft ended with status $?"`;
+export const LIST_RENEWED: string = `{ ${LISTS}; } 2>&1 || echo "status=$?"`;
 
 /** Undefined if `LIST_RENEWED` listed both sets, or if there is no table or one of release 0.2.0. */
 export function whyUnlisted(listing: string): string | undefined {
-  const failure = /^nft ended with status \d+$/m.exec(listing)?.[0];
-  if (failure === undefined || listing.includes("Error: No such file")) return undefined;
-  return /^.*Error: .*$/m.exec(listing)?.[0] ?? failure;
+  const status = /^status=(\d+)$/m.exec(listing)?.[1];
+  if (status === undefined || listing.includes("Error: No such file")) return undefined;
+  return /^.*Error: .*$/m.exec(listing)?.[0] ?? `nft ended with status ${status}`;
 }
 
 const ELEMENT = /(\S+) \. (\d+) \. (\S+) \. (\d+)(?: timeout \w+)? expires (\w+)/g;

@@ -14,7 +14,6 @@ import { CliError, EXIT } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
 import { type CliContext, warn } from "../../../context/context.ts";
 import { type Conversion, convert } from "../../../project/convert/convert.ts";
-import { NOT_REPORTED } from "../../../project/convert/devices.ts";
 import { withImagesOfOwners, withSteps } from "../../../project/convert/pre-start.ts";
 import type { ClusterFacts } from "../../../project/convert/scope.ts";
 import { placePaths } from "../../../project/paths/place-paths-driver.ts";
@@ -148,7 +147,7 @@ function convertForCluster(
       const cluster = await clusterFacts(context, resolved.project.name);
       return { ...convert({ ...resolved, cluster, startTimeoutMs: timeoutMs }), cluster };
     },
-    until: ({ remarks }) => !remarks.some(({ message }) => message.startsWith(NOT_REPORTED)),
+    until: ({ remarks }) => !remarks.some(({ awaitsDevice }) => awaitsDevice),
     meanwhile: (_converted, round) => {
       if (round === 1) context.note("Waiting for the nodes to report their devices.\n");
     },

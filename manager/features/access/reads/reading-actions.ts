@@ -11,9 +11,13 @@ import type { CopySurvey } from "../../../../shared/features/volume-copies/copy-
 import { ClusterError } from "../../../../shared/util/errors.ts";
 import type { ServiceId } from "../../../../shared/util/ids.ts";
 import type { ClientWrite } from "../../../api/feature.ts";
+import { sitesIn } from "../../../store/sites.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import { portConflicts } from "../../sites/edge-ports.ts";
 import { edgeWarnings } from "../../sites/edges.ts";
+import { takenBy } from "../../sites/report.ts";
+import { ruleWarnings } from "../../sites/rules/report.ts";
+import { keptFor } from "../../stacks/volumes.ts";
 import { type Rights, rightsOf } from "../rights.ts";
 import { seesVolume, visibleTo } from "./visible.ts";
 
@@ -84,7 +88,7 @@ function listDisks({ answerOn, visible }: Asked): DiskList {
 }
 
 function listSites({ answerOn, whole, visible }: Asked): HttpReport {
-  const { Routes: all, Edges, AccessLog, Warnings } = answerOn(whole) as HttpReport;
+  const { Routes: all, Edges, AccessLog } = answerOn(whole) as HttpReport;
   const own = all.filter(({ ServiceID }) => visible.get("service", ServiceID as ServiceId));
   if (own.length === 0) return { Routes: [], Edges: [], AccessLog, Warnings: [] };
   const taken = "a service publishes port 80 or 443, so it gets the requests of all sites there";
@@ -95,20 +99,21 @@ function listSites({ answerOn, whole, visible }: Asked): HttpReport {
     Warnings: [
       ...edgeWarnings(Edges),
       ...(portConflicts(whole).length > 0 ? [taken] : []),
-      ...Warnings.filter((text) => own.some(({ Service }) => text.startsWith(`${Service}: `))),
+      ...sitesIn(whole)
+        .filter(({ id }) => own.some(({ ServiceID }) => ServiceID === id))
+        .flatMap((site) => ruleWarnings(whole, site)),
     ],
   };
 }
 
 /** Another stack may have the route, or serve another path of the host with its own certificate. */
 function ownRoute(visible: ReadTx, route: RouteReport): RouteReport {
-  const [, rival] = /^it belongs to the service (.*)$/.exec(route.Problem) ?? [];
   const isForeign = (kind: "service" | "secret", name: string | undefined): boolean =>
     name !== undefined && visible.by(kind, "name", name).length === 0;
   const { Certificate } = route;
   return {
     ...route,
-    ...(isForeign("service", rival) && { Problem: "it belongs to a service of another stack" }),
+    ...(isForeign("service", route.TakenBy) && takenBy("")),
     ...(Certificate !== undefined &&
       isForeign("secret", Certificate.Secret) && {
         Certificate: {
@@ -142,9 +147,6 @@ function listStackVolumes({ answerOn, whole, visible, rights, subject }: Asked):
   ]);
   const Volumes = answer.Volumes.filter(
     ({ Name, NodeID }) => NodeID === "" || known.has(Name) || seesVolume(whole, rights, Name),
-  ).map(
-    (row): StackVolume =>
-      row.Kept?.endsWith(" mounts it") ? { ...row, Kept: "another stack mounts it" } : row,
-  );
+  ).map((row): StackVolume => (row.MountedBy === undefined ? row : { ...row, ...keptFor([]) }));
   return { ...answer, Volumes };
 }

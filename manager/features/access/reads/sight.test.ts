@@ -157,3 +157,51 @@ describe("the live state", () => {
     expect((await ask("shop", "GET", "/skep/v1/live/timeline")).status).toBeGreaterThan(400);
   });
 });
+
+describe("a team learns that another stack is in its way, but not which one", () => {
+  const edit = (store, name, change) =>
+    store.update((tx) => tx.update("service", change(tx.by("service", "name", name)[0])));
+
+  test("at a route", async () => {
+    const { store, named, ok } = await teamsForTest();
+    const { spec, httpPlaces } = named("service", "shop_web");
+    const route = { "skep.http": spec.Labels["skep.http"], "skep.http.allow": "nowhere" };
+    const routed = (one) => ({ ...one.spec, Labels: { ...one.spec.Labels, ...route } });
+    await edit(store, "boss_web", (one) => ({ ...one, spec: routed(one), httpPlaces }));
+    await edit(store, "shop_web", (one) => ({ ...one, spec: routed(one), httpPlaces: [] }));
+    const report = (login) => ok(login, "GET", "/skep/v1/http");
+    expect(
+      (await report("boss")).Routes.find(({ Service }) => Service === "shop_web"),
+    ).toMatchObject({
+      Problem: "it belongs to the service boss_web",
+      TakenBy: "boss_web",
+    });
+    const own = await report("shop");
+    expect(own.Routes).toMatchObject([
+      { Problem: "it belongs to a service of another stack", TakenBy: "" },
+    ]);
+    expect(own.Warnings).toContainEqual(
+      expect.stringContaining("shop_web: skep.http.allow has no effect"),
+    );
+    expect(JSON.stringify(own)).not.toContain("boss");
+  });
+
+  test("at a volume", async () => {
+    const { store, named, ok } = await teamsForTest();
+    const { TaskTemplate } = named("service", "shop_db").spec;
+    const VolumeOptions = { Labels: { "com.docker.stack.namespace": "shop" } };
+    const Mounts = [{ Type: "volume", Source: "shop_data", Target: "/data", VolumeOptions }];
+    const mounting = { ...TaskTemplate, ContainerSpec: { Image: "db", Mounts } };
+    for (const name of ["shop_db", "boss_db"])
+      await edit(store, name, (one) => ({ ...one, spec: { ...one.spec, TaskTemplate: mounting } }));
+    const volume = async (login) =>
+      (await ok(login, "POST", "/skep/v1/stacks/shop/volumes", {})).Volumes.find(
+        ({ Name }) => Name === "shop_data",
+      );
+    expect(await volume("boss")).toMatchObject({
+      Kept: "boss_db mounts it",
+      MountedBy: ["boss_db"],
+    });
+    expect(await volume("shop")).toMatchObject({ Kept: "another stack mounts it", MountedBy: [] });
+  });
+});
