@@ -84,5 +84,5 @@ test("refuses a subnet that overlaps another network's, in any segment", () => {
   const ipam = { pools: [{ subnet: "10.2.0.0/16", gateway: "10.2.0.1" }] };
   const networks = [{ id: "k" as NetworkId, spec: { Name: "known" }, ipam }];
   const plan = planNetwork(config("10.1.0.0/24", "10.2.5.0/24"), { ...AROUND, networks });
-  expect(plan).toEqual({ kind: "overlap", config: 1, with: "10.2.0.0/16 of network known" });
+  expect(plan).toEqual({ kind: "overlap", config: 1, subnet: "10.2.0.0/16", network: "known" });
 });

@@ -34,7 +34,12 @@ export type NetworkPlan =
       readonly pools: readonly NetworkPool[];
     }
   | { readonly kind: "no-subnet" | "no-vni" }
-  | { readonly kind: "overlap"; readonly config: number; readonly with: string };
+  | {
+      readonly kind: "overlap";
+      readonly config: number;
+      readonly subnet: string;
+      readonly network: string;
+    };
 
 export interface NetworkPlanContext {
   readonly cluster: Pick<Cluster, "id" | "defaultAddressPool" | "subnetSize">;
@@ -67,8 +72,7 @@ export function planNetwork(spec: NetworkSpec, around: NetworkPlanContext): Netw
   for (const [at, { subnet }] of given.entries()) {
     const clash = subnet && others.find((other) => overlap(other.parsed, subnet));
     if (clash !== undefined) {
-      const text = `${formatCidr(clash.parsed)} of network ${clash.name}`;
-      return { kind: "overlap", config: at, with: text };
+      return { kind: "overlap", config: at, subnet: formatCidr(clash.parsed), network: clash.name };
     }
   }
   const taken = [

@@ -135,7 +135,7 @@ export function removeFile(
       .flatMap((version) => tx.by("service", kind, version.id))
       .map((service) => service.spec.Name ?? service.id),
   );
-  if (users.size > 0) refuseInUse(kind, spec.Name ?? "", [...users]);
+  if (users.size > 0) refuseInUse(tx, kind, spec.Name ?? "", [...users]);
   if (kind === "secret") checkSecret(tx, features, { kind: "remove", stored: found as Secret });
   for (const version of versions) tx.remove(kind, version.id as FileId);
 }

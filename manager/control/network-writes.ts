@@ -8,11 +8,13 @@ import type { NetworkSpec } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { holdsAddresses } from "../../shared/domain/tasks/task-networks.ts";
 import { refuse } from "../../shared/util/document.ts";
+import type { ErrorReason } from "../../shared/util/error-reason.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
 import { parseIpAddress } from "../../shared/util/ip.ts";
 import { joinsIngress } from "../allocator/needs.ts";
 import { type NetworkPlan, planNetwork } from "../allocator/network-plan.ts";
 import { newMeta } from "../store/new-meta.ts";
+import { shown, shownTask } from "../store/shown.ts";
 import { onlyCluster } from "../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { find } from "./find.ts";
@@ -37,7 +39,7 @@ export function createNetwork(
 ): readonly string[] {
   const name = spec.Name ?? "";
   if (tx.by("network", "name", name).length > 0) {
-    refuse("", `network with name ${name} already exists`, "ALREADY_EXISTS");
+    refuse("", `network with name ${shown(tx, "network", name)} already exists`, "ALREADY_EXISTS");
   }
   const networks = [...tx.all("network")];
   const ingress = networks.find((network) => network.spec.Ingress === true);
@@ -56,7 +58,7 @@ export function createNetwork(
     hostNetworks: [...hostNetworks, ...nodeAddresses(tx)],
     nodeNetworks: nodeNetworks(tx),
   });
-  if (plan.kind !== "planned") refusePlan(plan, spec, cluster);
+  if (plan.kind !== "planned") refusePlan(tx, plan, spec, cluster);
   const { driverState, pools } = plan;
   const ipam = { pools };
   const network = { id, meta: newMeta(), spec: withDefaultEncryption(spec, cluster.spec) };
@@ -65,6 +67,7 @@ export function createNetwork(
 }
 
 function refusePlan(
+  tx: ReadTx,
   plan: Exclude<NetworkPlan, { kind: "planned" }>,
   spec: NetworkSpec,
   cluster: Cluster,
@@ -72,7 +75,8 @@ function refusePlan(
   switch (plan.kind) {
     case "overlap": {
       const subnet = spec.IPAM?.Config?.[plan.config]?.Subnet;
-      const why = `Pool overlaps with other one on this address space: ${plan.with}`;
+      const other = `${plan.subnet} of network ${shown(tx, "network", plan.network)}`;
+      const why = `Pool overlaps with other one on this address space: ${other}`;
       const field = `IPAM.Config[${plan.config}].Subnet`;
       return refuse(field, `${subnet}: invalid pool request: ${why}`);
     }
@@ -120,20 +124,24 @@ function lingering(tx: ReadTx): readonly string[] {
 
 export function removeNetwork(tx: WriteTx, id: NetworkId): void {
   const network = find(tx, "network", id);
-  const keep = (why: string): never => refuse("", why, "FAILED_PRECONDITION");
+  const keep = (why: string, reason?: ErrorReason): never =>
+    refuse("", why, "FAILED_PRECONDITION", reason);
   if (network.spec.Ingress === true) {
     const user = [...tx.all("service")].find(({ spec }) => joinsIngress(spec));
     if (user !== undefined) {
-      keep(`ingress network cannot be removed because service ${user.id} depends on it`);
+      const service = shown(tx, "service", user.id);
+      keep(`ingress network cannot be removed because service ${service} depends on it`);
     }
   }
   const [user] = tx.by("service", "network", id);
-  if (user !== undefined) keep(`network ${id} is in use by service ${user.id}`);
+  if (user !== undefined)
+    keep(`network ${id} is in use by service ${shown(tx, "service", user.id)}`);
   tx.each("task", (task) => {
     if (!isWanted(task) || !holdsAddresses(task)) return;
     const needed = task.ownSpec?.Networks?.some(({ Target }) => Target === id) ?? false;
     if (needed || task.networks.some(({ networkId }) => networkId === id)) {
-      keep(`network ${id} is in use by task ${task.id}`);
+      const holder = shownTask(tx, task, task.id);
+      keep(`network ${id} is in use by task ${holder}`, { kind: "held-by-task", task: holder });
     }
   });
   tx.remove("network", id);

@@ -16,6 +16,7 @@ import { refuse } from "../../shared/util/document.ts";
 import type { ConfigId, NetworkId, SecretId, ServiceId } from "../../shared/util/ids.ts";
 import { portsOf } from "../allocator/allocation.ts";
 import { isPredefined, joinsIngress } from "../allocator/needs.ts";
+import { shown } from "../store/shown.ts";
 import type { ReadTx } from "../store/types.ts";
 import { type FileReference, idAndName } from "./container-rules.ts";
 import type { FileKind } from "./file-versions.ts";
@@ -39,8 +40,9 @@ function checkFiles(tx: ReadTx, kind: FileKind, references: readonly FileReferen
 export function checkNameIsFree(tx: ReadTx, name: string): void {
   const [other] = tx.by("service", "name", name);
   if (other === undefined) return;
-  const message = `service ${other.spec.Name ?? name} already exists`;
-  refuse("", `name conflicts with an existing object: ${message}`, "ALREADY_EXISTS");
+  const taken = shown(tx, "service", other.spec.Name);
+  const message = `name conflicts with an existing object: service ${taken} already exists`;
+  refuse("", message, "ALREADY_EXISTS", { kind: "exists", object: "service", name: taken });
 }
 
 /**
@@ -60,8 +62,8 @@ export function checkPorts(tx: ReadTx, spec: ServiceSpec, self: ServiceId | unde
       const own = boundAddresses(spec, port) ?? EVERYWHERE;
       const isTaken = (mode: PublishMode): boolean =>
         (modes.get(`${key} ${mode}`) ?? []).some((its) => own.some((one) => collide(one, its)));
-      if (isTaken("ingress")) conflict(number, other, "an ingress port");
-      if (ingress && isTaken("host")) conflict(number, other, "a host-published port");
+      if (isTaken("ingress")) conflict(tx, number, other, "an ingress port");
+      if (ingress && isTaken("host")) conflict(tx, number, other, "a host-published port");
     }
   }
 }
@@ -125,9 +127,8 @@ function publishedModes(service: Service): PublishedAt {
   ]);
 }
 
-function conflict(port: number, other: Service, as: string): never {
-  return refuse(
-    "",
-    `port '${port}' is already in use by service '${other.spec.Name}' (${other.id}) as ${as}`,
-  );
+function conflict(tx: ReadTx, port: number, other: Service, as: string): never {
+  const [service, id] = [shown(tx, "service", other.spec.Name), shown(tx, "service", other.id)];
+  const message = `port '${port}' is already in use by service '${service}' (${id}) as ${as}`;
+  return refuse("", message, "INVALID_ARGUMENT", { kind: "port-taken", service });
 }

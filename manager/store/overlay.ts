@@ -178,6 +178,10 @@ export class OverlayTx implements WriteTx {
     return mergeById(kept, over).slice(0, limit);
   }
 
+  hides(): boolean {
+    return false;
+  }
+
   count(table: TableName): number {
     return this.#base.count(table) + this.#layers[table].added;
   }

@@ -51,6 +51,10 @@ export class State implements ReadTx {
     return this.#tables[table].objects.byPrefix(prefix, limit) as Tables[T][];
   }
 
+  hides(): boolean {
+    return false;
+  }
+
   count(table: TableName): number {
     return this.#tables[table].objects.size;
   }

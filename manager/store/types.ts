@@ -103,6 +103,8 @@ export interface Indexes {
   readonly auditRecord: never;
 }
 
+export type NamedTable = "service" | "network" | "secret";
+
 export interface ReadTx {
   /** The last Raft entry in this view. */
   readonly index: number;
@@ -118,6 +120,8 @@ export interface ReadTx {
   /** Ordered by id. */
   byIdPrefix<T extends TableName>(table: T, prefix: string, limit: number): readonly Tables[T][];
   count(table: TableName): number;
+  /** True if the write's client may not learn of the object with this name or id. See shown.ts. */
+  hides(table: NamedTable, key: string): boolean;
 }
 
 /** One state, to read in several turns of the event loop. It has no indexes. */

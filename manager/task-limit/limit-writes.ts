@@ -4,6 +4,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { RANGE_LABEL, rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { conform, integer, object, refuse } from "../../shared/util/document.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
+import { shown } from "../store/shown.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { demandsOf, isSurelyWithin, sumOf, taskCounter } from "./demand.ts";
@@ -50,7 +51,7 @@ function checkRoom(tx: ReadTx, memory: ManagersMemory | undefined, growth: Growt
   const ofOthers =
     largest === undefined || taken === 0
       ? ""
-      : ` and other services ask for ${taken} (${largest.service.spec.Name}: ${largest.tasks})`;
+      : ` and other services ask for ${taken} (${shown(tx, "service", largest.service.spec.Name)}: ${largest.tasks})`;
   const isRange = rangeOf(spec)?.max === tasks;
   const field = isRange ? `Labels["${RANGE_LABEL.name}"]` : fieldOf(spec);
   const value = field.startsWith("Mode.Global") ? `${tasks} tasks, one on each node` : tasks;

@@ -155,7 +155,7 @@ export function settleDisputes(tx: WriteTx, name: string): void {
   for (const copy of tx.by("volumeCopy", "volume", name)) {
     if (!copy.isDisputed) continue;
     // Under the volume's own name, a later task could take the losing copy for the volume.
-    const mayRename = copy.role === "other" && !migrationObstacle(tx.all("service"), name);
+    const mayRename = copy.role === "other" && !migrationObstacle(tx.all("service"), name, String);
     const fate = mayRename && { fate: copy.fate ?? "set-aside" };
     tx.update("volumeCopy", { ...copy, isDisputed: false, ...fate });
   }

@@ -30,8 +30,9 @@ import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { compareNames } from "../../shared/util/compare-names.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
+import type { Viewer } from "../store/shown.ts";
 import { theCluster } from "../store/the-cluster.ts";
-import type { Change, ReadTx } from "../store/types.ts";
+import type { Change, NamedTable, ReadTx } from "../store/types.ts";
 import { Followers } from "./followers.ts";
 import { isOnEveryNode, type Rules } from "./home.ts";
 import { keeperSlotOf } from "./mounts/splits.ts";
@@ -72,6 +73,7 @@ export class VolumeView implements VolumeRecords {
   /** What a recovered cluster has not got back, by name. */
   awaited: ReadonlyMap<string, AwaitedVolume> = new Map();
   #clusterWaits = false;
+  #viewer: Viewer | undefined;
   readonly #nodes = new Map<NodeId, Node>();
   /** Only specs with local volumes or other data, by version. */
   readonly #specs = new Map<ServiceId, Map<number, ServiceSpec>>();
@@ -96,7 +98,12 @@ export class VolumeView implements VolumeRecords {
     return view;
   }
 
+  hides(table: NamedTable, key: string): boolean {
+    return this.#viewer?.hides(table, key) ?? false;
+  }
+
   load(tx: ReadTx): void {
+    this.#viewer = tx;
     this.#clusterWaits = clusterWaits(tx);
     const cluster = theCluster(tx);
     this.restored = cluster?.restored;

@@ -17,6 +17,7 @@ import type { NetworkId } from "../../../shared/util/ids.ts";
 import { formatIp, type IpAddress, parseCidr, parseIpAddress } from "../../../shared/util/ip.ts";
 import { isAmong, memberRange } from "../../allocator/address-pool.ts";
 import { networksOf } from "../../allocator/needs.ts";
+import { shown, shownTask } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 
 const FIELD = `Labels[${show(FIXED_ADDRESS_LABEL.name)}]`;
@@ -47,7 +48,7 @@ function networkNamed(tx: ReadTx, spec: ServiceSpec, name: string): Network {
   );
   const found = own.find((network) => network.spec.Name === name);
   if (found !== undefined) return found;
-  const names = own.map((network) => network.spec.Name).join(", ") || "none";
+  const names = own.map(({ spec }) => shown(tx, "network", spec.Name)).join(", ") || "none";
   return refuse(FIELD, `${show(name)}: expected one of the service's networks (${names})`);
 }
 
@@ -79,7 +80,8 @@ function whyUnusable(
 
 function whyInUse(tx: ReadTx, address: IpAddress, self: Service | undefined): string | undefined {
   const other = tx.by("service", "address", address).find(({ id }) => id !== self?.id);
-  if (other !== undefined) return `the address is in use by service ${other.spec.Name}`;
+  if (other !== undefined)
+    return `the address is in use by service ${shown(tx, "service", other.spec.Name)}`;
   const holder = holderOf(tx, address, self);
   if (holder === undefined) return undefined;
   const instead = "Choose another, or create the network with an --ip-range that leaves it out";
@@ -92,7 +94,8 @@ function holderOf(tx: ReadTx, address: IpAddress, self: Service | undefined): st
     attachments.some(({ addresses }) => isAmong(address, addresses));
   for (const { spec, endpoint } of tx.all("service")) {
     const virtual = (endpoint?.virtualIps ?? []).map(({ addr }) => addr);
-    if (isAmong(address, virtual)) return `service ${spec.Name}, as its virtual address`;
+    if (isAmong(address, virtual))
+      return `service ${shown(tx, "service", spec.Name)}, as its virtual address`;
   }
   for (const node of tx.all("node")) {
     if (has(node.attachments)) return `node ${hostnameOf(node)}, as its gateway`;
@@ -101,7 +104,7 @@ function holderOf(tx: ReadTx, address: IpAddress, self: Service | undefined): st
     if (!has(task.networks) || !holdsAddresses(task) || !isWanted(task)) continue;
     if (task.serviceId === "") return `container ${task.serviceName}`;
     const staysOn = task.serviceId !== self?.id && tx.get("service", task.serviceId) !== undefined;
-    if (staysOn) return `task ${taskName(task)}`;
+    if (staysOn) return `task ${shownTask(tx, task, taskName(task))}`;
   }
   return undefined;
 }

@@ -96,5 +96,5 @@ export function checkSecret(tx: ReadTx, { kind, stored }: SecretWrite): void {
       ({ secret }) => secret !== undefined && secretOf(tx, spec, secret)?.spec.Name === Name,
     );
   const users = [...tx.all("service")].filter(namesIt).map(({ spec }) => spec.Name ?? "");
-  if (users.length > 0) refuseInUse("secret", Name, users.sort());
+  if (users.length > 0) refuseInUse(tx, "secret", Name, users.sort());
 }

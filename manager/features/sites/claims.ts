@@ -19,6 +19,7 @@ import { isSame } from "../../../shared/util/is-same.ts";
 import type { ServiceWrite } from "../../api/feature.ts";
 import { fieldOf } from "../../control/respell-labels.ts";
 import { managersLevel } from "../../store/managers-level.ts";
+import { shown, type Viewer } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 
 type Lookup = Pick<ReadTx, "by">;
@@ -45,7 +46,7 @@ function rivalOf(tx: Lookup, place: string, self: Service | undefined): Service 
 
 /** Refuses a new claim of another service's place, and returns warnings about the old ones. */
 export function checkClaims(
-  tx: Lookup,
+  tx: Lookup & Viewer,
   spec: ServiceSpec,
   stored: Service | undefined,
 ): readonly string[] {
@@ -54,7 +55,7 @@ export function checkClaims(
   for (const place of placesOf(spec)) {
     const other = before.has(place) ? ownerOf(tx, place) : rivalOf(tx, place, stored);
     if (other === undefined || other.id === stored?.id) continue;
-    const taken = `${place} belongs to the service ${other.spec.Name}`;
+    const taken = `${place} belongs to the service ${shown(tx, "service", other.spec.Name)}`;
     if (before.has(place)) warnings.push(`${taken}, so this service gets none of its requests`);
     else {
       const isRedirect = redirectsOf(spec).some(({ host }) => host === place);

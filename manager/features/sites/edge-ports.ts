@@ -7,6 +7,7 @@ import { type PortConfig, portKey, portOf } from "../../../shared/domain/specs/p
 import { HTTP_LABEL } from "../../../shared/features/sites/labels.ts";
 import { HTTP_PORT, HTTPS_PORT } from "../../../shared/features/sites/route.ts";
 import { refuse } from "../../../shared/util/document.ts";
+import { shown } from "../../store/shown.ts";
 import { sitesIn } from "../../store/sites.ts";
 import type { ReadTx } from "../../store/types.ts";
 
@@ -24,13 +25,14 @@ function isEverywhere(spec: ServiceSpec, port: PortConfig): boolean {
   return portOf(port).publishMode === "ingress" && boundAddresses(spec, port) === undefined;
 }
 
-function conflictsOf(spec: ServiceSpec): readonly string[] {
+function conflictsOf(tx: ReadTx, spec: ServiceSpec): readonly string[] {
+  const name = shown(tx, "service", spec.Name);
   return edgePortsOf(spec)
     .filter((port) => isEverywhere(spec, port))
     .map(
       ({ PublishedPort }) =>
-        `the service ${spec.Name} publishes port ${PublishedPort}, so it gets the requests of ` +
-        `all sites there. Remove that port from ${spec.Name}`,
+        `the service ${name} publishes port ${PublishedPort}, so it gets the requests of ` +
+        `all sites there. Remove that port from ${name}`,
     );
 }
 
@@ -39,7 +41,7 @@ export function portConflicts(tx: ReadTx, changed?: ServiceSpec): readonly strin
   const publishers = EDGE_PORTS.flatMap((port) => tx.by("service", "port", portKey(port, "tcp")));
   const specs = [...new Set(publishers)].map(({ spec }) => spec);
   const others = specs.filter(({ Name }) => Name !== changed?.Name);
-  return [...others, ...(changed ? [changed] : [])].flatMap(conflictsOf);
+  return [...others, ...(changed ? [changed] : [])].flatMap((spec) => conflictsOf(tx, spec));
 }
 
 /** Refuses a new port that would take the requests of other services' sites, or warns of it. */
@@ -59,7 +61,7 @@ export function checkNewPorts(
   const site = added.length === 0 ? undefined : sitesIn(tx).find(({ id }) => id !== stored?.id);
   if (site === undefined) return [];
   return added.map((port) => {
-    const used = `the edges serve ${site.spec.Name} on port ${port.PublishedPort}`;
+    const used = `the edges serve ${shown(tx, "service", site.spec.Name)} on port ${port.PublishedPort}`;
     if (!isEverywhere(spec, port)) return `${used}, so keep this service's port off the edges`;
     const expected = `expected another port, or the label ${HTTP_LABEL.name} instead`;
     return refuse("EndpointSpec.Ports", `${used}: ${expected}`, "FAILED_PRECONDITION");

@@ -18,6 +18,7 @@ import { placeOf } from "../../orchestrator/hold.ts";
 import { isSkipped } from "../../orchestrator/one-shot.ts";
 import { isJob, modeOf, replicasOf } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
+import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 
 /** A task with a health check is running only once it is healthy. */
@@ -97,7 +98,7 @@ export function findCircle(tx: ReadTx, spec: ServiceSpec): string | undefined {
   const search = (path: readonly string[], from: ServiceSpec): string | undefined => {
     for (const { service: name } of dependenciesOf(from)) {
       const key = nameKey(name);
-      if (key === start) return [...path, name].join(" → ");
+      if (key === start) return [...path, name].map((one) => shown(tx, "service", one)).join(" → ");
       if (seen.has(key)) continue;
       seen.add(key);
       const [next] = tx.by("service", "name", name);

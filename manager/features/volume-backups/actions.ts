@@ -65,7 +65,10 @@ function jobOf(tx: ReadTx, name: string): BackupJob {
   if (job !== undefined) return job;
   const asker = askedFor(tx, tx.all("service")).get(name);
   const inSwarm = asker && isLeftToSwarm(tx, asker) ? whyNotBackedUp(tx, asker, name) : undefined;
-  const lapse = inSwarm ?? tx.get("volumeBackup", name)?.lapse?.reason;
+  const { lapse: stored, serviceId = "" } = tx.get("volumeBackup", name) ?? {};
+  // The stored words name the service.
+  const isOthers = stored !== undefined && tx.hides("service", serviceId);
+  const lapse = inSwarm ?? (isOthers ? "a service of another stack has it" : stored?.reason);
   const reason = isNotLocal(tx, name) ? NOT_LOCAL : lapse;
   if (reason !== undefined) {
     refuse("", `cannot back up ${titleOf(name)}, because ${reason}`, "FAILED_PRECONDITION");

@@ -13,6 +13,7 @@ import { isSame } from "../../../shared/util/is-same.ts";
 import type { SecretWrite } from "../../api/feature.ts";
 import { refuseInUse } from "../../control/in-use.ts";
 import { nameKey } from "../../store/schema.ts";
+import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
 import { parseCron } from "../cron/cron-times.ts";
@@ -135,7 +136,7 @@ function sharedWarnings(
     if (other.id === stored?.id || settingsOf(other.spec) === undefined) return [];
     const name = volumesToBackUp(other).find((one) => names.includes(one));
     if (name === undefined) return [];
-    const both = `${spec.Name} and ${other.spec.Name} both back up ${titleOf(name)}`;
+    const both = `${spec.Name} and ${shown(tx, "service", other.spec.Name)} both back up ${titleOf(name)}`;
     return [`${both}. Only the labels of the older service count for it`];
   });
 }
@@ -148,5 +149,5 @@ export function checkSecret(tx: ReadTx, { kind, stored }: SecretWrite): void {
     settingsOf(spec) !== undefined &&
     Object.values(secretsOfService(tx, spec)).some((name) => nameKey(name) === nameKey(Name));
   const users = [...tx.all("service")].filter(isNamedBy).map(({ spec }) => spec.Name ?? "");
-  if (users.length > 0) refuseInUse("secret", Name, users.sort());
+  if (users.length > 0) refuseInUse(tx, "secret", Name, users.sort());
 }

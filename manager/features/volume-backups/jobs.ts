@@ -24,6 +24,7 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { KINDS } from "../../store/schema.ts";
+import { shown, shownTask } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isLive } from "../../volumes/current-home.ts";
 import { binds, hasRun, isAt, isOnEveryNode, isReachable } from "../../volumes/home.ts";
@@ -148,7 +149,7 @@ export function obstacleOf(tx: ReadTx, job: BackupJob): string | undefined {
   const mayWrite = (task: Task): boolean =>
     isOnNode(task) && isReachable(tx.get("node", task.nodeId));
   if (isStopped(job.service) && tx.by("task", "service", id).some(mayWrite))
-    return `${spec.Name} is still stopping`;
+    return `${shown(tx, "service", spec.Name)} is still stopping`;
   return homeObstacle(tx, job);
 }
 
@@ -180,7 +181,7 @@ function refuseOutdated(tx: ReadTx, { task, homes }: BackupJob): void {
     const node = task && hasRun(task) ? tx.get("node", task.nodeId) : undefined;
     if (task === undefined || node === undefined || isOnEveryNode(home)) continue;
     if (isAt(home, node.id, (id) => tx.get("node", id))) continue;
-    const away = `${slotName(task)} runs on ${hostnameOf(node)} with other data than ${title} has at its home`;
+    const away = `${shownTask(tx, task, slotName(task))} runs on ${hostnameOf(node)} with other data than ${title} has at its home`;
     deny(`${away}, ${home.hostname}. Run all services of the volume on one node`);
   }
 }

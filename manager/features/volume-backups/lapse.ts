@@ -6,7 +6,6 @@
  */
 
 import type { Service, VolumeBackup } from "../../../shared/domain/objects.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import {
   localVolumesOf,
   mountsLocalVolume,
@@ -14,6 +13,7 @@ import {
 } from "../../../shared/domain/volumes/local-volumes.ts";
 import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
 import { BACKUP_LABEL_NAME } from "../../../shared/features/volume-backups/backup-secrets.ts";
+import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { needsHome } from "../../volumes/policy.ts";
 import { isLeftToSwarm, volumesToBackUp } from "./jobs.ts";
@@ -102,17 +102,17 @@ export function lapseOf(
 
 export function whyNotBackedUp(tx: ReadTx, service: Described, name: string): string {
   const { id, spec } = service;
-  const { Name } = spec;
+  const Name = shown(tx, "service", spec.Name);
   if (settingsOf(spec) === undefined) return `${Name} has no label ${BACKUP_LABEL_NAME}`;
   const volume = localVolumesOf(withPlainVolumes(spec), id, 1).find((one) => one.name === name);
   if (volume === undefined) return `no replica of ${Name} mounts it as a local volume or folder`;
   if (!volume.writes) return `${Name} mounts it read-only`;
-  if (!needsHome(spec, volume)) return severalTasks(spec);
+  if (!needsHome(spec, volume)) return severalTasks(Name);
   if (isLeftToSwarm(tx, service))
     return `the Docker Swarm runs ${Name} until \`skep migrate move\``;
   return isNotLocal(tx, name) ? NOT_LOCAL : "it has no home where a task has run";
 }
 
-export function severalTasks({ Name }: ServiceSpec): string {
-  return `${Name} may run several tasks, and each node then has data of its own under that name`;
+export function severalTasks(service = ""): string {
+  return `${service} may run several tasks, and each node then has data of its own under that name`;
 }

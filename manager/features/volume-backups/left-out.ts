@@ -3,6 +3,7 @@
 import type { Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { Mount } from "../../../shared/domain/spec.ts";
 import { isSystemPath } from "../../../shared/domain/volumes/folders.ts";
+import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isAt } from "../../volumes/home.ts";
 import { needsHome } from "../../volumes/policy.ts";
@@ -59,11 +60,11 @@ export function holdsData({ Type = "bind", Source = "", ReadOnly, VolumeOptions 
 function whyLeftOut(tx: ReadTx, service: Described, mount: Mount): string | undefined {
   const volume = volumeOfMount(service, mount, 1);
   if (volume !== undefined) {
-    if (!needsHome(service.spec, volume)) return severalTasks(service.spec);
+    if (!needsHome(service.spec, volume)) return severalTasks(service.spec.Name);
     if (isNotLocal(tx, volume.name)) return NOT_LOCAL;
     const owner = isBound(tx, service, 1, volume.name) && findJob(tx, volume.name)?.service;
     if (!owner || owner.id === service.id) return undefined;
-    return `it binds a folder, which is backed up only on the node of ${owner.spec.Name}`;
+    return `it binds a folder, which is backed up only on the node of ${shown(tx, "service", owner.spec.Name)}`;
   }
   const { Type, Source } = mount;
   if (!Source) return "it has no name";

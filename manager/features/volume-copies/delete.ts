@@ -16,8 +16,10 @@ import {
   show,
   string,
 } from "../../../shared/util/document.ts";
+import type { ErrorReason } from "../../../shared/util/error-reason.ts";
 import type { ClusterAction, ClusterActionContext } from "../../api/action.ts";
 import { KINDS } from "../../store/schema.ts";
+import { shown, shownTask } from "../../store/shown.ts";
 import type { WriteTx } from "../../store/types.ts";
 import {
   awaitsSetAside,
@@ -43,8 +45,8 @@ import {
 const DISCARD = object({ Copies: list(string) });
 const REMOVE = object({ Node: string, DryRun: boolean });
 
-function blocked(message: string): never {
-  return refuse("", message, "FAILED_PRECONDITION");
+function blocked(message: string, reason?: ErrorReason): never {
+  return refuse("", message, "FAILED_PRECONDITION", reason);
 }
 
 function requireAtRest(view: VolumeView, copy: VolumeCopy): void {
@@ -60,13 +62,16 @@ function requireAtRest(view: VolumeView, copy: VolumeCopy): void {
 function requireNoTask(view: VolumeView, copy: VolumeCopy): void {
   const { volume, hostname } = copy;
   if (copy.role !== "other") return;
-  const obstacle = migrationObstacle(view.services(), volume);
+  const obstacle = migrationObstacle(view.services(), volume, (one) => shown(view, "service", one));
   if (obstacle !== undefined) blocked(obstacle);
   if (copy.isInUse) blocked(`a container on ${hostname} runs with volume ${volume}; stop it first`);
   const task = view
     .usesOf(volume)
     .find((use) => isOnNode(use.task) && isAt(copy, use.task.nodeId, view.nodeOf))?.task;
-  if (task !== undefined) blocked(`volume ${volume} is in use by ${slotName(task)} on ${hostname}`);
+  if (task !== undefined)
+    blocked(
+      `volume ${volume} is in use by ${shownTask(view, task, slotName(task))} on ${hostname}`,
+    );
 }
 
 /** A move of 0.3.0 can only delete all of its old copies at once. */
@@ -129,8 +134,11 @@ export const removeVolume: ClusterAction = (document) => {
     requireCopies(tx, "skep volume rm");
     const view = VolumeView.of(tx);
     const user = view.mountersOf(name)[0]?.service ?? mounterWithOptions(tx, name);
-    if (user !== undefined)
-      blocked(`volume ${name} is in use by service ${user.spec.Name}; remove that first`);
+    if (user !== undefined) {
+      const service = shown(tx, "service", user.spec.Name);
+      const reason = { kind: "in-use", object: "volume", name } as const;
+      blocked(`volume ${name} is in use by service ${service}; remove that first`, reason);
+    }
     if (view.backups.get(name)?.run !== undefined)
       blocked(`a backup of ${name} is under way; \`skep volume backup --cancel ${name}\` ends it`);
     const copy = copyToRemove(tx, view, Node, context);

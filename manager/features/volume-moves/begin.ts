@@ -23,6 +23,7 @@ import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import { checkManagersKnow } from "../../store/managers-level.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { KINDS } from "../../store/schema.ts";
+import { shown } from "../../store/shown.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { disputeAdvice } from "../../volumes/advice.ts";
 import { returnObstacle } from "../../volumes/awaited.ts";
@@ -194,7 +195,7 @@ export function volumeObstacle(view: VolumeView, move: VolumeMove): string | und
     const home = homes[at];
     const isThere = binds(home) ? isAt(home, move.sourceId, view.nodeOf) : move.sourceId === "";
     if (!isThere) return `the home of ${name} has changed`;
-    const inSwarm = migrationObstacle(view.services(), name);
+    const inSwarm = migrationObstacle(view.services(), name, (one) => shown(view, "service", one));
     if (inSwarm !== undefined && !awaitsNewHome(view.services(), name, view.nodeOf)) return inSwarm;
     // No task runs with a volume that a recovered cluster awaits, unless its node has come back.
     const isIdle = view.awaited.has(name) && !tasksOf(view, [name]).some(isLive);
@@ -203,6 +204,12 @@ export function volumeObstacle(view: VolumeView, move: VolumeMove): string | und
     if (obstacle !== undefined) return obstacle;
     if (home === undefined || hasOtherData(volume)) continue;
     const dispute = disputeAdvice(view, [name]);
+    // The advice has commands for each service of the volume.
+    if (
+      dispute !== undefined &&
+      view.servicesOf(name).some(({ spec }) => view.hides("service", spec.Name ?? ""))
+    )
+      return `${name} has copies that differ, and another stack uses it. Ask an admin`;
     if (dispute !== undefined) return dispute.text.replace(/\.$/, "");
     if (!home.used) return `no task has run with ${name} yet`;
     if (home.fault !== undefined) return faultText(name, home.fault, home.hostname);

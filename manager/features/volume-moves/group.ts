@@ -14,6 +14,7 @@ import { isSame } from "../../../shared/util/is-same.ts";
 import { changeSince } from "../../orchestrator/dirty.ts";
 import { ANY_NODE } from "../../orchestrator/new-task.ts";
 import { isPaused } from "../../orchestrator/policy.ts";
+import { shown, shownTask } from "../../store/shown.ts";
 import { currentHome, isLive } from "../../volumes/current-home.ts";
 import { binds, isAt, isReachable } from "../../volumes/home.ts";
 import { needsHome } from "../../volumes/policy.ts";
@@ -132,13 +133,14 @@ export function sharingObstacle(view: VolumeView, name: string): string | undefi
       isReachable(view.nodeOf(task.nodeId)),
   )?.serviceName;
   if (run !== undefined) {
-    return `the one-off run ${run} uses ${name}; wait for its end, or run \`skep service rm ${run}\``;
+    const service = shown(view, "service", run);
+    return `the one-off run ${service} uses ${name}; wait for its end, or run \`skep service rm ${service}\``;
   }
   const other = view
     .mountersOf(name)
     .find(({ service, volume }) => !needsHome(service.spec, volume));
   if (other !== undefined) {
-    const { Name } = other.service.spec;
+    const Name = shown(view, "service", other.service.spec.Name);
     const remedy = isPerNode(other.service.spec) ? "remove that mount" : "scale it to 1";
     return `${Name} uses a volume ${name} on each node where it runs; ${remedy} first`;
   }
@@ -150,7 +152,7 @@ export function sharingObstacle(view: VolumeView, name: string): string | undefi
   const node = away && view.nodeOf(away.nodeId);
   if (away === undefined || node === undefined) return undefined;
   return (
-    `${slotName(away)} runs on ${hostnameOf(node)} with another volume ${name} than ` +
+    `${shownTask(view, away, slotName(away))} runs on ${hostnameOf(node)} with another volume ${name} than ` +
     `that of ${home.hostname}; stop it first`
   );
 }

@@ -10,6 +10,7 @@ import type { SchedulerNode } from "../../scheduler/scheduler-node.ts";
 import type { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import { refusalOf } from "../../scheduler/volume-choice.ts";
 import { KINDS } from "../../store/schema.ts";
+import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import { type Sharer, sharersOf, standInFor } from "./group.ts";
@@ -77,7 +78,8 @@ export function targetObstacle(
       const task = standInFor(sharer, version);
       const requirements = view.requirementsOf(task);
       const refusal = requirements && refusalOf({ view, task, requirements }, copy);
-      if (refusal) return `${sharer.service.spec.Name} can't run on ${hostname}: ${refusal}`;
+      const name = shown(view.volumes, "service", sharer.service.spec.Name);
+      if (refusal) return `${name} can't run on ${hostname}: ${refusal}`;
     }
     occupy(view, copy, sharer);
   }

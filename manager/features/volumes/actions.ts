@@ -20,6 +20,7 @@ import {
 import { type ClusterAction, type ServiceAction, serviceAction } from "../../api/action.ts";
 import { checkManagersKnow } from "../../store/managers-level.ts";
 import { KINDS } from "../../store/schema.ts";
+import { shown, shownTask } from "../../store/shown.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isHeld, stopAwaiting } from "../../volumes/awaited.ts";
 import { storesHomes } from "../../volumes/claim.ts";
@@ -129,7 +130,7 @@ function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): read
   // A global service, for example, uses its node's volume whatever the home is.
   const uses = view.usesOf(name).filter((use) => !isWanted(use.task) || view.isHomed(use));
   for (const task of tasksAt(tx, view, home, uses)) {
-    if (isWanted(task) && isReachable(view.nodeOf(task.nodeId))) refuseIfStarted(task, home);
+    if (isWanted(task) && isReachable(view.nodeOf(task.nodeId))) refuseIfStarted(tx, task, home);
     else endTask(tx, task, `the home of ${titleOf(name)} was forgotten`, now);
   }
   writeHome(tx, view.homes.get(name), forgotten(home));
@@ -169,7 +170,7 @@ export function useFolders(
     const uses = [...new Set([name, ...beside])].flatMap((one) => view.usesOf(one));
     for (const task of tasksAt(tx, view, home, uses)) {
       if (isReachable(view.nodeOf(task.nodeId)))
-        refuseIfStarted(task, home, `skep stop ${task.serviceName}`);
+        refuseIfStarted(tx, task, home, (service) => `skep stop ${service}`);
       endTask(tx, task, `${titleOf(name)} is on ${hostnameOf(target)} now`, now);
     }
     const behind = beside
@@ -202,13 +203,14 @@ function tasksAt(tx: ReadTx, view: VolumeView, home: VolumeHome, uses: readonly 
 
 /** A task without a container goes on where it is, with the volume that it finds or a new one. */
 function refuseIfStarted(
+  tx: ReadTx,
   task: Task,
   { id, hostname }: VolumeHome,
-  stop = `skep service scale ${task.serviceName}=0`,
+  stop = (service: string) => `skep service scale ${service}=0`,
 ): void {
   if (compareTaskStates(task.status.state, "preparing") <= 0) return;
-  const remedy = `stop it first, as with \`${stop}\``;
-  const message = `${titleOf(id)} is in use by ${slotName(task)} on ${hostname}; ${remedy}`;
+  const remedy = `stop it first, as with \`${stop(shown(tx, "service", task.serviceName))}\``;
+  const message = `${titleOf(id)} is in use by ${shownTask(tx, task, slotName(task))} on ${hostname}; ${remedy}`;
   refuse("", message, "FAILED_PRECONDITION");
 }
 

@@ -98,6 +98,7 @@ export class MeteredStore implements Store {
       by: (table, index, key) => time(() => tx.by(table, index, key)),
       byIdPrefix: (table, prefix, limit) => time(() => tx.byIdPrefix(table, prefix, limit)),
       count: (table) => tx.count(table),
+      hides: (table, key) => tx.hides(table, key),
     };
   }
 }

@@ -245,7 +245,7 @@ function addedWriters({ tx, files }: Scene, { before, after }: MountChange): Mou
       const writer = otherWriterOf(tx, { service: after, isNew: !before }, place, files);
       if (writer === undefined) return [];
       const weight = writer.sign === "renamed" ? "refusal" : isAdded(place) ? "guard" : "warning";
-      const remark = { weight, text: writerText(service, place, writer) } as const;
+      const remark = { weight, text: writerText(tx, service, place, writer) } as const;
       return { service, place, outcome: "adds-writer", remark };
     });
 }

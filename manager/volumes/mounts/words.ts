@@ -4,6 +4,7 @@ import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { MountRecord, VolumeHome } from "../../../shared/domain/objects.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
+import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../labels.ts";
 import { recordsOf } from "../records.ts";
@@ -63,7 +64,8 @@ export function leftText(
     const what = `${hostsOf(tx, record)} has a ${titleOf(name)}`;
     return `${service}: ${what}, but the task may run on another node, without those data. ${back}`;
   }
-  const whose = writer === service ? "its earlier data" : `the earlier data of ${writer}`;
+  const whose =
+    writer === service ? "its earlier data" : `the earlier data of ${shown(tx, "service", writer)}`;
   const what = needsImage
     ? `the image has its VOLUME at another path, so it may not read ${whose} at ${target}`
     : `${target} no longer has ${whose}`;
@@ -90,8 +92,13 @@ export function splitText(service: string, place: Place, home: VolumeHome | unde
   return `${service}: several tasks split the data: ${splitCause(place, home)}. ${splitRemedy(place, home)}`;
 }
 
-export function writerText(service: string, { name }: Place, { other, sign }: OtherWriter): string {
-  const { Name } = other.spec;
+export function writerText(
+  tx: ReadTx,
+  service: string,
+  { name }: Place,
+  { other, sign }: OtherWriter,
+): string {
+  const Name = shown(tx, "service", other.spec.Name);
   const what =
     sign !== "twin"
       ? `${Name}, which the file no longer has, still writes the ${titleOf(name)}`

@@ -42,10 +42,14 @@ export function awaitsNewHome(
 }
 
 /** Says why no node may move, replace, rename or delete its volume of this name. */
-export function migrationObstacle(services: Iterable<Service>, name: string): string | undefined {
+export function migrationObstacle(
+  services: Iterable<Service>,
+  name: string,
+  shown: (service?: string) => string,
+): string | undefined {
   for (const service of services) {
     if (!mayRunInSwarm(service) || !volumesOfSlots(service).includes(name)) continue;
-    const { Name } = service.spec;
+    const Name = shown(service.spec.Name);
     return `the Docker Swarm may run ${Name} with ${name}; complete \`skep migrate move ${Name}\` first`;
   }
   return undefined;

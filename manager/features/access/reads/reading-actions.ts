@@ -74,6 +74,7 @@ function readOnly(tx: ReadTx): WriteTx {
     by: (table, index, key) => tx.by(table, index, key),
     byIdPrefix: (table, prefix, limit) => tx.byIdPrefix(table, prefix, limit),
     count: (table) => tx.count(table),
+    hides: (table, key) => tx.hides(table, key),
     changes: () => [],
     ...{ create: refuse, update: refuse, remove: refuse, rewrite: refuse, rehearse: refuse },
   };

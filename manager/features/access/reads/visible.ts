@@ -154,6 +154,7 @@ export function visibleTo(tx: ReadTx, rights: Rights): ReadTx {
   return {
     ...frozenView(tx, shown),
     index: tx.index,
+    hides: (table, key) => tx.hides(table, key),
     each,
     by: (table, index, key) => among(table, tx.by(table, index, key)),
     byIdPrefix: (table, prefix, limit) =>

@@ -21,7 +21,7 @@ import { rightsOf } from "../rights.ts";
 import { argumentsOf, checkRequest } from "./actions.ts";
 import { judgeFileUsers } from "./files.ts";
 import { checkRelabelling, type Guard, ownerOfNew } from "./guard.ts";
-import { hidingOthers } from "./hide-others.ts";
+import { isHiddenFrom } from "./hide-others.ts";
 import { judgeService, originOf, withoutStoredLogin } from "./services.ts";
 import {
   carriedWarnings,
@@ -61,7 +61,7 @@ export function guardWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: Write
   checkRequest(guard, asked);
   const limited = guarded(tx, guard);
   guards.set(limited, guard);
-  return hidingOthers(guard, () => write(limited));
+  return write(limited);
 }
 
 /** Judges a spec before the other features do, whose refusals could quote another stack's secret. */
@@ -165,6 +165,7 @@ function guarded(tx: WriteTx, guard: Guard | undefined, uploads: readonly string
     by: (table, index, key) => tx.by(table, index, key),
     byIdPrefix: (table, prefix, limit) => tx.byIdPrefix(table, prefix, limit),
     count: (table) => tx.count(table),
+    hides: (table, key) => guard !== undefined && isHiddenFrom(guard.rights, tx, table, key),
     changes: () => tx.changes(),
     rehearse: (write, isGood) => tx.rehearse(write, isGood),
     create: (table, given) => store("create", table, given),

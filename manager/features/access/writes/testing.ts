@@ -31,6 +31,29 @@ export const file = (name, text, stack = "shop") =>
 export const bind = (Source, rest = {}) => ({ Type: "bind", Source, Target: "/host", ...rest });
 export const volume = (Source, rest = {}) => ({ Type: "volume", Source, Target: "/data", ...rest });
 
+/** Leaves out denials, which name the grant that the caller's own spec needs. */
+function saidIn(status, json) {
+  if (status === 403) return [];
+  if (status >= 400) return json;
+  return [json?.Warnings, json?.Warning, json?.Refusals?.filter(({ IsDenied }) => !IsDenied)];
+}
+
+/** Fails every test in which a refusal or a warning tells a login of another stack's object. */
+function requireNoOthers(tx, accessId, asked, said) {
+  const { stacks = [], grants = [], role } = tx.get("access", accessId) ?? {};
+  if (role === "admin" || stacks.includes("*")) return;
+  const wordsOf = (value) => JSON.stringify(value ?? "").match(/\w(?:[\w-]*\w)?/g) ?? [];
+  const known = new Set(wordsOf([asked, grants]));
+  const words = new Set(wordsOf(said).filter((word) => !known.has(word)));
+  const owners = stacks.map((stack) => tx.get("ownedStack", stack)?.owner);
+  for (const { id, spec, owner } of [...tx.all("service"), ...tx.all("network")]) {
+    const isOthers = !spec.Ingress && (owner === undefined || !owners.includes(owner));
+    if (isOthers && (words.has(id) || words.has(spec.Name))) {
+      throw new Error(`${accessId} has learnt of ${spec.Name}: ${JSON.stringify(said)}`);
+    }
+  }
+}
+
 export async function teamsForTest(grants = []) {
   const gateway = await gatewayForTest();
   const { store } = gateway;
@@ -54,6 +77,10 @@ export async function teamsForTest(grants = []) {
     const send = async (method, path, body, headers = {}) => {
       const answer = await ask(method, path, body, { [CALLER_HEADER]: caller, ...headers });
       const json = answer.text === "" ? undefined : answer.json;
+      if (accessId)
+        store.view((tx) =>
+          requireNoOthers(tx, accessId, [path, body], saidIn(answer.status, json)),
+        );
       return { status: answer.status, json, message: json?.message };
     };
     const post = (path, body, headers) => send("POST", path, body, headers);

@@ -12,6 +12,7 @@ import { refuse } from "../../../../shared/util/document.ts";
 import type { SecretWrite, ServiceCheck } from "../../../api/feature.ts";
 import { timestamp } from "../../../api/json.ts";
 import { listOfServices, refuseInUse } from "../../../control/in-use.ts";
+import { shown } from "../../../store/shown.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { bundleFor, bundleOf } from "./own-certificate.ts";
@@ -57,7 +58,8 @@ function checkOneSecret(
     if (other === undefined || other === name) continue;
     const shared = hostsOf(spec).find((host) => hosts.includes(host));
     if (shared === undefined) continue;
-    const problem = `${shared} has its certificate from the secret ${other}, for ${spec.Name}`;
+    const [secret, service] = [shown(tx, "secret", other), shown(tx, "service", spec.Name)];
+    const problem = `${shared} has its certificate from the secret ${secret}, for ${service}`;
     refuse(FIELD, `${problem}: expected that secret, or no label on one of the two services`);
   }
 }
@@ -85,12 +87,12 @@ export function checkSecret(tx: ReadTx, write: SecretWrite): void {
     .filter((spec) => secretNameOf(tx, spec) === name);
   if (users.length === 0) return;
   const names = [...new Set(users.map(({ Name = "" }) => Name))].sort();
-  if (write.kind === "remove") refuseInUse("secret", name, names);
+  if (write.kind === "remove") refuseInUse(tx, "secret", name, names);
   const hosts = write.kind === "set" ? users.flatMap(hostsOf) : [];
   for (const bundle of [bundleOf(write.data), ...hosts.map((one) => bundleFor(write.data, one))]) {
     const problem = "problem" in bundle ? bundle.problem : timeProblem(bundle, write.now);
     if (problem === undefined) continue;
-    const use = `The secret ${name} is the certificate of the ${listOfServices(names)}`;
+    const use = `The secret ${name} is the certificate of the ${listOfServices(tx, names)}`;
     refuse("Data", `the new version ${problem}. ${use}`);
   }
 }

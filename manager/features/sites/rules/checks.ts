@@ -1,4 +1,5 @@
 /** Refuses the requests that would leave a way around a site's rules, or a site without its users. */
+
 import { labelOf } from "../../../../shared/domain/labels/label-values.ts";
 import {
   ingressAccessOf,
@@ -22,6 +23,7 @@ import type { SecretWrite, ServiceCheck } from "../../../api/feature.ts";
 import { listOfServices, refuseInUse } from "../../../control/in-use.ts";
 import { fieldOf } from "../../../control/respell-labels.ts";
 import { holdAfter } from "../../../orchestrator/hold.ts";
+import { shown } from "../../../store/shown.ts";
 import { edgesIn } from "../../../store/sites.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
@@ -100,7 +102,8 @@ export function taskNetworkWarnings(
   };
   const network = [...tx.all("network")].find(({ ipam }) => ipam?.pools.some(isNamed));
   if (network === undefined) return [];
-  return [`${what} includes addresses of the network ${network.spec.Name}, so its tasks count too`];
+  const name = shown(tx, "network", network.spec.Name);
+  return [`${what} includes addresses of the network ${name}, so its tasks count too`];
 }
 
 /** A service that has a way around its rules already can still be changed, and gets a warning. */
@@ -149,10 +152,10 @@ export function checkUsersSecret(tx: ReadTx, write: SecretWrite): void {
   const name = write.stored.spec.Name ?? "";
   const users = namesOf(sitesWithUsersIn(tx, name));
   if (users.length === 0) return;
-  if (write.kind === "remove") refuseInUse("secret", name, users);
+  if (write.kind === "remove") refuseInUse(tx, "secret", name, users);
   const passwords = passwordsOf(write.data);
   if (!("problem" in passwords)) return;
-  const use = `The secret ${name} has the users of the ${listOfServices(users)}`;
+  const use = `The secret ${name} has the users of the ${listOfServices(tx, users)}`;
   refuse("Data", `the new version ${passwords.problem}. ${use}`);
 }
 
@@ -161,7 +164,7 @@ export function checkIngressMayOpen(tx: ReadTx, spec: SwarmSpec, stored: SwarmSp
   const names = namesOf(protectedSitesIn(tx));
   if (names.length === 0) return;
   const labels = RULE_LABELS.map(({ name }) => name).join(", ");
-  const problem = `on an open ingress network, tasks could get around the rules of the ${listOfServices(names)}`;
+  const problem = `on an open ingress network, tasks could get around the rules of the ${listOfServices(tx, names)}`;
   refuse(
     "Labels.skep.ingress",
     `${problem}. Remove those first (${labels})`,
