@@ -271,11 +271,11 @@ test("only files named for side effects import clients of other systems", () => 
   expect(wrong).toEqual([]);
 });
 
-test("the agent starts programs only through agent/programs, which asks for a bound", () => {
-  const starters = product
-    .filter((file) => /^(agent|shared)\//.test(file))
-    .filter((file) => importsOf(file).some((one) => /^(node:)?child_process$/.test(one)));
-  expect(starters).toEqual(["agent/programs/run-driver.ts", "agent/programs/start-driver.ts"]);
+test("programs are started only through shared/node/programs, which asks for a bound", () => {
+  const starters = product.filter((file) =>
+    importsOf(file).some((one) => /^(node:)?child_process$/.test(one)),
+  );
+  expect(starters).toEqual(["shared/node/programs/run.ts", "shared/node/programs/start.ts"]);
 });
 
 test("the CLI pauses only in poll(), which knows deadlines and Ctrl-C", () => {

@@ -1,8 +1,8 @@
 /** Reads the files that skepd's options name, and checks them before skepd changes anything. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
+import { BRIEF, runProgramSync } from "../../shared/node/programs/run.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
-import { BRIEF, runProgramSync } from "../programs/run-driver.ts";
 import { OPTIONS, type SkepdConfig } from "./config-schema.ts";
 import { ConfigRefusal, refusal } from "./config-values.ts";
 import { pemOf } from "./saved-text.ts";

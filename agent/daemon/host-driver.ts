@@ -5,6 +5,7 @@ import { createServer as createTlsServer } from "node:https";
 import { connect } from "node:net";
 import { arch, cpus, hostname, machine, networkInterfaces, release, totalmem } from "node:os";
 import { dirname } from "node:path";
+import { outputOf } from "../../shared/node/programs/run.ts";
 import { listenOnSocket } from "../../shared/node/unix-socket.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { socketGroup } from "../config/config-driver.ts";
@@ -15,7 +16,6 @@ import { limitConnections } from "../http/connection-limit-driver.ts";
 import { listen } from "../http/listen-driver.ts";
 import { HTTP_LIMITS } from "../http/messages-driver.ts";
 import type { InterfaceAddress } from "../node/addresses.ts";
-import { outputOf } from "../programs/run-driver.ts";
 import { TASKS_SHARE_USER } from "../runtime/choose-driver.ts";
 
 const ROUTE_TIMEOUT_MS = 5_000;

@@ -1,10 +1,10 @@
 /** Starts a name server's process, and ends those that other agents have left. */
 import { packageFile } from "../../shared/node/package-file.ts";
+import { type StartedProgram, startProgram } from "../../shared/node/programs/start.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { namespaceInode } from "../network/network-namespace-driver.ts";
-import { type StartedProgram, startProgram } from "../programs/start-driver.ts";
 import { endProcesses } from "../supervisor/leftovers-driver.ts";
 import type { Child, ChildEvents } from "../supervisor/supervisor-loop.ts";
 import type { FromNameServer, ToNameServer } from "./name-server-protocol.ts";

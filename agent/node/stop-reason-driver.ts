@@ -1,8 +1,9 @@
 /** Asks the init system and the engine why skepd is stopping. */
+
+import { outputOf } from "../../shared/node/programs/run.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { StopReason } from "../membership/lifecycle.ts";
-import { outputOf } from "../programs/run-driver.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { endsTasks } from "./stop-reason.ts";
 

@@ -3,9 +3,9 @@ import { closeSync, constants, openSync, readFileSync, writeFileSync } from "nod
 import { join, relative, resolve } from "node:path";
 import { buildSync } from "esbuild";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
+import { BRIEF, outputOf } from "../../shared/node/programs/run.ts";
 import { projectFiles } from "../../test/lib/project-files.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
-import { BRIEF, outputOf } from "../programs/run-driver.ts";
 import { PathHelpers } from "./jobs-driver.ts";
 
 const JOBS = `

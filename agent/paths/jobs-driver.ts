@@ -7,11 +7,11 @@
  */
 import { setMaxListeners } from "node:events";
 import { IS_BUILT, packageFile } from "../../shared/node/package-file.ts";
+import { type StartedProgram, startProgram } from "../../shared/node/programs/start.ts";
 import { Slots } from "../../shared/node/slots.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { ClusterError, isErrorCode, messageOf } from "../../shared/util/errors.ts";
-import { type StartedProgram, startProgram } from "../programs/start-driver.ts";
 
 /** Input and output must be plain data. Of an error, only the message and the code arrive. */
 type Work<Input, Output> = (input: Input, signal: AbortSignal) => Promise<Output>;

@@ -1,5 +1,5 @@
 /** Makes sure that the process ends after `process.exit`. */
-import { startProgram } from "./start-driver.ts";
+import { startProgram } from "../../shared/node/programs/start.ts";
 
 const EXIT_LIMIT_S = 3;
 /** The input ends with the parent. `timeout` ends with 124 if that takes too long. */

@@ -13,10 +13,10 @@ import {
 import { join } from "node:path";
 import { mountAround } from "../../shared/domain/volumes/mount-table.ts";
 import { isFolderMode } from "../../shared/domain/volumes/packed-folders.ts";
+import { outputOf } from "../../shared/node/programs/run.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
-import { outputOf } from "../programs/run-driver.ts";
 import type { PlacedFile } from "./docker/file-mounts.ts";
 import { unpackFolder } from "./packed-folder-driver.ts";
 import type { RunnableFile, RunnableTask } from "./runtime.ts";

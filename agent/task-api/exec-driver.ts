@@ -1,6 +1,8 @@
 /** Runs commands beside process tasks, as `docker exec` does in containers. */
 import { randomBytes } from "node:crypto";
 import { constants } from "node:os";
+import { BRIEF, outputOf } from "../../shared/node/programs/run.ts";
+import { type StartedProgram, startProgram } from "../../shared/node/programs/start.ts";
 import {
   boolean,
   conform,
@@ -12,8 +14,6 @@ import {
 } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
-import { BRIEF, outputOf } from "../programs/run-driver.ts";
-import { type StartedProgram, startProgram } from "../programs/start-driver.ts";
 import { SIGNALLED } from "../runtime/process/launch.ts";
 import { besideCommand, launchEnv } from "../runtime/process/launch-command.ts";
 import type { RunningTask } from "../runtime/process/probe-driver.ts";

@@ -1,6 +1,7 @@
 /** Lists a task's processes with ps(1), as `docker top` shows them. */
+
+import { BRIEF, outputOf } from "../../shared/node/programs/run.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
-import { BRIEF, outputOf } from "../programs/run-driver.ts";
 import { childrenOf } from "../runtime/process/task-folder-driver.ts";
 
 export interface ProcessList {

@@ -15,9 +15,9 @@ import {
 } from "node:fs/promises";
 import { dirname } from "node:path";
 import { readFileIfAny, syncDirectory, writeFileAtomic } from "../../shared/node/atomic-file.ts";
+import { outputOf } from "../../shared/node/programs/run.ts";
 import { type PathJob, pathJob } from "../paths/jobs-driver.ts";
 import { reach } from "../paths/look-driver.ts";
-import { outputOf } from "../programs/run-driver.ts";
 import type { Disk } from "./disk.ts";
 import { measure } from "./measure-driver.ts";
 

@@ -1,10 +1,10 @@
 /** `skep ui` opens the web page of a cluster. */
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { SELF_PATH, type SelfReport } from "../../shared/features/access/api.ts";
+import { startProgram } from "../../shared/node/programs/start.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { parseCount, usageError } from "../base/units.ts";
 import type { CliContext } from "../context/context.ts";
@@ -55,7 +55,11 @@ async function ui(context: CliContext, options: UiOptions): Promise<void> {
 
 function openBrowser(address: string): void {
   const opener = process.platform === "darwin" ? "open" : "xdg-open";
-  const browser = spawn(opener, [address], { stdio: "ignore", detached: true });
+  const browser = startProgram([opener, address], {
+    stdio: ["ignore", "ignore", "ignore"],
+    detached: true,
+    isOwned: true,
+  });
   // Machines without a desktop have no xdg-open; the address is printed.
   browser.on("error", () => {});
   browser.unref();

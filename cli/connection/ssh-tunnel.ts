@@ -1,11 +1,11 @@
 /** Reaches skepd's socket on another machine through one ssh process, which needs nothing there. */
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
+import { startProgram } from "../../shared/node/programs/start.ts";
 
 export interface SshAddress {
   /** HOST or USER@HOST, or a name in ssh's configuration. */
@@ -63,16 +63,16 @@ async function openTunnel(
 ): Promise<string> {
   const folder = makeSocketFolder();
   const path = join(folder, "api.sock");
-  const child = spawn(
-    "ssh",
+  const child = startProgram(
     [
+      "ssh",
       ...OPTIONS.flatMap((option) => ["-o", option]),
       ...(port === undefined ? [] : ["-p", port]),
       ...["-T", "-L", `${path}:${socketPath}`, "--", host],
       // Says when the tunnel is open, and ends with its input, so with this process.
       "echo open; exec cat >/dev/null",
     ],
-    { stdio: "pipe" },
+    { stdio: ["pipe", "pipe", "pipe"], isOwned: true },
   );
   const removeFolder = (): void => rmSync(folder, { recursive: true, force: true });
   const end = (): void => {

@@ -2,7 +2,6 @@
  * Builds the example's image from this machine's Node.js and the server's script, without a
  * registry.
  */
-import { spawn, spawnSync } from "node:child_process";
 import {
   copyFileSync,
   mkdirSync,
@@ -15,6 +14,8 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
+import { BRIEF, runProgramSync } from "../../shared/node/programs/run.ts";
+import { startProgram } from "../../shared/node/programs/start.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { ApiClient, targetFrom } from "../connection/api-client.ts";
@@ -77,8 +78,8 @@ function place(root: string, source: string, target: string): void {
 }
 
 export function linkedLibraries(binary: string): readonly string[] {
-  const listed = spawnSync("ldd", [binary], { encoding: "utf8" });
-  if (listed.status !== 0) return []; // a static binary
+  const listed = runProgramSync(["ldd", binary], BRIEF);
+  if (listed.code !== 0) return []; // a static binary
   return [...listed.stdout.matchAll(/(\/\S+)\s+\(0x/g)].map((match) => match[1] ?? "");
 }
 
@@ -90,7 +91,10 @@ async function importTree(
   signal: AbortSignal,
 ): Promise<void> {
   const [repo = tag, version = "latest"] = tag.split(":");
-  const tar = spawn("tar", ["-C", root, "-c", "."], { stdio: ["ignore", "pipe", "inherit"] });
+  const tar = startProgram(["tar", "-C", root, "-c", "."], {
+    stdio: ["ignore", "pipe", "inherit"],
+    isOwned: true,
+  });
   tar.on("error", (error) => tar.stdout.destroy(error));
   try {
     const engine = new ApiClient(targetFrom(`unix://${socketPath}`));

@@ -1,11 +1,10 @@
 /** Runs the local cluster's skepd processes. */
-import type { ChildProcess } from "node:child_process";
-import { spawn } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { startTicks } from "../../agent/runtime/process/task-folder-driver.ts";
 import { packageFile } from "../../shared/node/package-file.ts";
+import { type StartedProgram, startProgram } from "../../shared/node/programs/start.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { poll, UNINTERRUPTED } from "../base/poll.ts";
 import type { LocalNode, LocalPlan } from "./plan.ts";
@@ -15,7 +14,7 @@ const POLL_MS = 50;
 
 export interface RunningNode {
   readonly node: LocalNode;
-  readonly process: ChildProcess;
+  readonly process: StartedProgram;
 }
 
 export function hasEnded({ process: child }: RunningNode): boolean {
@@ -53,8 +52,8 @@ export function startNode(
   if (!existsSync(config)) writeFileSync(config, "{}\n");
   const log = openSync(node.logFile, "a");
   // Detached, so that Ctrl-C reaches the nodes only through this process.
-  const [command = "", ...args] = [...enter, process.execPath, program, ...node.flags];
-  const child = spawn(command, args, {
+  const child = startProgram([...enter, process.execPath, program, ...node.flags], {
+    isOwned: true,
     stdio: ["ignore", log, log],
     detached: true,
   });

@@ -2,13 +2,13 @@
  * Removes a local cluster. Services go first, through the cluster, because tasks outlive skepd.
  * Each step looks for what exists, so it also works after a kill -9.
  */
-import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { clearNetworks } from "../../agent/daemon/clear-networks-driver.ts";
 import { removeCgroup } from "../../agent/runtime/process/cgroup-driver.ts";
 import type { StartedRecord } from "../../agent/runtime/process/launch.ts";
 import { systemClock } from "../../shared/node/clock.ts";
+import { BRIEF, runProgramSync } from "../../shared/node/programs/run.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import type { ApiService, ApiTask } from "../api/api-types.ts";
@@ -189,7 +189,7 @@ function unmountBelow(folder: string): void {
     .map((line) => line.split(" ")[1] ?? "")
     .filter((path) => path.startsWith(`${folder}/`));
   // Innermost first.
-  for (const path of mounts.toReversed()) spawnSync("umount", ["-l", path]);
+  for (const path of mounts.toReversed()) runProgramSync(["umount", "-l", path], BRIEF);
 }
 
 function childrenIn(folder: string): readonly string[] {

@@ -1,6 +1,6 @@
 /** Runs the docker CLI, whose compose plugin resolves a project and builds its images. */
-import { spawn } from "node:child_process";
 import { text as readText } from "node:stream/consumers";
+import { startProgram } from "../../shared/node/programs/start.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { SKEPD_SOCKET } from "../connection/docker-context.ts";
 import type { CliContext } from "../context/context.ts";
@@ -37,13 +37,15 @@ export async function runDocker(
     process.stderr,
   ];
   // Docker gets only a terminal itself, because a pipe whose reader has left would end it.
-  const outputs = shownOn.map((to) => (shown && to.isTTY ? to : "pipe"));
+  const [out = "pipe", err = "pipe"] = shownOn.map((to) => (shown && to.isTTY ? to.fd : "pipe"));
   // Without a host, docker would use its current context, which may be broken or another cluster.
   const flags =
     run.flags ?? (usesEngine ? await context.dockerFlags() : [`--host=unix://${SKEPD_SOCKET}`]);
   if (usesEngine) context.nameCluster?.();
-  const child = spawn("docker", [...flags, ...args], {
-    stdio: ["pipe", ...outputs],
+  const child = startProgram(["docker", ...flags, ...args], {
+    stdio: ["pipe", out, err],
+    // Docker then cancels its build or pull.
+    killSignal: "SIGTERM",
     env,
     signal,
   });
@@ -54,8 +56,7 @@ export async function runDocker(
     child.on("close", (code) => resolve(code ?? EXIT.interrupted));
   });
   // It may end before it has read everything; its exit code says why.
-  child.stdin?.on("error", () => {});
-  child.stdin?.end(input);
+  child.stdin.on("error", () => {}).end(input);
   const texts = [child.stdout, child.stderr].map((from, at) => {
     if (from !== null && !shown) return readText(from);
     from?.on("data", (data: Buffer) => shownOn[at]?.write(data));

@@ -1,9 +1,8 @@
 /** Reads what `docker login` has stored for an image's registry. */
-import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
+import { outputOf, ProgramError } from "../../shared/node/programs/run.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 
@@ -82,18 +81,15 @@ async function askHelper(
   signal: AbortSignal,
 ): Promise<object | undefined> {
   const program = `docker-credential-${helper}`;
-  const asked = promisify(execFile)(program, ["get"], { env, signal });
-  // It may end before it has read everything; its exit code says why.
-  asked.child.stdin?.on("error", () => {});
-  asked.child.stdin?.end(server);
   try {
-    const { Username, Secret } = JSON.parse((await asked).stdout) as Record<string, string>;
+    const answer = await outputOf([program, "get"], { input: server, env, signal });
+    const { Username, Secret } = JSON.parse(answer) as Record<string, string>;
     if (!Secret) return undefined;
     return Username === "<token>"
       ? { identitytoken: Secret }
       : { username: Username, password: Secret };
   } catch (error) {
-    const { stdout = "" } = error as { stdout?: string };
+    const stdout = error instanceof ProgramError ? error.outcome.stdout : "";
     if (stdout.includes("credentials not found")) return undefined;
     const why =
       error instanceof SyntaxError

@@ -20,8 +20,8 @@ import {
 } from "node:fs";
 import type { Server } from "node:http";
 import { join } from "node:path";
+import { outputOf } from "../../../shared/node/programs/run.ts";
 import { listenOnSocket } from "../../../shared/node/unix-socket.ts";
-import { outputOf } from "../../programs/run-driver.ts";
 
 export interface SocketOwner {
   readonly uid: number;

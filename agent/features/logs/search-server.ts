@@ -21,12 +21,12 @@ import {
 import { duringAll } from "../../../shared/node/abort-with.ts";
 import { LeasedSlots } from "../../../shared/node/leased-slots.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
+import { startProgram } from "../../../shared/node/programs/start.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { readDocument } from "../../http/messages-driver.ts";
-import { startProgram } from "../../programs/start-driver.ts";
 import type { Runtime } from "../../runtime/runtime.ts";
 import type { TaskWorker } from "../../task/worker-loop.ts";
 import type { LogKeeper } from "./keeper-loop.ts";

@@ -6,11 +6,11 @@
  * and keep its times. But after a flush all pages are clean, so its time is later than the flush.
  */
 import { constants, open } from "node:fs/promises";
+import { ProgramError, runProgram } from "../../../shared/node/programs/run.ts";
+import { startProgram } from "../../../shared/node/programs/start.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { pathJob } from "../../paths/jobs-driver.ts";
-import { ProgramError, runProgram } from "../../programs/run-driver.ts";
-import { startProgram } from "../../programs/start-driver.ts";
 
 /** File systems round their times down, some to a whole second. */
 const COARSE_TIME_MS = 1_100;

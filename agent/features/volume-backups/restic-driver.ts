@@ -12,14 +12,14 @@ import {
   withoutSecrets,
 } from "../../../shared/features/volume-backups/repository.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
+import { AFTER_KILL_MS, outputOf } from "../../../shared/node/programs/run.ts";
+import { startProgram } from "../../../shared/node/programs/start.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import { awaitAnswer, lookAt } from "../../paths/look-driver.ts";
 import { watchActivity } from "../../programs/activity-driver.ts";
 import { explainKill } from "../../programs/killed.ts";
-import { AFTER_KILL_MS, outputOf } from "../../programs/run-driver.ts";
-import { startProgram } from "../../programs/start-driver.ts";
 import { killGroup } from "../../runtime/process/task-folder-driver.ts";
 import {
   complaintIn,

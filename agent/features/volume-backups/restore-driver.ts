@@ -2,8 +2,8 @@
 import { chmod, lstat, readdir, rename, rm, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { shortSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
+import { outputOf } from "../../../shared/node/programs/run.ts";
 import { type PathJob, pathJob } from "../../paths/jobs-driver.ts";
-import { outputOf } from "../../programs/run-driver.ts";
 import { NO_SETTINGS } from "../../runtime/runtime-volumes.ts";
 import type { FillerOf } from "../../volumes/filler.ts";
 import { Restic, ResticError, type ResticHost } from "./restic-driver.ts";

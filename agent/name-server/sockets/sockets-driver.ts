@@ -6,10 +6,10 @@ import { Socket } from "node:dgram";
 import { once } from "node:events";
 import { Server } from "node:net";
 import { packageFile } from "../../../shared/node/package-file.ts";
+import { startProgram } from "../../../shared/node/programs/start.ts";
 import { cmd } from "../../network/kernel/commands/command-text.ts";
 import { NetCommands } from "../../network/kernel/commands/commands-driver.ts";
 import { namesDevice } from "../../network/kernel/names.ts";
-import { startProgram } from "../../programs/start-driver.ts";
 
 const PROGRAM = packageFile("dist/agent/name-server/sockets/main.js");
 

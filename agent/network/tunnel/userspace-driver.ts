@@ -5,8 +5,8 @@
 import { existsSync, rmSync } from "node:fs";
 import { basename } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { startProgram } from "../../../shared/node/programs/start.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
-import { startProgram } from "../../programs/start-driver.ts";
 import { endProcesses } from "../../supervisor/leftovers-driver.ts";
 import { USERSPACE } from "./ability-driver.ts";
 

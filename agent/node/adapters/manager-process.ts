@@ -7,9 +7,9 @@ import type {
 } from "../../../shared/domain/nodes/manager-ipc.ts";
 import type { HandedStreams } from "../../../shared/node/direct-streams/handed-streams.ts";
 import { processMemory } from "../../../shared/node/process-memory.ts";
+import { type StartedProgram, startProgram } from "../../../shared/node/programs/start.ts";
 import { ClusterError, isErrorCode } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
-import { type StartedProgram, startProgram } from "../../programs/start-driver.ts";
 import type { Child, ChildEvents } from "../../supervisor/supervisor-loop.ts";
 import { notePid } from "./orphan.ts";
 

@@ -1,6 +1,7 @@
 /** Runs one health probe of a process task, or another command beside it. */
+
+import { startProgram } from "../../../shared/node/programs/start.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
-import { startProgram } from "../../programs/start-driver.ts";
 import type { Launch, StartedRecord } from "./launch.ts";
 import { besideCommand, launchEnv } from "./launch-command.ts";
 import { isSetUp, killGroup, namespaceInit } from "./task-folder-driver.ts";

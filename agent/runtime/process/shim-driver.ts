@@ -2,10 +2,10 @@
 import { closeSync, constants, mkdirSync, openSync } from "node:fs";
 import { createConnection, type Socket } from "node:net";
 import { join } from "node:path";
+import { startProgram } from "../../../shared/node/programs/start.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
-import { startProgram } from "../../programs/start-driver.ts";
 import { DEFAULT_PATH, type StartedRecord } from "./launch.ts";
 import {
   receive,

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readFileIfAny } from "../../../shared/node/atomic-file.ts";
-import { outputOf } from "../../programs/run-driver.ts";
+import { outputOf } from "../../../shared/node/programs/run.ts";
 import { type ExitRecord, type Launch, SET_UP, type StartedRecord } from "./launch.ts";
 
 export interface Documents {

@@ -7,8 +7,8 @@ import {
   MISSING,
   UNMARKED,
 } from "../../../shared/domain/volumes/volume-identity.ts";
+import { outputOf } from "../../../shared/node/programs/run.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
-import { outputOf } from "../../programs/run-driver.ts";
 import {
   type NamedVolume,
   NO_SETTINGS,

@@ -4,9 +4,9 @@
  */
 import type { Socket } from "node:net";
 import { packageFile } from "../../../shared/node/package-file.ts";
+import { type StartedProgram, startProgram } from "../../../shared/node/programs/start.ts";
 import type { Clock, Timer } from "../../../shared/util/clock.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
-import { type StartedProgram, startProgram } from "../../programs/start-driver.ts";
 import { type Dial, dialDirectly } from "./dial-driver.ts";
 
 export interface DialerOptions {

@@ -1,8 +1,8 @@
 /** Opens a plan on the manager, lets a client change it, and returns the report. */
-import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { buffer } from "node:stream/consumers";
 import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
+import { startProgram } from "../../../shared/node/programs/start.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -45,8 +45,9 @@ async function runClient(
   command: readonly string[],
   socket: PlanSocket,
 ): Promise<void> {
-  const [program = "", ...args] = command;
-  const client = spawn(program, args, {
+  const [program = ""] = command;
+  const client = startProgram(command, {
+    isOwned: true,
     env: environmentFor(process.env, socket.path),
     stdio: ["inherit", "pipe", "pipe"],
   });

@@ -1,6 +1,6 @@
 /** Writes the docker context of a cluster on this computer, and makes it skep's default. */
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
+
+import { outputOf } from "../../../shared/node/programs/run.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { ApiClient, targetFrom } from "../../connection/api-client.ts";
 import { contextHosts, writeContext } from "../../connection/docker-context.ts";
@@ -89,9 +89,9 @@ async function tryContext({ signal }: CliContext, name: string, host: string): P
 }
 
 async function warnOfOldDocker(context: CliContext): Promise<void> {
-  const { stdout } = await promisify(execFile)("docker", ["--version"], { timeout: 10_000 }).catch(
+  const stdout = await outputOf(["docker", "--version"], { limitMs: 10_000 }).catch(
     // Without a docker CLI, only Compose files are out of reach, and `skep up` says so.
-    () => ({ stdout: "" }),
+    () => "",
   );
   const [, version = ""] = /^Docker version (\d+\.\d+)/.exec(stdout) ?? [];
   if (!(Number.parseInt(version, 10) < OLDEST_DOCKER)) return;

@@ -2,7 +2,6 @@
  * `skep volume import` copies a folder of this machine into a new volume. The volume gets its home
  * only when it is whole, and a deploy goes by the home, so no task starts with half of a copy.
  */
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { realpath, stat } from "node:fs/promises";
 import { basename, dirname } from "node:path";
@@ -13,6 +12,7 @@ import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import { isVolumeName } from "../../../shared/domain/volumes/copy-names.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../shared/features/migration/api.ts";
 import type { UseReport } from "../../../shared/features/volume-copies/copy-report.ts";
+import { startProgram } from "../../../shared/node/programs/start.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { ApiNode } from "../../api/api-types.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
@@ -140,7 +140,8 @@ async function createHelper({ api }: CliContext, copy: Copy): Promise<void> {
 async function send({ api, signal }: CliContext, { engine, helper, folder }: Copy): Promise<void> {
   const args = ["--numeric-owner", "--no-xattrs", "-cf", "-", "-C", dirname(folder)];
   // Without the variable, a Mac's tar adds a file `._NAME` for each file with attributes.
-  const tar = spawn("tar", [...args, `./${basename(folder)}`], {
+  const tar = startProgram(["tar", ...args, `./${basename(folder)}`], {
+    isOwned: true,
     stdio: ["ignore", "pipe", "pipe"],
     env: { ...process.env, COPYFILE_DISABLE: "1" },
   });

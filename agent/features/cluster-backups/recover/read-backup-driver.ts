@@ -19,7 +19,7 @@ import {
 import type { RepositoryAccess } from "../../../../shared/features/volume-backups/repository.ts";
 import { ContentStore } from "../../../../shared/node/images/content-store.ts";
 import { packageFile } from "../../../../shared/node/package-file.ts";
-import { runProgram } from "../../../programs/run-driver.ts";
+import { runProgram } from "../../../../shared/node/programs/run.ts";
 import { refusal } from "../../../volumes/volume-store-driver.ts";
 import {
   Restic,

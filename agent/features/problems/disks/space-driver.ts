@@ -10,11 +10,11 @@ import {
   MAX_SPACE_USERS,
   type SpaceUser,
 } from "../../../../shared/features/problems/space-users.ts";
+import { runProgram } from "../../../../shared/node/programs/run.ts";
 import { withTimeout } from "../../../../shared/node/with-timeout.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
 import type { EngineClient } from "../../../engine/client-driver.ts";
-import { runProgram } from "../../../programs/run-driver.ts";
 import {
   boundFolders,
   type EngineUsage,

@@ -1,11 +1,11 @@
 /** Calls the operator's script, which has a cloud route one address to this edge. */
 import { statSync } from "node:fs";
+import { runProgram } from "../../../../shared/node/programs/run.ts";
 import type { Clock, Instant } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { IpAddress } from "../../../../shared/util/ip.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
-import { runProgram } from "../../../programs/run-driver.ts";
 
 export interface ScriptOptions {
   readonly scriptFile: string;

@@ -8,6 +8,7 @@ import { chmod, mkdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { readFileIfAny } from "../../../../shared/node/atomic-file.ts";
+import { outputOf, ProgramError } from "../../../../shared/node/programs/run.ts";
 import {
   distinguishedName,
   KEY_USAGE,
@@ -17,7 +18,6 @@ import {
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../../shared/util/errors.ts";
 import { findCommand } from "../../../network/installed-driver.ts";
-import { outputOf, ProgramError } from "../../../programs/run-driver.ts";
 import { ensureMemory, isMemory } from "../../../runtime/files-driver.ts";
 import { isAnyPortTaken } from "../../../sockets/listening-driver.ts";
 import { type EndStep, endProcesses } from "../../../supervisor/leftovers-driver.ts";

@@ -1,8 +1,8 @@
 /** Runs programs in a sandbox (sandbox-command.ts), and checks that this machine can. */
 import type { Duplex, Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
-import { outputOf } from "../../../programs/run-driver.ts";
-import { startProgram } from "../../../programs/start-driver.ts";
+import { outputOf } from "../../../../shared/node/programs/run.ts";
+import { startProgram } from "../../../../shared/node/programs/start.ts";
 import { childrenOf, sendSignal } from "../../../runtime/process/task-folder-driver.ts";
 import { refusal } from "../../../volumes/volume-store-driver.ts";
 import { OLDEST_RSYNC, type Outcome, parseVersion } from "./rsync-command.ts";

@@ -1,9 +1,9 @@
 /** Runs the system's network commands in one network namespace. */
 import { createInterface } from "node:readline";
 import type { WireguardKey } from "../../../../shared/domain/network/values.ts";
+import { type Outcome, runProgram } from "../../../../shared/node/programs/run.ts";
+import { startProgram } from "../../../../shared/node/programs/start.ts";
 import { ClusterError, messageOf } from "../../../../shared/util/errors.ts";
-import { type Outcome, runProgram } from "../../../programs/run-driver.ts";
-import { startProgram } from "../../../programs/start-driver.ts";
 import { type CommandText, cmd, joined } from "./command-text.ts";
 
 /** Its code is 127 if the program is not installed, as with `nsenter`. */

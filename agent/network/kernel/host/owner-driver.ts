@@ -4,11 +4,11 @@
  */
 import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { startProgram } from "../../../../shared/node/programs/start.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
-import { startProgram } from "../../../programs/start-driver.ts";
 import { type Child, type ChildEvents, Supervisor } from "../../../supervisor/supervisor-loop.ts";
 import { SHARED_FOLDER } from "../../shared-file-driver.ts";
 

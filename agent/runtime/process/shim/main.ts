@@ -16,8 +16,8 @@ import { constants as os } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { closeInheritedFiles } from "../../../../shared/node/inherited-files.ts";
-import { BRIEF, runProgramSync } from "../../../programs/run-driver.ts";
-import { type StartedProgram, startProgram } from "../../../programs/start-driver.ts";
+import { BRIEF, runProgramSync } from "../../../../shared/node/programs/run.ts";
+import { type StartedProgram, startProgram } from "../../../../shared/node/programs/start.ts";
 import {
   cgroupFolders,
   ensureCgroup,

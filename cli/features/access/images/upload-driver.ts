@@ -1,5 +1,4 @@
 /** Uploads an image of an engine to a team's stack: only the layers that the stack lacks. */
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -13,6 +12,7 @@ import {
   type UploadAnswer,
   type UploadRequest,
 } from "../../../../shared/features/access/uploads.ts";
+import { startProgram } from "../../../../shared/node/programs/start.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import { megabytesOf } from "../../../../shared/util/size.ts";
 import { NEW_IMAGE_TIMEOUT_MS } from "../../../api/stack-api.ts";
@@ -111,9 +111,10 @@ async function save(
   id: string,
   folder: string,
 ): Promise<SavedImage> {
-  const docker = spawn("docker", [...flags, "save", id], {
+  const docker = startProgram(["docker", ...flags, "save", id], {
     env,
     signal,
+    killSignal: "SIGTERM",
     stdio: ["ignore", "pipe", "pipe"],
   });
   const reading = readSavedImage(docker.stdout, folder);

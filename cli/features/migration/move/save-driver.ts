@@ -1,10 +1,10 @@
 /** Saves the folder in which a Swarm's manager keeps its state, as Docker's guide to backups does. */
-import { spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { open, readFile, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
+import { startProgram } from "../../../../shared/node/programs/start.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { SwarmSnapshot } from "../swarm/snapshot.ts";
 
@@ -48,14 +48,11 @@ async function archive(
   await rm(path, { force: true });
   const output = await open(path, "wx", 0o600);
   try {
-    const args = ["-czf", "-", "-C", dataRoot, "swarm"];
-    const tar = spawn("tar", args, { stdio: ["ignore", output.fd, "pipe"], signal });
-    const [[code], errors] = await Promise.all([
-      once(tar, "close"),
-      tar.stderr && text(tar.stderr),
-    ]);
+    const words = ["tar", "-czf", "-", "-C", dataRoot, "swarm"];
+    const tar = startProgram(words, { stdio: ["ignore", output.fd, "pipe"], signal });
+    const [[code], errors] = await Promise.all([once(tar, "close"), text(tar.stderr)]);
     await output.sync();
-    return { code, errors: errors ?? "" };
+    return { code, errors };
   } finally {
     await output.close();
   }

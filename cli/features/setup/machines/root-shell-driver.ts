@@ -5,7 +5,7 @@
  * password only after sudo has asked for it. So neither reaches the other's reader, and whatever a
  * banner or a start-up file prints before is dropped.
  */
-import type { ChildProcessWithoutNullStreams } from "node:child_process";
+import type { PipedProgram } from "../../../../shared/node/programs/start.ts";
 
 const READY = "skep-shell-is-ready";
 const PROMPT = "skep-needs-the-password";
@@ -27,7 +27,7 @@ export type Handshake =
 
 /** After "ready", the caller must read both outputs. Otherwise it must end the process. */
 export function awaitRootShell(
-  child: ChildProcessWithoutNullStreams,
+  child: PipedProgram,
   password: string | undefined,
 ): Promise<Handshake> {
   const heard = { stdout: "", stderr: "" };

@@ -1,8 +1,11 @@
 /** A machine behind the system's `ssh`. All commands share one connection. */
-import { type ChildProcessWithoutNullStreams as Child, spawn } from "node:child_process";
 import { once, setMaxListeners } from "node:events";
 import type { Socket } from "node:net";
 import { Duplex, type Readable } from "node:stream";
+import {
+  type PipedProgram as Child,
+  startProgram,
+} from "../../../../shared/node/programs/start.ts";
 import { Slots } from "../../../../shared/node/slots.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { ApiClient } from "../../../connection/api-client.ts";
@@ -172,15 +175,19 @@ export class SshMachine implements Machine {
   #spawn(master: "yes" | "no", command: string, mayAsk = false): Child {
     const { destination, port } = this.address;
     const options = [...OPTIONS, `ControlMaster=${master}`, ...(mayAsk ? [] : ["BatchMode=yes"])];
-    const child = spawn(
-      "ssh",
+    const child = startProgram(
       [
+        "ssh",
         ...options.flatMap((option) => ["-o", option]),
         ...(port === undefined ? [] : ["-p", port]),
         ...["-T", "-S", this.#controlPath, "--", destination, command],
       ],
-      // The ssh of a jump host ignores BatchMode. Without a terminal or a dialog, it can't ask.
-      mayAsk ? {} : { detached: true, env: { ...process.env, SSH_ASKPASS_REQUIRE: "never" } },
+      {
+        stdio: ["pipe", "pipe", "pipe"],
+        isOwned: true,
+        // The ssh of a jump host ignores BatchMode. Without a terminal or a dialog, it can't ask.
+        ...(!mayAsk && { detached: true, env: { ...process.env, SSH_ASKPASS_REQUIRE: "never" } }),
+      },
     );
     // A script need not read all of its input. Its exit code says whether it failed.
     child.stdin.on("error", () => {});

@@ -1,9 +1,11 @@
 /** Finds out what a Debian package of Skep is for, and refuses any other file. */
-import { spawnSync } from "node:child_process";
+
+import { once } from "node:events";
 import { readFile, stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
+import { startProgram } from "../../../../shared/node/programs/start.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { reasonOf } from "../../../base/system-errors.ts";
 import { decodeAr, decodeTar, type Tree, textOf } from "./archives.ts";
@@ -103,11 +105,23 @@ async function decompress(
   if (ending === "gz") return promisify(gunzip)(packed, { maxOutputLength: MAX_BYTES });
   const program = Object.hasOwn(UNPACKERS, ending) ? UNPACKERS[ending] : undefined;
   if (program === undefined) throw refusal(`it is compressed as ${ending}, expected gz, xz or zst`);
-  const options = { input: packed, maxBuffer: MAX_BYTES, timeout: UNPACK_TIMEOUT_MS };
-  const { status, stdout, error } = spawnSync(program, ["--decompress", "--stdout"], options);
-  if (error !== undefined && "code" in error && error.code === "ENOENT") {
+  const child = startProgram([program, "--decompress", "--stdout"], {
+    stdio: ["pipe", "pipe", "ignore"],
+    limitMs: UNPACK_TIMEOUT_MS,
+  });
+  // It may end before it has read everything; its exit code says why.
+  child.stdin.on("error", () => {}).end(packed);
+  const parts: Buffer[] = [];
+  let bytes = 0;
+  child.stdout.on("data", (part: Buffer) => {
+    bytes += part.length;
+    if (bytes > MAX_BYTES) child.kill("SIGKILL");
+    else parts.push(part);
+  });
+  const [code] = await once(child, "close").catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== "ENOENT") return [];
     throw refusal(`it is compressed with ${program}. Install ${program} on this machine`);
-  }
-  if (status !== 0) throw new Error(`${program} cannot unpack it`);
-  return stdout;
+  });
+  if (code !== 0 || bytes > MAX_BYTES) throw new Error(`${program} cannot unpack it`);
+  return Buffer.concat(parts);
 }

@@ -1,9 +1,12 @@
 /** `npm run package`: builds Skep's packages in a checkout, and prints their paths. */
-import { execFileSync } from "node:child_process";
+
+import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { text as readText } from "node:stream/consumers";
 import { Command, InvalidArgumentError } from "commander";
 import { packageFile } from "../../../../shared/node/package-file.ts";
+import { startProgram } from "../../../../shared/node/programs/start.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import { writeArchive, writeDebian } from "./build-driver.ts";
 import { debianContents } from "./contents.ts";
@@ -25,21 +28,23 @@ function addArchitectures(list: string, others: readonly Architecture[] = []): A
   return [...new Set([...others, ...named])];
 }
 
-function lastLineOf(command: string, ...args: readonly string[]): string {
-  const output = execFileSync(command, args, { stdio: ["ignore", "pipe", "inherit"] });
-  return output.toString().trim().split("\n").at(-1) ?? "";
+async function lastLineOf(...words: readonly string[]): Promise<string> {
+  const child = startProgram(words, { stdio: ["ignore", "pipe", "inherit"], isOwned: true });
+  const [[code], output] = await Promise.all([once(child, "close"), readText(child.stdout)]);
+  if (code !== 0) throw new CliError(EXIT.failed, `Command failed: ${words.join(" ")}`);
+  return output.trim().split("\n").at(-1) ?? "";
 }
 
 /** The date of all files, so that two builds of a commit are equal. */
-function sourceDate(): Date {
-  process.env["SOURCE_DATE_EPOCH"] ||= lastLineOf("git", "log", "-1", "--format=%ct");
+async function sourceDate(): Promise<Date> {
+  process.env["SOURCE_DATE_EPOCH"] ||= await lastLineOf("git", "log", "-1", "--format=%ct");
   const seconds = process.env["SOURCE_DATE_EPOCH"];
   if (/^\d{1,10}$/.test(seconds)) return new Date(Number(seconds) * 1000);
   throw new CliError(EXIT.usage, `SOURCE_DATE_EPOCH is "${seconds}", expected seconds since 1970`);
 }
 
 async function build(folder: string, { arch = [], runtime = [] }: Options): Promise<void> {
-  const mtime = sourceDate();
+  const mtime = await sourceDate();
   const runtimes = runtime.map(readRuntime);
   const all = [...arch, ...runtimes.map((one) => one.architecture)];
   const twice = all.find((one, at) => all.indexOf(one) !== at);
@@ -51,7 +56,7 @@ async function build(folder: string, { arch = [], runtime = [] }: Options): Prom
   const out = resolve(folder);
   mkdirSync(out, { recursive: true });
   // npm builds Skep before it packs.
-  console.log(join(out, lastLineOf("npm", "pack", "--silent", "--pack-destination", out)));
+  console.log(join(out, await lastLineOf("npm", "pack", "--silent", "--pack-destination", out)));
   const skep = await readOwnFiles();
   const deb = await writeDebian(debianContents(skep, undefined), out, mtime);
   console.log(deb);
@@ -61,7 +66,7 @@ async function build(folder: string, { arch = [], runtime = [] }: Options): Prom
   }
   if (process.env["WITHOUT_IMAGE"]) return;
   if (process.platform !== "linux") return note("The image can be built only on Linux.\n");
-  console.log(lastLineOf(packageFile("deploy/package/image.sh"), deb, out));
+  console.log(await lastLineOf(packageFile("deploy/package/image.sh"), deb, out));
 }
 
 try {

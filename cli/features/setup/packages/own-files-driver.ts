@@ -1,8 +1,7 @@
 /** Reads the files of this Skep, be it a built checkout or an installed package of any kind. */
-import { execFile } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { promisify } from "node:util";
 import { packageFile } from "../../../../shared/node/package-file.ts";
+import { outputOf } from "../../../../shared/node/programs/run.ts";
 import type { Entry, Tree } from "./archives.ts";
 import { SHELLS, type Skep } from "./contents.ts";
 
@@ -16,20 +15,19 @@ export async function readOwnFiles(): Promise<Skep> {
   );
   const completions = new Map<string, Entry>();
   for (const [shell, path] of Object.entries(SHELLS)) {
-    completions.set(path, { data: Buffer.from(await outputOf("skep", "completion", shell)) });
+    completions.set(path, { data: Buffer.from(await printedBy("skep", "completion", shell)) });
   }
   return {
     version: manifest.version,
     files: readTree([...ALWAYS, ...manifest.files]),
-    help: { skep: await outputOf("skep", "--help"), skepd: await outputOf("skepd", "--help") },
+    help: { skep: await printedBy("skep", "--help"), skepd: await printedBy("skepd", "--help") },
     completions,
   };
 }
 
-async function outputOf(command: string, ...args: readonly string[]): Promise<string> {
+function printedBy(command: string, ...args: readonly string[]): Promise<string> {
   const script = packageFile(`cli/bin/${command}.js`);
-  const options = { timeout: HELP_TIMEOUT_MS };
-  return (await promisify(execFile)(process.execPath, [script, ...args], options)).stdout;
+  return outputOf([process.execPath, script, ...args], { limitMs: HELP_TIMEOUT_MS });
 }
 
 /** @param patterns as in the `files` of package.json */

@@ -1,10 +1,9 @@
 /** Asks a machine for its facts, and a manager for those of its cluster. */
-import { execFile } from "node:child_process";
 import { lookup } from "node:dns/promises";
-import { promisify } from "node:util";
 import { DEFAULT_DATA_PATH } from "../../../../shared/domain/network/beside-swarm.ts";
 import { isEncrypted } from "../../../../shared/domain/network/encrypted.ts";
 import type { NetworkSpec, SwarmSpec } from "../../../../shared/domain/spec.ts";
+import { BRIEF, runProgram } from "../../../../shared/node/programs/run.ts";
 import { bareHost } from "../../../../shared/util/host-port.ts";
 import { isLoopback, parseCidr, parseIpAddress } from "../../../../shared/util/ip.ts";
 import { parseHostname, plainLine } from "../../../../shared/util/plain-text.ts";
@@ -38,8 +37,8 @@ export async function readFacts(context: CliContext, machine: Machine): Promise<
  */
 async function outsideAddress({ destination }: MachineAddress): Promise<string> {
   try {
-    const { stdout } = await promisify(execFile)("ssh", ["-G", "--", destination]);
-    if (/^proxy(?:jump|command) /m.test(stdout)) return "";
+    const { code, stdout } = await runProgram(["ssh", "-G", "--", destination], BRIEF);
+    if (code !== 0 || /^proxy(?:jump|command) /m.test(stdout)) return "";
     const ip = parseIpAddress((await lookup(/^hostname (.+)$/m.exec(stdout)?.[1] ?? "")).address);
     return ip === undefined || isLoopback(ip) ? "" : ip;
   } catch {

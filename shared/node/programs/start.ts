@@ -1,14 +1,14 @@
-/** Starts a child that the caller talks to while it runs, or that outlives skepd. */
+/** Starts a child that the caller talks to while it runs, or that outlives this process. */
 import { type ChildProcessByStdio, type SpawnOptions, spawn } from "node:child_process";
 import type { Readable, Writable } from "node:stream";
-import { atNormalPriority } from "../../shared/node/thread-priority.ts";
+import { atNormalPriority } from "../thread-priority.ts";
 
-/** A time limit, a signal, or both. Either one kills the child with SIGKILL. */
+/** A time limit, a signal, or both. Either one kills the child, with SIGKILL unless `killSignal` says otherwise. */
 export type Bound =
   | { readonly limitMs: number; readonly signal?: AbortSignal }
   | { readonly limitMs?: number; readonly signal: AbortSignal };
 
-/** Stands for a bound where the caller ends the child in its own way, or lets it outlive skepd. */
+/** Stands for a bound where the caller ends the child in its own way, or lets it live on. */
 interface Owned {
   readonly isOwned: true;
   readonly limitMs?: never;
@@ -18,7 +18,7 @@ interface Owned {
 type Descriptor = "pipe" | "ignore" | "inherit" | "ipc" | number;
 
 export interface StartOptions<Stdio>
-  extends Pick<SpawnOptions, "cwd" | "env" | "detached" | "serialization"> {
+  extends Pick<SpawnOptions, "cwd" | "env" | "detached" | "serialization" | "killSignal"> {
   readonly stdio: Stdio;
   /** Without this, the child shares skepd's raised priority and its protection from the OOM killer. */
   readonly runsAs?: Rank | undefined;
@@ -48,6 +48,8 @@ export type StartedProgram<Stdio extends readonly Descriptor[] = readonly Descri
     Piped<Stdio[2], Readable>
   >;
 
+export type PipedProgram = StartedProgram<readonly ["pipe", "pipe", "pipe"]>;
+
 /**
  * The child emits "error" if it can't start, and when the signal aborts. With `runsAs`, a missing
  * program ends with the code 127 instead.
@@ -57,7 +59,7 @@ export function startProgram<const Stdio extends readonly Descriptor[]>(
   options: StartOptions<Stdio> & (Bound | Owned),
 ): StartedProgram<Stdio> {
   const { cwd, env, detached, serialization, stdio, signal, limitMs, runsAs } = options;
-  const bound = { signal, timeout: limitMs, killSignal: "SIGKILL" } as const;
+  const bound = { signal, timeout: limitMs, killSignal: options.killSignal ?? "SIGKILL" };
   const common = { env, detached, serialization, stdio: [...stdio], ...bound };
   if (runsAs === undefined) {
     return spawn(words[0] ?? "", words.slice(1), { cwd, ...common }) as StartedProgram<Stdio>;

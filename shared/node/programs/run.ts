@@ -1,7 +1,7 @@
 /** Runs a program to its end, within a time limit or until a signal aborts. */
 import { spawnSync } from "node:child_process";
 import type { Readable } from "node:stream";
-import { type Bound, type Rank, startProgram } from "./start-driver.ts";
+import { type Bound, type Rank, startProgram } from "./start.ts";
 
 /** For a program that answers in milliseconds on an idle machine. */
 export const BRIEF: { readonly limitMs: number } = { limitMs: 120_000 };

@@ -1,13 +1,8 @@
 import { getEventListeners, once } from "node:events";
 import { existsSync } from "node:fs";
-import { join } from "node:path";
-import { expect, onTestFinished, test, vi } from "vitest";
-import { HandClock } from "../../test/lib/hand-clock.ts";
-import { tempFolder } from "../../test/lib/temp-folder.ts";
-import { eventually } from "../../test/lib/wait.ts";
-import { watchActivity } from "./activity-driver.ts";
-import { BRIEF, outputOf, runProgram, runProgramSync } from "./run-driver.ts";
-import { startProgram } from "./start-driver.ts";
+import { expect, onTestFinished, test } from "vitest";
+import { BRIEF, outputOf, runProgram, runProgramSync } from "./run.ts";
+import { startProgram } from "./start.ts";
 
 const sh = (script) => ["sh", "-c", script];
 const IGNORES_TERM = sh("trap '' TERM; echo ready; exec sleep 600");
@@ -86,36 +81,4 @@ test("runs no ranked program outside of its folder", async () => {
   const outcome = await runProgram(["pwd"], { ...BRIEF, runsAs: "task", cwd: "/no/such" });
   expect(outcome).toMatchObject({ stdout: "", stderr: expect.stringContaining("/no/such") });
   expect(outcome.code).not.toBe(0);
-});
-
-test("ends a process whose exit waits for a thread that hangs", async () => {
-  const pipe = join(tempFolder(), "pipe");
-  await outputOf(["mkfifo", pipe], BRIEF);
-  const script = `
-    (await import("./agent/programs/exit-driver.ts")).boundExit();
-    (await import("node:fs")).readFile(process.argv[1], () => {});
-    setTimeout(() => process.exit(0), 200);`;
-  const node = [process.execPath, "--import=tsx", "--input-type=module", "-e", script, pipe];
-  expect((await runProgram(node, BRIEF)).stderr).toBe("ended by SIGKILL");
-}, 60_000);
-
-test.each([
-  ["notices the work of a silent program's child", "head -c 1000000 /dev/zero >/dev/null", 1],
-  ["takes a program that only waits for idle", ":", 0],
-])("%s", async (_name, work, signs) => {
-  const script = `(${work}; echo ready; read line); :`;
-  const child = startProgram(sh(script), { ...BRIEF, stdio: ["pipe", "pipe", "ignore"] });
-  await once(child.stdout, "data");
-  const clock = new HandClock();
-  const sleeps = vi.spyOn(clock, "after");
-  const onActive = vi.fn();
-  const done = watchActivity(
-    { clock, pidOf: async () => child.pid, onActive },
-    once(child, "exit"),
-  );
-  await clock.advance(10_000);
-  await eventually("it has looked", 5_000, () => sleeps.mock.calls.length === 2);
-  child.stdin.end();
-  await done;
-  expect(onActive).toHaveBeenCalledTimes(signs);
 });
