@@ -11,6 +11,6 @@ import { programWith } from "./program/root-command.ts";
 import { runProgram } from "./program/run-program.ts";
 
 const programFor = (context: CliContext): Command =>
-  programWith(context, { "Commands:": [registerStack, registerRun, registerStatus] });
+  programWith(context, [registerStack, registerRun, registerStatus]);
 
 process.exitCode = await runProgram(programFor, process.argv.slice(2));

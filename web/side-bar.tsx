@@ -32,7 +32,11 @@ export function SideBar({ destinations, current }: SideBarProps): JSX.Element {
   const name = clusterName.value;
   return (
     <header class="bar">
-      <a class="brand" href={link("/")} title={name ?? "skep cluster-name NAME names this cluster"}>
+      <a
+        class="brand"
+        href={link("/")}
+        title={name ?? "skep settings set cluster-name NAME names this cluster"}
+      >
         <img src="/icon.svg" alt="" width={30} height={30} />
         <span>
           <strong class="clip">{name ?? "Skep"}</strong>

@@ -269,12 +269,12 @@ async function printJoinCommand(context: CliContext, role: "worker" | "manager")
   );
 }
 
-async function printUnlockKey(context: CliContext, quiet: boolean): Promise<void> {
+export async function printUnlockKey(context: CliContext, quiet: boolean): Promise<void> {
   const answer = await context.api().call<{ UnlockKey: string }>("/swarm/unlockkey");
   if (answer.UnlockKey === "")
     throw new CliError(
       EXIT.failed,
-      "autolock is off: there is no key. `docker swarm update --autolock` turns it on.",
+      "autolock is off: there is no key. `skep settings set autolock on` turns it on.",
     );
   if (quiet) return context.write(`${answer.UnlockKey}\n`);
   context.write(

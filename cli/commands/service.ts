@@ -1,36 +1,25 @@
 /** `skep service` manages services. */
 
 import { type Command, Option } from "commander";
-import { RESOLVE_IMAGE } from "../../shared/domain/api/docker-api.ts";
-import { listsNextRuns } from "../../shared/domain/old-texts/service.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
-import { escapedLine } from "../../shared/util/plain-text.ts";
 import type { ApiService } from "../api/api-types.ts";
-import { guarded, requireGuards, withGuards } from "../api/guard-driver.ts";
-import { withImageProgress } from "../api/image-progress.ts";
-import { NEW_IMAGE_TIMEOUT_MS } from "../api/stack-api.ts";
+import { withGuards } from "../api/guard-driver.ts";
 import { addTasks, imageText, portsText } from "../api/task-rows.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import type { OutputRow } from "../base/output.ts";
-import { parseCount, usageError } from "../base/units.ts";
-import type { CallOptions } from "../connection/api-client.ts";
-import { type CliContext, gather, warn } from "../context/context.ts";
+import { parseCount } from "../base/units.ts";
+import { type CliContext, gather } from "../context/context.ts";
 import { registerServiceLogs } from "../features/logs/command.ts";
 import type { FlagValues } from "../flags/apply-flags.ts";
-import {
-  changedServiceSpec,
-  newServiceSpec,
-  scaledServiceSpec,
-  textsOf,
-} from "../flags/apply-flags.ts";
+import { changedServiceSpec, newServiceSpec, textsOf } from "../flags/apply-flags.ts";
 import { readAsDocker } from "../flags/docker-arguments.ts";
 import { withEnvironment, withFileIds, withNetworkNames } from "../flags/lookups-driver.ts";
 import { LIST_FLAGS, SINGLE_FLAGS } from "../flags/service-flags.ts";
-import { loginFor } from "../project/logins-driver.ts";
 import { act, getService, settle, type WaitOptions, withWait } from "../waiting/service-action.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
+import { registerServiceScale } from "./scale.ts";
 import { registerHistory } from "./service-history.ts";
+import { type WriteOptions, writeService } from "./write-service.ts";
 
 const COLUMNS = {
   ID: "ID",
@@ -40,14 +29,6 @@ const COLUMNS = {
   Image: "IMAGE",
   Ports: "PORTS",
 };
-
-interface WriteOptions extends WaitOptions {
-  /** True asks for the login that docker has stored. */
-  readonly withRegistryAuth?: string | true;
-  /** False with --no-resolve-image. */
-  readonly resolveImage?: boolean;
-  readonly image?: string;
-}
 
 export function registerService(program: Command, context: CliContext): void {
   const service = program.command("service").description("Manage services");
@@ -71,10 +52,7 @@ export function registerService(program: Command, context: CliContext): void {
     .description("List the tasks of services")
     .argument("<service...>");
   registerServiceLogs(service, context);
-  withGuards(withWait(service.command("scale")))
-    .description("Set the number of replicas")
-    .argument("<service=replicas...>")
-    .action((pairs: string[], options: WaitOptions) => scale(context, pairs, options));
+  registerServiceScale(service, context);
   withGuards(withWait(service.command("rollback")))
     .description("Go back to the spec before the last update")
     .argument("<service>")
@@ -160,7 +138,7 @@ function registerCreate(service: Command, context: CliContext): void {
       const flags = withEnvironment(flagValues(options));
       const spec = await withFileIds(context, newServiceSpec({ image, args, flags }));
       warnOfDecimalModes(context, flags);
-      const { ID } = await write(context, "/services/create", spec, { ...options, image });
+      const { ID } = await writeService(context, "/services/create", spec, { ...options, image });
       context.write(`${ID}\n`);
       await settle(context, { ID }, options);
     },
@@ -257,64 +235,13 @@ async function update(
   const before = await getService(context, name);
   const { ID, Version, Spec } = before;
   const query = { version: Version.Index, rollback: change === undefined ? "previous" : undefined };
-  await write(context, `/services/${ID}/update`, (await change?.(Spec)) ?? Spec, options, query);
+  await writeService(
+    context,
+    `/services/${ID}/update`,
+    (await change?.(Spec)) ?? Spec,
+    options,
+    query,
+  );
   context.write(`${Spec.Name}\n`);
   await settle(context, before, options, change === undefined);
-}
-
-async function scale(
-  context: CliContext,
-  pairs: readonly string[],
-  options: WaitOptions,
-): Promise<void> {
-  const wanted = pairs.map((pair) => {
-    const at = pair.lastIndexOf("=");
-    if (at < 1) {
-      throw usageError("scale", pair, "SERVICE=REPLICAS");
-    }
-    return { name: pair.slice(0, at), replicas: parseCount(pair.slice(at + 1), pair.slice(0, at)) };
-  });
-  const scaled: ApiService[] = [];
-  for (const { name, replicas } of wanted) {
-    const before = await getService(context, name);
-    const { ID, Version, Spec } = before;
-    const spec = scaledServiceSpec(Spec, replicas);
-    await write(context, `/services/${ID}/update`, spec, options, { version: Version.Index });
-    // The manager's warning has said why the count of such a service stays.
-    if (rangeOf(Spec) === undefined) context.write(`${name} scaled to ${replicas}\n`);
-    scaled.push(before);
-  }
-  for (const before of scaled) await settle(context, before, options);
-}
-
-async function write(
-  context: CliContext,
-  path: string,
-  body: ServiceSpec,
-  options: WriteOptions,
-  query: CallOptions["query"] = {},
-): Promise<{ readonly ID: string }> {
-  const { withRegistryAuth, resolveImage, image, quiet } = options;
-  await requireGuards(context, options);
-  const auth =
-    withRegistryAuth === true
-      ? await loginFor(body.TaskTemplate?.ContainerSpec?.Image ?? "", process.env, context.signal)
-      : withRegistryAuth;
-  const headers = auth === undefined ? {} : { "X-Registry-Auth": auth };
-  const resolves = image !== undefined && resolveImage !== false;
-  const answer = await guarded(context, options, (guard) => {
-    const sent = context.api().call<{ ID: string; Warnings?: string[] | null }>(path, {
-      method: "POST",
-      query: { ...query, ...guard, [RESOLVE_IMAGE]: resolves ? "always" : "never" },
-      body,
-      headers,
-      ...(resolves && { timeoutMs: NEW_IMAGE_TIMEOUT_MS }),
-    });
-    return withImageProgress(context, resolves && !quiet ? [image] : [], sent);
-  });
-  for (const line of answer.Warnings ?? []) {
-    if (listsNextRuns(line)) context.note(`${escapedLine(line)}\n`);
-    else warn(context, line);
-  }
-  return answer;
 }

@@ -16,6 +16,10 @@ test.each([
   ["status --fail-on=c", "critical"],
   ["node update --availability ", "drain"],
   ["join-token ", "manager"],
+  ["settings get ", "log-limit"],
+  ["settings set ", "volume-policy"],
+  ["settings set volume-policy ", "anywhere"],
+  ["autoscale ", "pin"],
 ])("after %j comes the word %s", (line, word) => expect(after(line).words).toContain(word));
 
 test.each([
@@ -23,6 +27,8 @@ test.each([
   ["logs -n 5 web ", ["service", "stack"]],
   ["logs -n ", []],
   ["service scale ", ["service"]],
+  ["scale ", ["service"]],
+  ["scale pin ", ["service"]],
   ["exec web ", []],
   ["node update ", ["node"]],
   ["stack rm shop ", ["stack"]],
@@ -32,6 +38,9 @@ test.each([
   ["notify test ", ["receiver"]],
 ])("after %j come the names of %j", (line, kinds) => expect(after(line).kinds).toEqual(kinds));
 
-test("the shell's own command stays hidden", () => {
-  expect(after("").words).not.toContain("__complete");
-});
+test.each([
+  ["", "__complete"],
+  ["", "log-limit"],
+  ["volume ", "policy"],
+  ["scale ", "pin"],
+])("after %j, %s stays hidden", (line, word) => expect(after(line).words).not.toContain(word));

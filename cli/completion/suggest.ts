@@ -56,9 +56,8 @@ export function suggest(program: Command, typed: readonly string[]): Suggestions
   if (typed.at(-1)?.startsWith("-")) {
     return { words: help.visibleOptions(command).flatMap(({ long }) => long ?? []), kinds: [] };
   }
-  if (command.commands.length > 0 && operands === 0) {
-    return { words: help.visibleCommands(command).map((one) => one.name()), kinds: [] };
-  }
+  const words = help.visibleCommands(command).map((one) => one.name());
+  if (words.length > 0 && operands === 0) return { words, kinds: [] };
   const last = command.registeredArguments.at(-1);
   const argument = command.registeredArguments[operands] ?? (last?.variadic ? last : undefined);
   // In `skep secret rm <name>`, the group says what is named.

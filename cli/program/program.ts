@@ -4,20 +4,19 @@
 
 import type { Command } from "commander";
 import { registerCluster } from "../commands/cluster.ts";
-import { registerClusterName } from "../commands/cluster-name.ts";
 import { registerContext } from "../commands/context.ts";
 import { registerExec } from "../commands/exec.ts";
 import { registerFiles } from "../commands/file.ts";
 import { registerForward } from "../commands/forward.ts";
 import { registerImages } from "../commands/image.ts";
-import { registerLogLimit } from "../commands/log-limit.ts";
 import { registerNetwork } from "../commands/network.ts";
 import { registerNode } from "../commands/node.ts";
 import { registerObserve } from "../commands/observe.ts";
 import { registerPs } from "../commands/ps.ts";
 import { registerRaft } from "../commands/raft.ts";
+import { registerScale } from "../commands/scale.ts";
 import { registerService } from "../commands/service.ts";
-import { registerTaskLimit } from "../commands/task-limit.ts";
+import { registerSettings } from "../commands/settings/command.ts";
 import { registerTrace } from "../commands/trace.ts";
 import { registerUi } from "../commands/ui.ts";
 import { registerUpdate } from "../commands/update.ts";
@@ -25,7 +24,7 @@ import { registerCompletion } from "../completion/command.ts";
 import type { CliContext } from "../context/context.ts";
 import { registerAccess } from "../features/access/command.ts";
 import { registerAudit } from "../features/audit/command.ts";
-import { registerScale } from "../features/autoscale/command.ts";
+import { registerAutoscale } from "../features/autoscale/command.ts";
 import { registerBackup } from "../features/cluster-backups/backup.ts";
 import { registerRecover } from "../features/cluster-backups/recover/command.ts";
 import { registerCron } from "../features/cron/command.ts";
@@ -44,52 +43,52 @@ import { registerDown } from "../features/stacks/down/command.ts";
 import { registerStop } from "../features/stop/command.ts";
 import { registerVolume } from "../features/volumes/command.ts";
 import { registerLocal } from "../local/command.ts";
-import { type Commands, programWith } from "./root-command.ts";
+import { formatRootHelp } from "./help.ts";
+import { programWith, type Register } from "./root-command.ts";
 
-const COMMANDS: Commands = {
-  "Services:": [
-    ...[registerService, registerUpdate, registerScale, registerCron],
-    ...[registerRebalance, registerStack, registerDown, registerStop],
-    ...[
-      registerPs,
-      registerLogs,
-      registerExec,
-      registerRun,
-      registerForward,
-      registerFiles,
-      registerImages,
-    ],
-  ],
-  "Questions:": [
-    registerStatus,
-    registerPlan,
-    registerTrace,
-    registerObserve,
-    registerAudit,
-    registerRaft,
-    registerUi,
-  ],
-  "Cluster:": [
-    registerSetup,
-    registerContext,
-    registerAccess,
-    registerCluster,
-    registerClusterName,
-    registerLogLimit,
-    registerNode,
-    registerNetwork,
-    registerVolume,
-    registerHttp,
-    registerNotify,
-    registerBackup,
-    registerRecover,
-    registerUpgrade,
-    registerTaskLimit,
-    registerMigrate,
-  ],
-  "Other:": [registerLocal, registerCompletion],
-};
+/** help.ts has the order in which the help lists them. */
+const COMMANDS: readonly Register[] = [
+  registerService,
+  registerUpdate,
+  registerScale,
+  registerAutoscale,
+  registerCron,
+  registerRebalance,
+  registerStack,
+  registerDown,
+  registerStop,
+  registerPs,
+  registerLogs,
+  registerExec,
+  registerRun,
+  registerForward,
+  registerFiles,
+  registerImages,
+  registerStatus,
+  registerPlan,
+  registerTrace,
+  registerObserve,
+  registerAudit,
+  registerRaft,
+  registerUi,
+  registerSetup,
+  registerContext,
+  registerAccess,
+  registerCluster,
+  registerNode,
+  registerNetwork,
+  registerVolume,
+  registerHttp,
+  registerNotify,
+  registerBackup,
+  registerRecover,
+  registerUpgrade,
+  registerSettings,
+  registerMigrate,
+  registerLocal,
+  registerCompletion,
+];
 
 export function programFor(context: CliContext): Command {
-  return programWith(context, COMMANDS);
+  return programWith(context, COMMANDS).configureHelp({ formatHelp: formatRootHelp });
 }

@@ -7,12 +7,9 @@ import { type Choice, chooseEndpoint, type GlobalOptions } from "../connection/e
 import { refuseWrongTarget } from "../connection/wrong-target.ts";
 import type { CliContext } from "../context/context.ts";
 
-type Register = (program: Command, context: CliContext) => void;
+export type Register = (program: Command, context: CliContext) => void;
 
-/** The commands are grouped by their heading in the help text. */
-export type Commands = Readonly<Record<string, readonly Register[]>>;
-
-export function programWith(context: CliContext, commands: Commands): Command {
+export function programWith(context: CliContext, commands: readonly Register[]): Command {
   const program = new Command("skep")
     .description("Run services on many machines. The docker CLI works too, for Swarm's features.")
     .version(SKEP_VERSION, "-v, --version")
@@ -36,10 +33,7 @@ export function programWith(context: CliContext, commands: Commands): Command {
       "\nExit codes: 0 done, 1 refused or failed, 2 wrong usage, 3 not found, 4 unreachable," +
         "\n5 accepted but not converged (of status: problems), 130 interrupted.\nWith --exit-code, 2 is: would change.",
     );
-  for (const [heading, registers] of Object.entries(commands)) {
-    program.commandsGroup(heading);
-    for (const register of registers) register(program, context);
-  }
+  for (const register of commands) register(program, context);
   return program.helpCommand(true);
 }
 

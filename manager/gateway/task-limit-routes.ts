@@ -40,7 +40,7 @@ export function taskLimitWarnings(tx: ReadTx, { memory }: GatewayPorts): readonl
   if (smallest !== undefined && max > smallest.tasks) {
     warnings.push(
       `the limit of ${max} tasks is above the ${smallest.tasks} that fit ` +
-        `${capacityText(smallest)}. \`skep task-limit auto\` returns to the safe limit`,
+        `${capacityText(smallest)}. \`skep settings set task-limit auto\` returns to the safe limit`,
     );
   }
   return warnings.map((warning) => `WARNING: ${warning}.`);
@@ -52,7 +52,7 @@ export const TASK_LIMIT_ROUTES: readonly Route[] = [
     path: "/skep/v1/task-limit",
     access: "admin",
     handler: showLimit,
-    about: "Shows the limit on the cluster's tasks (`skep task-limit`).",
+    about: "Shows the limit on the cluster's tasks (`skep settings get task-limit`).",
   },
   {
     method: "POST",

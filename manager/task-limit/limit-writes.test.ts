@@ -63,7 +63,7 @@ test("refuses a million replicas with the limit and the ways out, and changes no
     refusal(
       "Mode.Replicated.Replicas: 1000000: expected at most 999, because the cluster's limit is " +
         "1000 tasks (for the 112 MiB of heap on host-m) and other services ask for 1 (db: 1). Ask " +
-        "for fewer tasks, give the managers more memory, or raise the limit with `skep task-limit",
+        "for fewer tasks, give the managers more memory, or raise the limit with `skep settings set task-limit",
     ),
   );
   expect(await plan.ask({ kind: "report" })).toMatchObject({ value: { Objects: [] } });

@@ -85,17 +85,17 @@ export function capacityText({ manager, bound, bytes }: Capacity): string {
   return `the ${formatMebibytes(bytes)} of ${bound} on ${manager}`;
 }
 
-/** For example "the cluster's limit is 5000 tasks (set with `skep task-limit`)". */
+/** For example "the cluster's limit is 5000 tasks (set with `skep settings set task-limit`)". */
 export function limitText({ max, isSet, smallest }: TaskLimit): string {
   const source =
     isSet || smallest === undefined
-      ? "set with `skep task-limit`"
+      ? "set with `skep settings set task-limit`"
       : `for ${capacityText(smallest)}`;
   return `the cluster's limit is ${max} tasks (${source})`;
 }
 
 /** The end of a sentence that begins with another way out. */
 export function howToRaise({ isSet }: TaskLimit): string {
-  const command = "raise the limit with `skep task-limit NUMBER`";
+  const command = "raise the limit with `skep settings set task-limit NUMBER`";
   return isSet ? `or ${command}` : `give the managers more memory, or ${command}`;
 }

@@ -73,6 +73,6 @@ export function policyWarnings(tx: ReadTx): readonly string[] {
   if (clusterWaits(tx)) return [];
   return [
     "WARNING: Tasks with local volumes fail over to other nodes, where their volumes are empty. " +
-      "`skep volume policy home` makes them wait for their data.",
+      "`skep settings set volume-policy home` makes them wait for their data.",
   ];
 }

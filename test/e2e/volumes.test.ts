@@ -178,7 +178,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("volumes", () => {
   test("with the policy anywhere, the task fails over, and everything says so", async () => {
     await manager.skepOk("volume", "policy", "anywhere");
     const info = await manager.docker("info");
-    expect(info.stdout + info.stderr).toContain("`skep volume policy home`");
+    expect(info.stdout + info.stderr).toContain("`skep settings set volume-policy home`");
     const drain = ["node", "update", "--availability", "drain", home.name];
     expect(await manager.skepOk("plan", "docker", ...drain)).toContain(
       "shop_db.1 would start without the data of volume shop_data",

@@ -2,6 +2,7 @@ import type { Argument, Command, Option } from "commander";
 import { EXIT } from "../../cli/base/exit.ts";
 import type { CliContext } from "../../cli/context/context.ts";
 import { defaultFolder } from "../../cli/local/command.ts";
+import { HEADINGS } from "../../cli/program/help.ts";
 import { programFor } from "../../cli/program/program.ts";
 import { code, prose, table } from "./markdown.ts";
 
@@ -39,11 +40,20 @@ export const CONTEXT: CliContext = {
 /** Writes the manual's page of skep's commands. */
 export function renderSkepReference(): string {
   const program = programFor(CONTEXT);
-  const commands = program.commands.filter((one) => !one.name().startsWith("__"));
-  const overview = commands.map((command) => [
-    `[${code(command.name())}](#skep-${command.name()})`,
-    prose(command.summary() || command.description()),
-  ]);
+  const groups = Object.entries(HEADINGS).map(([heading, names]) => ({
+    heading,
+    commands: names
+      .split(" ")
+      .flatMap((name) => program.commands.filter((one) => one.name() === name)),
+  }));
+  const commands = groups.flatMap((group) => group.commands);
+  const overview = groups.map(({ heading, commands }) => {
+    const rows = commands.map((command) => [
+      `[${code(command.name())}](#skep-${command.name()})`,
+      prose(command.summary() || command.description()),
+    ]);
+    return table([heading, "purpose"], rows);
+  });
   const exits = Object.entries(EXIT).map(([name, status]) => [
     String(status),
     EXIT_MEANINGS[name as keyof typeof EXIT],
@@ -54,7 +64,7 @@ export function renderSkepReference(): string {
 
 \`skep\` is a client of skepd's Docker API. \`skep COMMAND --help\` prints a command's part of this page.
 
-${table(["command", "purpose"], overview)}
+${overview.join("\n\n")}
 
 ## Global options
 
@@ -71,7 +81,27 @@ A command goes on when the reader of its output leaves, as in \`skep up | head\`
 \`status --watch\` and \`exec\` end then, with 0, and \`run\` with 141. Output that can't be written for another reason turns 0 into 1.
 
 ${commands.flatMap((command) => sectionsOf(command, ["skep"])).join("\n\n")}
+
+## Older spellings
+
+These commands keep their flags, output and exit codes. The help and the completion leave them out.
+
+${table(["command", "is"], oldSpellingsIn(program, ["skep"]))}
 `;
+}
+
+function listedIn(command: Command): readonly Command[] {
+  const visible = command.createHelp().visibleCommands(command);
+  return command.commands.filter((one) => visible.includes(one));
+}
+
+/** Returns a row for each hidden command that people type. */
+function oldSpellingsIn(command: Command, words: readonly string[]): readonly string[][] {
+  return command.commands.flatMap((one) => {
+    const all = [...words, one.name()];
+    if (listedIn(command).includes(one)) return oldSpellingsIn(one, all);
+    return one.name().startsWith("__") ? [] : [[code(all.join(" ")), prose(one.description())]];
+  });
 }
 
 /** Returns the paragraphs for a command and for all commands below it. */
@@ -84,7 +114,7 @@ function sectionsOf(command: Command, parents: readonly string[]): readonly stri
     `${prose(command.description()).replace(/\.?$/, ".")}${aliases.join("")}`,
     command.registeredArguments.length === 0 ? "" : usage,
     parametersOf(command),
-    ...command.commands.flatMap((below) => sectionsOf(below, words)),
+    ...listedIn(command).flatMap((below) => sectionsOf(below, words)),
   ].filter((paragraph) => paragraph !== "");
 }
 

@@ -125,7 +125,7 @@ function refuseOtherEncryption(cluster: ClusterFacts | undefined, wanted?: boole
   const [flag, state] = wanted ? ["--encrypt", "on"] : ["--no-encrypt", "off"];
   throw new CliError(
     EXIT.failed,
-    `${flag} is for a new cluster, and this one exists. Run \`skep network encryption ${state}\``,
+    `${flag} is for a new cluster, and this one exists. Run \`skep settings set network-encryption ${state}\``,
   );
 }
 

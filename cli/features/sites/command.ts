@@ -1,6 +1,6 @@
 /** `skep http` shows the sites that the edges serve, and why one does not answer. */
 
-import { Argument, type Command } from "commander";
+import type { Command } from "commander";
 import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
 import type { HttpReport, RouteReport } from "../../../shared/features/sites/http-report.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
@@ -51,17 +51,6 @@ export function registerHttp(program: Command, context: CliContext): void {
       context.write(renderRows(rows, EDGE_COLUMNS, Edges, options));
     },
   );
-  http
-    .command("access-log")
-    .description("Print or set whether the edges log each request")
-    .addArgument(new Argument("[state]").choices(["on", "off"]))
-    .action(async (wanted: "on" | "off" | undefined) => {
-      if (wanted !== undefined) {
-        const body = { Enabled: wanted === "on" };
-        await context.api().call(`${PATH}/access-log`, { method: "POST", body });
-      }
-      context.write(`${wanted ?? ((await read()).AccessLog ? "on" : "off")}\n`);
-    });
   registerTrust(http, context);
   registerPassword(http, context);
   registerCertificates(http, context);

@@ -1,4 +1,4 @@
-/** Finds the services that the arguments of `skep stop`, `start` and `restart` mean. */
+/** Finds the services that the arguments of `skep stop`, `start`, `restart` and `scale` mean. */
 import { isInStack } from "../../../shared/domain/labels/service-labels.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import type { ApiService } from "../../api/api-types.ts";
@@ -17,6 +17,8 @@ import {
   projectForNames,
 } from "../../project/names/read-project-driver.ts";
 import type { Project } from "../../project/read/model.ts";
+
+type NameKind = "service" | "service or stack";
 
 export interface Chosen {
   readonly services: readonly ApiService[];
@@ -37,12 +39,24 @@ export async function chooseServices(
     const message = `stack ${escapedLine(stack)} has no services. \`skep stack ls\` lists the stacks`;
     throw new CliError(EXIT.notFound, message);
   }
+  const all = await chooseEach(context, names, choice, "service or stack");
+  const services = new Map(all.flatMap((one) => one.services).map((one) => [one.ID, one]));
+  return { services: [...services.values()], named: all.flatMap(({ named }) => named) };
+}
+
+/** Returns what each name means. */
+export async function chooseEach(
+  context: CliContext,
+  names: readonly string[],
+  choice: ProjectChoice,
+  kind: NameKind,
+): Promise<readonly Chosen[]> {
   if (names.includes(""))
     throw new CliError(EXIT.failed, "a name is empty. Is one of the shell's variables not set?");
   const { project, unreadable } = await projectForNames(context, choice);
   const all: Chosen[] = [];
   for (const name of names) {
-    const chosen = await meaningOf(context, project, name, choice);
+    const chosen = await meaningOf(context, project, name, choice, kind);
     if (unreadable !== undefined && !isPlain(name, chosen)) {
       const next = "Type a full name with its stack's, an id, or -p STACK";
       throw new CliError(
@@ -52,8 +66,7 @@ export async function chooseServices(
     }
     all.push(chosen);
   }
-  const services = new Map(all.flatMap((one) => one.services).map((one) => [one.ID, one]));
-  return { services: [...services.values()], named: all.flatMap(({ named }) => named) };
+  return all;
 }
 
 /** True if no project could mean another service by this name. */
@@ -66,12 +79,14 @@ async function meaningOf(
   project: Project | undefined,
   name: string,
   { file, projectName }: ProjectChoice,
+  kind: NameKind,
 ): Promise<Chosen> {
   // Whoever names a project with a flag means its services.
   const isNamedByFlag = file !== undefined || projectName !== undefined;
   const any = await serviceMeanings(context, project, name);
   const meanings = isNamedByFlag ? any.filter(({ key }) => key !== undefined) : any;
-  const members = isNamedByFlag ? [] : await listMembers<ApiService>(context, "service", name);
+  const mayBeStack = !isNamedByFlag && kind !== "service";
+  const members = mayBeStack ? await listMembers<ApiService>(context, "service", name) : [];
   const [only] = meanings;
   // A stack of one service may have that service's name, which then means the same twice.
   const isOther = members.some(({ ID }) => ID !== only?.service?.ID);
@@ -79,7 +94,7 @@ async function meaningOf(
   if (texts.length > 1) throw twoMeanings(name, texts);
   if (only?.service !== undefined) return { services: [only.service], named: [only.service.ID] };
   if (members.length > 0) return { services: members, named: [] };
-  if (only === undefined) throw unknownName(project, "service or stack", name);
+  if (only === undefined) throw unknownName(project, kind, name);
   const message = `the project's service ${only.name} is not deployed. \`skep up\` deploys it`;
   throw new CliError(EXIT.notFound, message);
 }

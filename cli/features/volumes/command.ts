@@ -1,7 +1,7 @@
 /** `skep volume` shows on which node each local volume lies, and lets tasks start without it. */
 
-import { Argument, type Command } from "commander";
-import type { VolumePolicy, VolumeReport } from "../../../shared/domain/api/volume-report.ts";
+import type { Command } from "commander";
+import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import { surveyCopies } from "../../api/survey.ts";
 import { CliError } from "../../base/exit.ts";
 import type { OutputOptions } from "../../base/output.ts";
@@ -58,17 +58,14 @@ export function registerVolume(program: Command, context: CliContext): void {
     .argument("<volume...>")
     .action(async (typed: string[]) => {
       const Names = await fullVolumeNames(context, typed);
-      await act(context, "forget", { Names });
+      const { Warnings } = await context
+        .api()
+        .call<{ Warnings: readonly string[] }>(`${PATH}/forget`, {
+          method: "POST",
+          body: { Names },
+        });
+      for (const warning of Warnings) warn(context, warning);
       for (const name of Names) context.write(`${name}\n`);
-    });
-  volume
-    .command("policy")
-    .description("Print or set whether tasks wait for their volume's home, or start anywhere")
-    .addArgument(new Argument("[policy]").choices(["home", "anywhere"]))
-    .action(async (wanted: VolumePolicy["Policy"] | undefined) => {
-      if (wanted !== undefined) await act(context, "policy", { Policy: wanted });
-      const Policy = wanted ?? (await context.api().call<VolumePolicy>(`${PATH}/policy`)).Policy;
-      context.write(`${Policy}\n`);
     });
 }
 
@@ -90,11 +87,4 @@ async function listVolumes(
     const Copies = copies.get(volume.Name);
     return Copies === undefined ? volume : { ...volume, Copies };
   });
-}
-
-async function act(context: CliContext, action: string, body: object): Promise<void> {
-  const { Warnings } = await context
-    .api()
-    .call<{ readonly Warnings: readonly string[] }>(`${PATH}/${action}`, { method: "POST", body });
-  for (const warning of Warnings) warn(context, warning);
 }

@@ -96,7 +96,7 @@ function isGpuOfCluster(
   if (cluster.nodes.some(({ hasGpu }) => hasGpu)) return true;
   const instead = cluster.nodes.some(({ devices }) => devices !== undefined)
     ? "Write its CDI specification on a node that has one (nvidia-ctk cdi generate), or remove the request"
-    : "Nodes report devices if they have an engine, and after an upgrade once skep volume policy home has run";
+    : "Nodes report devices if they have an engine, and after an upgrade once skep settings set volume-policy home has run";
   say("lost", path, `no node reports a GPU. ${instead}`, { awaitsDevice: true });
   return false;
 }

@@ -72,7 +72,7 @@ function verdictOf(
     case "pinned":
       return [
         "pinned",
-        `A user has pinned the count. To follow the load: skep scale unpin ${name}`,
+        `A user has pinned the count. To follow the load: skep autoscale unpin ${name}`,
       ];
     case "maximum":
       return ["at maximum", `${asks}, but the maximum is ${range.max}. Raise it in skep.scale.`];

@@ -57,7 +57,7 @@ export const SCALE_ROUTES: readonly Route[] = [
     access: "read",
     handler: async ({ signal }, ports) => json(await scaleAtLeader(ports, "", signal)),
     page: "read-only",
-    about: "Lists the services that follow their load, with their signals (`skep scale ls`).",
+    about: "Lists the services that follow their load, with their signals (`skep autoscale ls`).",
   },
   {
     method: "GET",

@@ -100,7 +100,7 @@ describe("refuses", () => {
   test.each<[Record<string, string>, ServiceSpec, string]>([
     [{ ...SCALED, "skep.scale": "20..2" }, {}, "write 2..20"],
     [{ ...SCALED, "skep.scale": "5" }, {}, "write both ends, like 1..5"],
-    [{ ...SCALED, "skep.scale": "0..0" }, {}, "skep scale pin"],
+    [{ ...SCALED, "skep.scale": "0..0" }, {}, "skep autoscale pin"],
     [{ ...SCALED, "skep.scale": "-1..5" }, {}, "like 2..20"],
     [{ ...SCALED, "skep.scale": "0..5" }, {}, "nothing would wake the service"],
     [{ "skep.scale": "1..5" }, {}, "expected a signal too"],
@@ -234,7 +234,7 @@ test("docker service scale gets a warning, and leaves the spec to roll back to",
   await update(web(SCALED, {}, "web:2"));
   const before = stored();
   const warnings = await update({ ...shown().Spec, ...replicas(5) });
-  expect(warnings).toEqual([expect.stringContaining("skep scale pin s_web 5")]);
+  expect(warnings).toEqual([expect.stringContaining("skep autoscale pin s_web 5")]);
   expect(stored()).toBe(before);
 });
 

@@ -45,7 +45,7 @@ export function keepCount(spec: ServiceSpec, stored: Service): Overruled | undef
   if (asked === undefined || asked === count) return { spec: kept, warnings: [] };
   const warning =
     `${FIELD}: ${asked} has no effect, because the service has the label ${RANGE_LABEL.name}=` +
-    `${rangeText(range)}. To set its count, use: skep scale pin ${spec.Name} ${asked}`;
+    `${rangeText(range)}. To set its count, use: skep autoscale pin ${spec.Name} ${asked}`;
   return { spec: kept, warnings: [warning] };
 }
 

@@ -125,7 +125,7 @@ function whyNoTask(tx: ReadTx, service: Service, tasks: readonly Task[]): string
   const newest = tasks.toSorted((a, b) => b.meta.createdMs - a.meta.createdMs);
   const wanted = newest.filter(isWanted);
   if (service.scale?.isPinned && service.scale.replicas === 0) {
-    return `the service is pinned at 0 replicas. To end that: skep scale unpin ${spec.Name}`;
+    return `the service is pinned at 0 replicas. To end that: skep autoscale unpin ${spec.Name}`;
   }
   if (wanted.length === 0 && wakes(spec)) return "";
   const running = wanted.filter(({ status }) => status.state === "running");

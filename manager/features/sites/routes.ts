@@ -16,7 +16,7 @@ export const HTTP_ROUTES: readonly Route[] = [
     path: "/skep/v1/http/access-log",
     access: "admin",
     handler: acting("set-access-log"),
-    about: "Turns the edges' access logs on or off (`skep http access-log`).",
+    about: "Turns the edges' access logs on or off (`skep settings set http-access-log`).",
   },
   {
     method: "POST",

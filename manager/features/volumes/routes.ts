@@ -41,13 +41,13 @@ export const VOLUME_ROUTES: readonly Route[] = [
     path: "/skep/v1/volumes/policy",
     access: "admin",
     handler: getPolicy,
-    about: "Shows whether tasks wait for their volume's home (`skep volume policy`).",
+    about: "Shows whether tasks wait for their volume's home (`skep settings get volume-policy`).",
   },
   {
     method: "POST",
     path: "/skep/v1/volumes/policy",
     access: "admin",
     handler: acting("set-volume-policy"),
-    about: "Sets whether tasks wait for their volume's home (`skep volume policy`).",
+    about: "Sets whether tasks wait for their volume's home (`skep settings set volume-policy`).",
   },
 ];

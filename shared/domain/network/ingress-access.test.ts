@@ -43,7 +43,9 @@ test.each([
 });
 
 test("a site is open by the setting, and if its tasks are processes", () => {
-  expect(whyIngressIsOpen(labelled("open"), [], SITE)).toContain("skep network ingress closed");
+  expect(whyIngressIsOpen(labelled("open"), [], SITE)).toContain(
+    "skep settings set network-ingress closed",
+  );
   const process = { TaskTemplate: { ContainerSpec: { Image: "host" } } };
   expect(whyIngressIsOpen({}, [], process)).toContain("its tasks are processes");
 });

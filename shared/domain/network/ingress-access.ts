@@ -44,7 +44,7 @@ export function whyIngressIsOpen(
   spec: ServiceSpec,
 ): string | undefined {
   if (ingressAccessOf(cluster) === "open") {
-    return "the ingress network is open: close it with `skep network ingress closed`";
+    return "the ingress network is open: close it with `skep settings set network-ingress closed`";
   }
   if (isHostImage(spec.TaskTemplate?.ContainerSpec?.Image)) {
     return "its tasks are processes, whose ports are open on their machines: use a container's image";

@@ -1,4 +1,4 @@
-/** What `skep scale ls`, `skep why` and the page learn of a service with `skep.scale`. */
+/** What `skep autoscale ls`, `skep why` and the page learn of a service with `skep.scale`. */
 import type { SignalName } from "../../domain/specs/replica-range.ts";
 
 export interface SignalState {

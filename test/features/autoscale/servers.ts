@@ -66,7 +66,7 @@ export function servers(getWorld: () => ScaleWorld): void {
       "-d",
       "shop_worker=5",
     );
-    expect(stdout + stderr).toContain("skep scale pin shop_worker 5");
+    expect(stdout + stderr).toContain("skep autoscale pin shop_worker 5");
     await world.runs("shop_worker", count);
     const listed = ["service", "ls", "--filter=name=shop_worker", "--format={{.Replicas}}"];
     expect(await world.docker(...listed)).toMatch(new RegExp(`/${count}$`));

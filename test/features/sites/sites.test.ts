@@ -130,7 +130,7 @@ test("nobody waits for a site that is pinned at zero, and the list says why", as
   await cluster.store.update((tx) => tx.update("service", { ...cluster.service("web"), scale }));
   await cluster.run(10);
   expect(orderOf()).toMatchObject({ wakes: false, holds: false });
-  expect(list().Routes[0].Problem).toContain("skep scale unpin s_web");
+  expect(list().Routes[0].Problem).toContain("skep autoscale unpin s_web");
 });
 
 test("the edges learn which site scales by itself", async () => {

@@ -148,6 +148,6 @@ async function lockWarnings(skep: ApiClient, { cluster }: SwarmSnapshot): Promis
   if (!isLocked(cluster.Spec) || isLocked(Spec)) return [];
   const text =
     "has autolock, and Skep has not. To lock Skep's managers too, run " +
-    "`docker swarm update --autolock` at skepd's socket";
+    "`skep settings set autolock on`";
   return [{ kind: "cluster", name: cluster.ID, text }];
 }

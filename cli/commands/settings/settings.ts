@@ -1,0 +1,225 @@
+/** The table of the cluster's settings: how each is read, checked and changed. */
+import type { VolumePolicy } from "../../../shared/domain/api/volume-report.ts";
+import {
+  clusterNameOf,
+  isClusterName,
+  NAME_LABEL,
+  NAME_RULE,
+} from "../../../shared/domain/cluster-name.ts";
+import {
+  INGRESS_ACCESS,
+  INGRESS_LABEL,
+  ingressAccessOf,
+} from "../../../shared/domain/network/ingress-access.ts";
+import type { SwarmSpec } from "../../../shared/domain/spec.ts";
+import {
+  isLogFileCount,
+  isLogSize,
+  LOG_FILES_RULE,
+  LOG_SIZE_RULE,
+  type LogLimitSetting,
+  logLimitOf,
+} from "../../../shared/domain/specs/log-limit.ts";
+import { CLUSTER_NAME } from "../../../shared/domain/swarm-spec.ts";
+import type { HttpReport } from "../../../shared/features/sites/http-report.ts";
+import { formatGoDuration, parseDurationWithDays } from "../../../shared/util/duration.ts";
+import { requirePeers } from "../../api/node-versions.ts";
+import { parseCount, parseInteger, usageError } from "../../base/units.ts";
+import { type CliContext, warn } from "../../context/context.ts";
+import { printUnlockKey } from "../cluster.ts";
+import { changeSpec, logLimitText, type Swarm, withLabel, withLogLimit } from "./cluster-spec.ts";
+import { TASK_LIMIT_PATH, type TaskLimit, taskLimitCall, taskLimitFacts } from "./task-limit.ts";
+
+export type Get = <Answer>(path: string) => Promise<Answer>;
+
+export interface Reading {
+  /** `write` takes this text back. */
+  readonly value: string;
+  /** What the value does not tell. */
+  readonly notes?: readonly string[];
+}
+
+export interface Setting {
+  readonly about: string;
+  /** All values, which the caller checks, or else a help text, and `write` checks. */
+  readonly values: readonly string[] | string;
+  read(get: Get): Promise<Reading>;
+  /** @param name for the refusal of a bad value, which comes before any request */
+  write(context: CliContext, value: string, name: string): Promise<unknown>;
+}
+
+const ON_OFF = ["on", "off"];
+const POLICY_PATH = "/skep/v1/volumes/policy";
+export const LOG_LIMIT_NOTE = "Containers that exist keep their settings.\n";
+
+const onOff = (isOn: boolean | undefined): string => (isOn === true ? "on" : "off");
+
+function fromSpec(pick: (spec: SwarmSpec) => string | number | undefined): Setting["read"] {
+  return async (get) => ({ value: String(pick((await get<Swarm>("/swarm")).Spec) ?? "") });
+}
+
+/** For a number in the spec. */
+function toSpec(
+  parse: (text: string, name: string) => number,
+  change: (value: number, spec: SwarmSpec) => SwarmSpec,
+): Setting["write"] {
+  return (context, text, name) => {
+    const value = parse(text, name);
+    return changeSpec(context, (spec) => change(value, spec));
+  };
+}
+
+export const SETTINGS: Readonly<Record<string, Setting>> = {
+  "cluster-name": {
+    about: "The name on the page, in skep status and in notifications",
+    values: `${NAME_RULE}; ${CLUSTER_NAME} removes the name`,
+    read: fromSpec(clusterNameOf),
+    write(context, value, name) {
+      if (!isClusterName(value)) throw usageError(name, value, NAME_RULE);
+      return changeSpec(context, withLabel(NAME_LABEL, value === CLUSTER_NAME ? undefined : value));
+    },
+  },
+  "task-limit": {
+    about: "How many tasks the cluster may have",
+    values: "A number, or auto for the limit that follows from the managers' memory",
+    async read(get) {
+      const limit = await get<TaskLimit>(TASK_LIMIT_PATH);
+      const facts = taskLimitFacts(limit).flatMap(([fact, is]) => (is ? `${fact}: ${is}` : []));
+      const value = limit.Source === "set" ? String(limit.MaxTasks) : "auto";
+      return { value, notes: [...facts, ...limit.Warnings] };
+    },
+    write: (context, value, name) =>
+      context.api().call(TASK_LIMIT_PATH, taskLimitCall(value, name)),
+  },
+  "task-history-limit": {
+    about: "How many ended tasks of a replica are kept",
+    values: "A number; -1 keeps all",
+    read: fromSpec(({ Orchestration }) => Orchestration?.TaskHistoryRetentionLimit),
+    write: toSpec(parseInteger, (limit) => ({
+      Orchestration: { TaskHistoryRetentionLimit: limit },
+    })),
+  },
+  "log-limit": {
+    about: "How many files of what size a new container's log keeps",
+    values: "FILESxSIZE, like 3x100m, or off or default",
+    async read(get) {
+      const { Spec } = await get<Swarm>("/swarm");
+      const limit = logLimitOf(Spec.TaskDefaults?.LogLimit);
+      if (limit === undefined) return { value: "off" };
+      const notes = Spec.TaskDefaults?.LogDriver?.Name ? [logLimitText(Spec)] : [];
+      return { value: `${limit.maxFiles}x${limit.maxSize}`, notes };
+    },
+    async write(context, value, name) {
+      await changeSpec(context, withLogLimit(parseLogLimit(value, name)));
+      context.note(LOG_LIMIT_NOTE);
+    },
+  },
+  "volume-policy": {
+    about: "Whether tasks wait for their volume's home, or start anywhere",
+    values: ["home", "anywhere"],
+    read: async (get) => ({ value: (await get<VolumePolicy>(POLICY_PATH)).Policy }),
+    async write(context, Policy) {
+      const { Warnings } = await context
+        .api()
+        .call<{ Warnings: readonly string[] }>(POLICY_PATH, { method: "POST", body: { Policy } });
+      for (const warning of Warnings) warn(context, warning);
+    },
+  },
+  "network-encryption": {
+    about: "Whether new overlay networks are encrypted by default",
+    values: ON_OFF,
+    read: fromSpec(({ NetworkDefaults }) => onOff(NetworkDefaults?.Encrypted)),
+    write: (context, value) => setEncryption(context, value === "on"),
+  },
+  "network-ingress": {
+    about: "Whether tasks on the ingress network reach all of each other's ports",
+    values: INGRESS_ACCESS,
+    read: fromSpec(ingressAccessOf),
+    write: (context, value) =>
+      changeSpec(context, withLabel(INGRESS_LABEL, value === "open" ? value : undefined)),
+  },
+  "http-access-log": {
+    about: "Whether the edges log each request",
+    values: ON_OFF,
+    read: async (get) => ({ value: onOff((await get<HttpReport>("/skep/v1/http")).AccessLog) }),
+    write({ api }, value) {
+      const body = { Enabled: value === "on" };
+      return api().call("/skep/v1/http/access-log", { method: "POST", body });
+    },
+  },
+  autolock: {
+    about: "Whether a manager needs the unlock key after a restart",
+    values: ON_OFF,
+    read: fromSpec(({ EncryptionConfig }) => onOff(EncryptionConfig?.AutoLockManagers)),
+    async write(context, value) {
+      const AutoLockManagers = value === "on";
+      await changeSpec(context, () => ({ EncryptionConfig: { AutoLockManagers } }));
+      if (AutoLockManagers) await printUnlockKey(context, false);
+    },
+  },
+  "cert-expiry": {
+    about: "How long a node's certificate is valid",
+    values: "A duration of at least 1h, like 90d",
+    read: fromSpec(({ CAConfig }) => durationText(CAConfig?.NodeCertExpiry)),
+    write: toSpec(durationFrom("1h", "90d"), (NodeCertExpiry, { CAConfig }) => ({
+      CAConfig: { ...CAConfig, NodeCertExpiry },
+    })),
+  },
+  "dispatcher-heartbeat": {
+    about: "The time in which a node sends five heartbeats",
+    values: "A duration, like 5s",
+    read: fromSpec(({ Dispatcher }) => durationText(Dispatcher?.HeartbeatPeriod)),
+    write: toSpec(durationFrom("1ms", "5s"), (HeartbeatPeriod) => ({
+      Dispatcher: { HeartbeatPeriod },
+    })),
+  },
+  "snapshot-interval": {
+    about: "How many entries of the managers' log lie between two snapshots",
+    values: "A number of at least 1",
+    read: fromSpec(({ Raft }) => Raft?.SnapshotInterval),
+    write: toSpec(
+      (text, name) => parseCount(text, name, 1),
+      (SnapshotInterval, { Raft }) => ({ Raft: { ...Raft, SnapshotInterval } }),
+    ),
+  },
+  "max-snapshots": {
+    about: "How many older snapshots a manager keeps",
+    values: "A number",
+    read: fromSpec(({ Raft }) => Raft?.KeepOldSnapshots),
+    write: toSpec(parseCount, (KeepOldSnapshots, { Raft }) => ({
+      Raft: { ...Raft, KeepOldSnapshots },
+    })),
+  },
+};
+
+function durationText(nanoseconds = 0): string {
+  return formatGoDuration(nanoseconds / 1e6);
+}
+
+/** The parser returns nanoseconds. The API would take 0 for "no change". */
+function durationFrom(least: string, example: string): (text: string, name: string) => number {
+  return (text, name) => {
+    const [ms = 0, leastMs = 0] = [text, least].map(parseDurationWithDays);
+    if (ms >= leastMs) return Math.round(ms * 1e6);
+    throw usageError(name, text, `a duration of at least ${least}, like ${example}`);
+  };
+}
+
+function parseLogLimit(text: string, name: string): LogLimitSetting | "default" {
+  if (text === "default") return text;
+  if (text === "off") return { Off: true };
+  const [, files, MaxSize = ""] = /^(\d+)x(.+)$/.exec(text.toLowerCase()) ?? [];
+  const MaxFiles = Number(files);
+  if (isLogFileCount(MaxFiles) && isLogSize(MaxSize)) return { MaxSize, MaxFiles };
+  const parts = `FILES is ${LOG_FILES_RULE}, and SIZE ${LOG_SIZE_RULE}`;
+  throw usageError(name, text, `off, default, or FILESxSIZE like 3x100m. ${parts}`);
+}
+
+async function setEncryption(context: CliContext, Encrypted: boolean): Promise<void> {
+  const { Spec } = await context.api().call<Swarm>("/swarm");
+  // An older leader would store the setting, and encrypt nothing.
+  await requirePeers(context);
+  if (Encrypted === (Spec.NetworkDefaults?.Encrypted === true)) return;
+  await changeSpec(context, () => ({ NetworkDefaults: { Encrypted } }));
+  context.note("Networks that exist, such as ingress, stay as they are.\n");
+}

@@ -1,0 +1,52 @@
+/** Sends a service's spec, with the guards and the registry's login that the flags ask for. */
+import { RESOLVE_IMAGE } from "../../shared/domain/api/docker-api.ts";
+import { listsNextRuns } from "../../shared/domain/old-texts/service.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { escapedLine } from "../../shared/util/plain-text.ts";
+import { guarded, requireGuards } from "../api/guard-driver.ts";
+import { withImageProgress } from "../api/image-progress.ts";
+import { NEW_IMAGE_TIMEOUT_MS } from "../api/stack-api.ts";
+import type { CallOptions } from "../connection/api-client.ts";
+import { type CliContext, warn } from "../context/context.ts";
+import { loginFor } from "../project/logins-driver.ts";
+import type { WaitOptions } from "../waiting/service-action.ts";
+
+export interface WriteOptions extends WaitOptions {
+  /** True asks for the login that docker has stored. */
+  readonly withRegistryAuth?: string | true;
+  /** False with --no-resolve-image. */
+  readonly resolveImage?: boolean;
+  readonly image?: string;
+}
+
+export async function writeService(
+  context: CliContext,
+  path: string,
+  body: ServiceSpec,
+  options: WriteOptions,
+  query: CallOptions["query"] = {},
+): Promise<{ readonly ID: string }> {
+  const { withRegistryAuth, resolveImage, image, quiet } = options;
+  await requireGuards(context, options);
+  const auth =
+    withRegistryAuth === true
+      ? await loginFor(body.TaskTemplate?.ContainerSpec?.Image ?? "", process.env, context.signal)
+      : withRegistryAuth;
+  const headers = auth === undefined ? {} : { "X-Registry-Auth": auth };
+  const resolves = image !== undefined && resolveImage !== false;
+  const answer = await guarded(context, options, (guard) => {
+    const sent = context.api().call<{ ID: string; Warnings?: string[] | null }>(path, {
+      method: "POST",
+      query: { ...query, ...guard, [RESOLVE_IMAGE]: resolves ? "always" : "never" },
+      body,
+      headers,
+      ...(resolves && { timeoutMs: NEW_IMAGE_TIMEOUT_MS }),
+    });
+    return withImageProgress(context, resolves && !quiet ? [image] : [], sent);
+  });
+  for (const line of answer.Warnings ?? []) {
+    if (listsNextRuns(line)) context.note(`${escapedLine(line)}\n`);
+    else warn(context, line);
+  }
+  return answer;
+}
