@@ -12,6 +12,7 @@ import type {
   VolumeCheck,
   VolumeHome,
 } from "../../shared/domain/objects.ts";
+import { hasOneTask } from "../../shared/domain/replica-range.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import {
   EXTERNAL,
@@ -24,6 +25,7 @@ import type { WriteTx } from "../store/types.ts";
 import { storesHomes } from "./claim.ts";
 import { newVolumeWarning } from "./current-home.ts";
 import { binds, engineOf, hasRun, isAt } from "./home.ts";
+import { endSpread } from "./mounts/records.ts";
 
 /** This feature level brought `VolumeHome.isBound`. */
 const BOUND_LEVEL = 4;
@@ -53,6 +55,8 @@ export function noteVolumes(
       next = { ...next, isBound: true };
     }
     if (!isSameHome(home, next)) tx.update("volumeHome", next);
+    const service = hasRun(after) && tx.get("service", after.serviceId);
+    if (service && hasOneTask(service.spec)) endSpread(tx, check.name);
   }
 }
 

@@ -27,7 +27,7 @@ import { storesHomes } from "../../volumes/claim.ts";
 import { copiesOf, isDisputed, settleDisputes } from "../../volumes/copies.ts";
 import { currentHome, isLive } from "../../volumes/current-home.ts";
 import { binds, forgotten, homeAt, isAt, isReachable, writeHome } from "../../volumes/home.ts";
-import { endRecords, noteForgotten } from "../../volumes/mounts/records.ts";
+import { endRecords, endSpread, noteForgotten } from "../../volumes/mounts/records.ts";
 import { acceptData } from "../../volumes/mounts/separated.ts";
 import { whereText } from "../../volumes/mounts/words.ts";
 import { rejoinedAs } from "../../volumes/recovery.ts";
@@ -190,6 +190,7 @@ export function useFolders(
       identity: expectedElsewhere(home.identity),
       ...(series !== undefined && { series }),
     });
+    endSpread(tx, name);
     left.push(home);
   }
   return left;

@@ -220,6 +220,12 @@ export function endRecords(tx: WriteTx, name: string): void {
   writeRecords(tx, tx.by("mountRecord", "storage", name), []);
 }
 
+/** For a home that has got data of its own, from a single writer, a move or a restore. */
+export function endSpread(tx: WriteTx, name: string): void {
+  const spread = tx.by("mountRecord", "storage", name).filter(({ state }) => state === "spread");
+  writeRecords(tx, spread, []);
+}
+
 /** Keeps the next service with this name from being told of the volume that a node still has. */
 export function noteForgotten(tx: WriteTx, name: string): void {
   const empty = { stack: "", service: "", writer: "", image: "", target: "", subpath: "" };

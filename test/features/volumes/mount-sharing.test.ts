@@ -145,6 +145,19 @@ describe("a second replica", () => {
     expect(shop.cluster.homes()).toEqual({});
   });
 
+  test("is guarded if another service has written the volume alone meanwhile", async () => {
+    const shop = await openShop();
+    const web = (Replicas) => [app("web", ["up:/up"], { Replicas })];
+    await shop.up(web(2));
+    await shop.up(web(0));
+    await shop.cluster.create("load", app("load", ["up:/in"], { Image: "load" }));
+    await shop.cluster.run(4);
+    await shop.cluster.remove("load");
+    const homes = shop.cluster.homes();
+    expect((await shop.up(web(2), { Orphans: [] })).warned).toContain("split the data");
+    expect([shop.cluster.homes(), shop.problems().length]).toEqual([homes, 1]);
+  });
+
   test("beside a service of one replica is guarded in the first deploy", async () => {
     const shop = await openShop();
     const both = [app("web", ["up:/up"], { Replicas: 3 }), app("worker", ["up:/up"])];
