@@ -22,7 +22,7 @@ import {
   usedHomeOf,
   withId,
 } from "./records.ts";
-import { folderRefusal, isKeptAtHome, maySplit } from "./splits.ts";
+import { folderRefusal, isKeptAtHome, isSpread, maySplit } from "./splits.ts";
 import { isSamePlace, type Place, partAt, sharesData, storagesOf, writtenBy } from "./storage.ts";
 import { leftText, splitText, writerText } from "./words.ts";
 import { type Files, otherWriterOf } from "./writers.ts";
@@ -219,7 +219,7 @@ function checkSplits(
     if (mostReplicas(after.spec) === 0) {
       const wasSpread = before && old?.local && !needsHome(before.spec, old.local);
       if (known !== undefined) records.push(known);
-      else if (wasSpread && !usedHomeOf(tx, place))
+      else if (wasSpread && (!usedHomeOf(tx, place) || isSpread(tx, place.name)))
         records.push(newRecord(after, place, { state: "spread" }));
     } else if (known !== undefined) {
       if (known.state === "split" && !hasOneTask(after.spec)) records.push(known);

@@ -26,9 +26,14 @@ export function splitHomeOf(
     return undefined;
   // Only the first replica has the volume at an image's `VOLUME`.
   if (origin !== undefined) return home;
-  if (needsHome(spec, local) || local.perSlot) return undefined;
+  if (needsHome(spec, local) || local.perSlot || isSpread(tx, name)) return undefined;
   // A global service looks at each node's own volume, whichever service keeps one at a home.
   return isPerNode(spec) && isKeptAtHome(tx, name) ? undefined : home;
+}
+
+/** True if the volume has a home only because a service of several replicas has none at present. */
+export function isSpread(tx: ReadTx, name: string): boolean {
+  return tx.by("mountRecord", "storage", name).some(({ state }) => state === "spread");
 }
 
 export function isKeptAtHome(tx: ReadTx, name: string): boolean {

@@ -158,6 +158,19 @@ describe("a second replica", () => {
     expect([shop.cluster.homes(), shop.problems().length]).toEqual([homes, 1]);
   });
 
+  test("is no problem if two such services go to 0 and back, one after the other", async () => {
+    const shop = await openShop();
+    await shop.up(["web", "api"].map((Image) => app(Image, ["up:/up"], { Replicas: 2, Image })));
+    for (const replicas of [0, 2]) {
+      for (const name of ["shop_web", "shop_api"]) {
+        const warnings = await shop.cluster.scale(name, replicas);
+        await shop.cluster.run(4);
+        expect([warnings, shop.problems()]).toEqual([[], []]);
+      }
+    }
+    expect(shop.cluster.homes()).toEqual({});
+  });
+
   test("beside a service of one replica is guarded in the first deploy", async () => {
     const shop = await openShop();
     const both = [app("web", ["up:/up"], { Replicas: 3 }), app("worker", ["up:/up"])];
