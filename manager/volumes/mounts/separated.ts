@@ -60,6 +60,11 @@ export function settledRecords(tx: ReadTx, lists: VolumeLists): readonly MountRe
     if (state !== "left" && state !== "unseen") return false;
     if (!exists(tx, lists, record)) return true;
     const home = nodeIds && usedHomeOf(tx, record);
+    // The task may have made the volume at its home, while another of these nodes has the data.
+    if (home && state === "unseen") {
+      const others = nodeIds.filter((id) => id !== home.nodeId);
+      return !exists(tx, lists, { ...record, nodeIds: others });
+    }
     const tasks = tx.by("service", "name", record.service).flatMap((one) => runningTasks(tx, one));
     return !!home && [home, ...tasks].every(({ nodeId }) => nodeIds.includes(nodeId));
   });
@@ -75,7 +80,7 @@ function holdersOf(tx: ReadTx, lists: VolumeLists, record: MountRecord): readonl
     const mayBeIt = nodeIds.includes(id)
       ? state === "unseen"
       : meta.createdMs > record.meta.createdMs;
-    const isHome = !nodeIds.includes(id) && home && isAt(home, id, (one) => tx.get("node", one));
+    const isHome = home && isAt(home, id, (one) => tx.get("node", one));
     return mayBeIt && !isHome && lists.has(id, name) ? id : [];
   });
 }

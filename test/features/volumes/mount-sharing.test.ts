@@ -208,6 +208,33 @@ describe("a volume that a worker has before the first deploy", () => {
     expect(shop.problems()).toMatchObject([{ next: { command: "skep volume use data host-b" } }]);
   });
 
+  test("is found when it returns, also if the task runs on another node that was down", async () => {
+    const shop = await composedShop();
+    const { cluster } = shop;
+    await cluster.setAvailability("a", "pause");
+    for (const id of ["b", "c"]) await shop.setState(id, "down");
+    await shop.up([app("db", ["data:/db"])]);
+    await shop.setState("c", "ready");
+    await cluster.run();
+    await shop.followLists();
+    await shop.followLists();
+    expect([cluster.nodeOf("shop_db"), shop.problems()]).toEqual(["c", []]);
+    await shop.setState("b", "ready");
+    await shop.followLists();
+    expect(shop.problems()).toMatchObject([{ next: { command: "skep volume use data host-b" } }]);
+  });
+
+  test("leaves no record if the only node that was down becomes the home", async () => {
+    const shop = await composedShop();
+    await shop.setState("b", "down");
+    await shop.up([app("db", ["data:/db"], { on: "b" })]);
+    await shop.setState("b", "ready");
+    await shop.cluster.run();
+    await shop.followLists();
+    await shop.followLists();
+    expect([shop.records(), shop.problems()]).toEqual([0, []]);
+  });
+
   test("is not guarded with a constraint for that worker", async () => {
     const shop = await composedShop();
     const { refused } = await shop.up([app("db", ["data:/db"], { on: "b" })], { guard: "refuse" });

@@ -9,7 +9,7 @@ import { rolledBackService } from "../../../manager/orchestrator/next-spec.ts";
 import { FEATURES } from "../../../manager/process/features.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
 import { listsFrom, VOLUME_LISTS } from "../../../manager/volumes/mounts/lists.ts";
-import { settledRecords } from "../../../manager/volumes/mounts/separated.ts";
+import { listedChange, settledRecords } from "../../../manager/volumes/mounts/separated.ts";
 import { newId } from "../../../shared/util/ids.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
 import { VolumeCluster } from "../../lib/volume-cluster.ts";
@@ -41,7 +41,9 @@ export async function openShop(policy?) {
   const rng = seededRng(3);
   const views = new DutyViews();
   const listOf = (id) => [id, { names: [...cluster.machine(id).volumes.keys()], isWhole: true }];
-  const lists = () => listsFrom(Object.fromEntries(NODES.map(listOf)));
+  const down = new Set();
+  const lists = () =>
+    listsFrom(Object.fromEntries(NODES.filter((id) => !down.has(id)).map(listOf)));
   const live = { has: (id, name) => lists().has(id, name) };
   views.publish(VOLUME_LISTS, live, new AbortController().signal);
   const services = () => cluster.store.view((tx) => [...tx.all("service")]);
@@ -95,6 +97,15 @@ export async function openShop(policy?) {
       cluster.store.update((tx) => {
         writeSpec(tx, rolledBackService(services()[0], undefined, cluster.clock.now()), "");
       }),
+    /** A node that is down has no list. */
+    setState: (id, state) =>
+      cluster.store.update((tx) => {
+        down[state === "down" ? "add" : "delete"](id);
+        const node = tx.get("node", id);
+        tx.update("node", { ...node, status: { ...node.status, state } });
+      }),
+    /** As the leader's loop does when nodes have listed their volumes. */
+    followLists: () => cluster.store.update((tx) => listedChange(tx, live)?.(tx)),
     settled: () => cluster.store.view((tx) => settledRecords(tx, live).length),
     records: () => cluster.store.view((tx) => tx.count("mountRecord")),
     index: () => services().map(({ meta }) => meta.versionIndex),
