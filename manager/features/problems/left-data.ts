@@ -18,7 +18,7 @@ import { namesOf, sentence } from "./wording.ts";
 const MAX_CAUSES = 3;
 
 export function leftDataFindings(scene: Scene): readonly Finding[] {
-  // Nobody could accept the problem before that.
+  // `accept-data` is refused while a manager is below level 5, so nobody could accept the problem.
   if (!storesMounts(scene.tx)) return [];
   const findings: Finding[] = [];
   scene.tx.each("service", (service) => {
