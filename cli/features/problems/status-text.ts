@@ -47,6 +47,7 @@ export function statusLines(status: ClusterStatus, style: Style): readonly strin
     verdictLine(status, style),
     ...doubt,
     ...open,
+    ...writerLines(list, style),
     ...facts,
     ...resting,
     ...notice,
@@ -80,6 +81,19 @@ function restingLines({ services = [] }: ProblemList, style: Style): readonly st
   ];
 }
 
+function writerLines({ twinWriters = [] }: ProblemList, style: Style): readonly string[] {
+  if (twinWriters.length === 0) return [];
+  const facts = twinWriters.map(
+    ({ storage, services }) =>
+      `${fewOf(services).join(", ")} write the ${storage} with the same image and command.`,
+  );
+  const advice =
+    "Two writers destroy the data of most databases. After a rename, remove the old service " +
+    "with `skep service rm`. If both may write, add the label skep.volume=shared.";
+  const lines = [...fewOf(facts), advice].flatMap((text) => wrapped(text, style));
+  return labelled("Writers", lines);
+}
+
 function backupLines({ backups, atMs }: ProblemList, style: Style): readonly string[] {
   return backups ? labelled("Backups", wrapped(coverageText(backups, atMs), style)) : [];
 }
@@ -103,7 +117,7 @@ export function verdictLine({ list, summary }: ClusterStatus, style: Style): str
   const [worst] = counts;
   if (worst === undefined) {
     if (stacks?.length === 0) return `? No stack of ${name} was handed over to this login yet.`;
-    return calmLine(name, list.services ?? [], summary?.nodes.some(isSilentNode) === true, style);
+    return calmLine(name, list, summary?.nodes.some(isSilentNode) === true, style);
   }
   const parts = counts.map(({ severity, count }) =>
     counted(count, severity === "critical" ? "critical problem" : "warning"),
@@ -116,16 +130,18 @@ export function verdictLine({ list, summary }: ClusterStatus, style: Style): str
 /** For a cluster without problems. */
 function calmLine(
   name: string,
-  verdicts: readonly Verdict[],
+  { services = [], twinWriters = [] }: ProblemList,
   hasSilentNode: boolean,
   style: Style,
 ): string {
-  const { kind, text } = headlineOf(verdicts);
+  const { kind, text } = headlineOf(services);
   if (hasSilentNode) {
     const more = kind === "ok" ? "" : `, and ${text}`;
     return `? No problem so far in ${name}, but a node is not answering${more}.`;
   }
   if (kind === "unsure") return `? No problem so far in ${name}, but ${text}.`;
+  if (kind === "ok" && twinWriters.length > 0)
+    return `? No problem so far in ${name}, but several services write the same data.`;
   return kind === "ok"
     ? painted(style, "green", `✔ ${text} in ${name}.`)
     : painted(style, "cyan", `… ${text} in ${name}.`);

@@ -7,6 +7,10 @@ import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
+import type { TwinWriters } from "../../../shared/domain/verdict/problem.ts";
+import { titleOf } from "../../../shared/domain/volumes/folders.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../labels.ts";
@@ -37,12 +41,9 @@ export function otherWriterOf(
 ): OtherWriter | undefined {
   const { spec } = service;
   if (isShared(spec)) return undefined;
-  const stackOf = ({ Labels }: ServiceSpec): string | undefined => Labels?.[STACK_LABEL];
   const found = [...tx.all("service")].flatMap((other): OtherWriter | never[] => {
-    const theirs = writtenBy(other).find((one) => sharesData(one, storage));
-    if (!theirs || other.id === service.id || isShared(other.spec)) return [];
-    if (!hasOwnData(other) || !mayWrite(tx, other)) return [];
-    if (storage.local !== undefined && !haveCommonNode(tx, spec, other.spec)) return [];
+    const theirs = alsoWritten(tx, service, storage, other);
+    if (theirs === undefined) return [];
     const isOrphan = files?.orphans.some(({ id }) => id === other.id) === true;
     // The files define both.
     if (files !== undefined && !isOrphan && stackOf(other.spec) === stackOf(spec)) return [];
@@ -54,11 +55,64 @@ export function otherWriterOf(
       return { other, sign: "renamed" };
     if (origin !== "other" && isNew && (isAlike || theirs.target === storage.target))
       return { other, sign: "orphan" };
-    const isTwin =
-      isSameCommand && repositoryOf(imageOf(spec)) === repositoryOf(imageOf(other.spec));
+    const isTwin = imageAndCommandOf(spec) === imageAndCommandOf(other.spec);
     return isTwin && writesAlone(other.spec, theirs) ? { other, sign: "twin" } : [];
   });
   return found.find(({ sign }) => sign === "renamed") ?? found[0];
+}
+
+/** Finds the services that write one storage with the same image and command, for the status. */
+export function twinWritersOf(tx: ReadTx): readonly TwinWriters[] {
+  const writers = [...tx.all("service")]
+    .filter((service) => writtenBy(service).length > 0 && isWriter(tx, service))
+    .flatMap((service) => writtenBy(service).map((storage) => ({ service, storage })));
+  const groups = groupBy(
+    writers,
+    ({ service, storage }) =>
+      `${storage.device ?? storage.name} ${imageAndCommandOf(service.spec)}`,
+  );
+  return [...groups.values()].flatMap((group) => {
+    const twins = group.filter(({ service, storage }) =>
+      group.some(({ service: other }) => {
+        const theirs = !isInOneFile(service, other) && alsoWritten(tx, service, storage, other);
+        return theirs && (writesAlone(other.spec, theirs) || writesAlone(service.spec, storage));
+      }),
+    );
+    const [first] = twins;
+    if (first === undefined) return [];
+    const names = new Set(twins.map(({ service }) => service.spec.Name ?? service.id));
+    return { storage: titleOf(first.storage.name), services: [...names].sort(compareNames) };
+  });
+}
+
+/** Returns the other service's mount, if its tasks may write the service's storage too. */
+function alsoWritten(
+  tx: ReadTx,
+  service: Service,
+  storage: Storage,
+  other: Service,
+): Storage | undefined {
+  const theirs = writtenBy(other).find((one) => sharesData(one, storage));
+  if (!theirs || other.id === service.id || !isWriter(tx, other)) return undefined;
+  return !storage.local || haveCommonNode(tx, service.spec, other.spec) ? theirs : undefined;
+}
+
+function isWriter(tx: ReadTx, service: Service): boolean {
+  return !isShared(service.spec) && hasOwnData(service) && mayWrite(tx, service);
+}
+
+/** A deploy of the same files refuses a rename, so these files define both services. */
+function isInOneFile(a: Service, b: Service): boolean {
+  return stackOf(a.spec) === stackOf(b.spec) && originOf(a, b.files ?? []) === "same";
+}
+
+function stackOf({ Labels }: ServiceSpec): string | undefined {
+  return Labels?.[STACK_LABEL];
+}
+
+/** Leaves out the image's tag, which often changes along with a name. */
+function imageAndCommandOf(spec: ServiceSpec): string {
+  return JSON.stringify([repositoryOf(imageOf(spec)), ...commandOf(spec)]);
 }
 
 /** Tasks that share their storage with each other can take one more writer. */

@@ -135,6 +135,13 @@ export function withAlternatives(next: NextStep): NextStep {
   return { ...next, ...adviceOf(next) };
 }
 
+/** Services that write one storage with the same image and command, as after a rename. */
+export interface TwinWriters {
+  /** Like "volume shop_data". */
+  readonly storage: string;
+  readonly services: readonly string[];
+}
+
 /** `GET /skep/v1/problems`. Every manager answers, also without a quorum. */
 export interface ProblemList {
   /** The cluster's name. */
@@ -148,6 +155,8 @@ export interface ProblemList {
   readonly services?: readonly Verdict[];
   /** A notice, which is no problem. Absent from a manager of 0.3.0. */
   readonly backups?: BackupCoverage;
+  /** A notice too, because such services may be meant. Absent if empty, and in the live stream. */
+  readonly twinWriters?: readonly TwinWriters[];
   /** For some seconds after a start and around an election, the list may be out of date. */
   readonly settling?: true;
 }

@@ -1,5 +1,6 @@
 /** Who else has a mount's data: a renamed service, a second replica, or another node. */
 import { describe, expect, test } from "vitest";
+import { twinWritersOf } from "../../../manager/volumes/mounts/writers.ts";
 import { app, mount, NODES, nfs, openShop } from "./shop.ts";
 
 describe("a rename", () => {
@@ -81,6 +82,39 @@ describe("a rename", () => {
     await shop.down();
     const { outcomes } = await shop.up([app("new", ["new:/data"]), ...both], { guard: "refuse" });
     expect([outcomes, shop.records()]).toEqual([["new", "goes-on", "goes-on"], 0]);
+  });
+});
+
+describe("the notice of two writers", () => {
+  const BY_DOCKER = { Files: undefined };
+
+  test.each([
+    ["a volume", "data:/db", "volume data"],
+    ["a folder", "/srv/pg:/db", "folder /srv/pg"],
+    ["a share", mount("data:/db", nfs(":/a")), "volume data"],
+  ])("lasts from a rename with %s until the prune", async (_name, one, storage) => {
+    const shop = await openShop();
+    await shop.up([app("db", [one])]);
+    const renamed = [app("pg", [one], { Image: "pg:2" })];
+    await shop.up(renamed, BY_DOCKER);
+    const services = ["shop_db", "shop_pg"];
+    expect(shop.cluster.store.view(twinWritersOf)).toEqual([{ storage, services }]);
+    await shop.up(renamed, { ...BY_DOCKER, Prune: true });
+    expect(shop.cluster.store.view(twinWritersOf)).toEqual([]);
+  });
+
+  test.each([
+    ["the label shared", "data:/db", { Labels: { "skep.volume": "shared" } }, BY_DOCKER],
+    ["another image", "data:/db", { Image: "backup" }, BY_DOCKER],
+    ["another command", "data:/db", { Args: ["backup"] }, BY_DOCKER],
+    ["no replica", "data:/db", { Replicas: 0 }, BY_DOCKER],
+    ["a reader", "data:/db:ro", {}, BY_DOCKER],
+    ["another volume", "other:/db", {}, BY_DOCKER],
+    ["files that define both", "data:/db", {}, {}],
+  ])("is absent with %s", async (_name, one, rest, options) => {
+    const shop = await openShop();
+    await shop.up([app("db", ["data:/db"]), app("pg", [one], rest)], options);
+    expect(shop.cluster.store.view(twinWritersOf)).toEqual([]);
   });
 });
 
