@@ -60,7 +60,7 @@ function inherited(
   const isAlike = (record: MountRecord): boolean =>
     programOf(record.image, record.writer) === program ||
     replaced.some(({ spec }) => spec.Name === record.service);
-  return writtenBy(service).flatMap((storage) => {
+  const atItsPaths = writtenBy(service).flatMap((storage) => {
     const isHere = (record: MountRecord): boolean =>
       record.target === storage.target ||
       (overlap(record.target, storage.target) && sharesData(record, storage));
@@ -74,4 +74,13 @@ function inherited(
       .sort((a, b) => b.sinceMs - a.sinceMs || rank(b) - rank(a));
     return gone.filter((one) => one.service === last?.service && isHere(one));
   });
+  // A rename accepts nothing, so the data that the old name has left stay left, at any path.
+  const formerNames = [
+    ...atItsPaths.map((one) => one.service),
+    ...replaced.flatMap(({ spec }) =>
+      programOf(imageOf(spec), spec.Name) === program ? (spec.Name ?? []) : [],
+    ),
+  ];
+  const left = gone.filter((one) => one.state === "left" && formerNames.includes(one.service));
+  return [...atItsPaths, ...left.filter((one) => !isTaken(one))];
 }
