@@ -1,6 +1,13 @@
 /** Finds the data that a service runs without, although nobody has accepted that. */
 
-import type { MountRecord, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
+import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import type {
+  MountRecord,
+  Node,
+  Service,
+  Task,
+  VolumeHome,
+} from "../../../shared/domain/objects.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
@@ -76,10 +83,14 @@ function holdersOf(tx: ReadTx, lists: VolumeLists, record: MountRecord): readonl
   if (nodeIds === undefined) return [];
   if (state !== "unseen" && nodeIds.some((id) => isReachable(tx.get("node", id)))) return [];
   const home = tx.get("volumeHome", name);
-  return [...tx.all("node")].flatMap(({ id, meta }) => {
-    const mayBeIt = nodeIds.includes(id)
-      ? state === "unseen"
-      : meta.createdMs > record.meta.createdMs;
+  const members = nodeIds.flatMap((id) => tx.get("node", id) ?? []);
+  // While the old node may return, another new machine has only a volume that a replica has made.
+  const mayHaveRejoined = (node: Node): boolean =>
+    node.meta.createdMs > record.meta.createdMs &&
+    (members.length === 0 || members.some((one) => hostnameOf(one) === hostnameOf(node)));
+  return [...tx.all("node")].flatMap((node) => {
+    const { id } = node;
+    const mayBeIt = nodeIds.includes(id) ? state === "unseen" : mayHaveRejoined(node);
     const isHome = home && isAt(home, id, (one) => tx.get("node", one));
     return mayBeIt && !isHome && lists.has(id, name) ? id : [];
   });

@@ -258,6 +258,25 @@ describe("a volume that a worker has before the first deploy", () => {
     expect(shop.problems()).toMatchObject([{ next: { command: "skep volume use data host-b" } }]);
   });
 
+  test.each([
+    ["host-b", "c"],
+    ["host-c", "b"],
+  ])("is down, and a new node named %s has a volume of that name", async (hostname, holder) => {
+    const shop = await composedShop();
+    const { cluster } = shop;
+    await shop.up([app("db", ["data:/db"], { on: "a" })]);
+    await shop.setState("b", "down");
+    const node = cluster.store.view((tx) => tx.get("node", "c"));
+    await cluster.store.update((tx) => tx.remove("node", "c"));
+    await cluster.run();
+    const description = { ...node.description, hostname };
+    await cluster.store.update((tx) => tx.create("node", { ...node, description }));
+    cluster.machine("c").volumes.set("data", cluster.machine("b").volumes.get("data"));
+    await shop.followLists();
+    const records = cluster.store.view((tx) => [...tx.all("mountRecord")]);
+    expect(records).toMatchObject([{ state: "left", nodeIds: [holder] }]);
+  });
+
   test("leaves no record if the only node that was down becomes the home", async () => {
     const shop = await composedShop();
     await shop.setState("b", "down");
