@@ -12,7 +12,7 @@ import type {
   VolumeCheck,
   VolumeHome,
 } from "../../shared/domain/objects.ts";
-import { hasOneTask } from "../../shared/domain/replica-range.ts";
+import { hasOneTask } from "../../shared/domain/specs/replica-range.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import {
   EXTERNAL,

@@ -1,6 +1,6 @@
 /** Finds the data that a service runs without, although nobody has accepted that. */
 
-import { hostnameOf } from "../../../shared/domain/hostname.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type {
   MountRecord,
   Node,
