@@ -1,9 +1,12 @@
 /** Lists tasks as docker does. */
 
 import type { Command } from "commander";
+import type { VolumeReport } from "../../shared/domain/api/volume-report.ts";
 import { servicePortTexts } from "../../shared/domain/network/port-bindings.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { compareNames } from "../../shared/util/compare-names.ts";
+import { shortened } from "../../shared/util/plain-text.ts";
+import { choicesOf, choiceText } from "../base/advice-text.ts";
 import { capital, type OutputRow, renderRows } from "../base/output.ts";
 import { formatAgo } from "../base/units.ts";
 import type { CliContext, ListOptions } from "../context/context.ts";
@@ -47,7 +50,28 @@ export function addTasks<Named>(
       const now = context.now();
       const rows = taskRows(tasks, { nodes, services, now, trunc: options.trunc });
       context.write(renderRows(rows, COLUMNS, tasks, options));
+      const isTable = !options.json && !options.quiet && options.format === undefined;
+      if (isTable) await noteChoices(context, tasks, services);
     });
+}
+
+/** A cell has no room for the commands that end a task's wait for its volume. */
+async function noteChoices(
+  context: CliContext,
+  tasks: readonly ApiTask[],
+  services: readonly ApiService[],
+): Promise<void> {
+  const held = tasks.filter(
+    ({ DesiredState, Status }) => DesiredState !== "shutdown" && Status.Err,
+  );
+  const ids = new Set(held.map(({ ServiceID }) => ServiceID));
+  const names = services
+    .filter(({ ID, Spec }) => ids.has(ID) && Spec.TaskTemplate?.ContainerSpec?.Mounts?.length)
+    .map(({ Spec }) => Spec.Name);
+  if (names.length === 0) return;
+  const volumes = (await context.api().find<readonly VolumeReport[]>("/skep/v1/volumes")) ?? [];
+  const own = volumes.filter(({ Services }) => Services.some((name) => names.includes(name)));
+  for (const choice of choicesOf(own)) context.note(choiceText("warning: ", choice));
 }
 
 /** Sorts each slot's tasks newest first. */
@@ -87,7 +111,6 @@ export function imageText(image = ""): string {
 function taskRow(task: ApiTask, name: string, node: string, context: TaskRowContext): OutputRow {
   const age = formatAgo(task.Status.Timestamp, context.now);
   const error = task.Status.Err ?? "";
-  const cut = context.trunc && error.length > ERROR_WIDTH;
   return {
     ID: context.trunc ? task.ID.slice(0, 12) : task.ID,
     Name: name,
@@ -95,7 +118,7 @@ function taskRow(task: ApiTask, name: string, node: string, context: TaskRowCont
     Node: node,
     DesiredState: capital(task.DesiredState),
     CurrentState: `${capital(task.Status.State)} ${age}`.trimEnd(),
-    Error: error === "" ? "" : `"${cut ? `${error.slice(0, ERROR_WIDTH - 1)}…` : error}"`,
+    Error: error === "" ? "" : `"${context.trunc ? shortened(error, ERROR_WIDTH) : error}"`,
     Ports: portsText(task.Status.PortStatus?.Ports),
   };
 }

@@ -161,9 +161,7 @@ async function failure(
     culpritsOf(ending.progress).map(async ({ id, name, task }) => {
       const found = await readEvidence(context, name, task);
       const advice = problems.filter((problem) => names(problem, id)).flatMap(adviceLines);
-      // The report indents its remarks.
-      const remarks = [...advice.map((line) => line.slice(2)), ...found.remarks];
-      return [id, { ...found, remarks }] as const;
+      return [id, { ...found, advice }] as const;
     }),
   );
   return new CliError(EXIT.notConverged, describeOutcome(ending, new Map(evidence)));

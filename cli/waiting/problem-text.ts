@@ -1,14 +1,17 @@
 /** Words one problem: its title, and below it since when, why, the evidence and the next step. */
 
 import {
+  adviceOf,
   type Evidence,
+  type NextStep,
   type Problem,
   type Severity,
   versionText,
 } from "../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { formatAge } from "../../shared/util/duration.ts";
-import { plainLine } from "../../shared/util/plain-text.ts";
+import { plainLine, splitAtCommands } from "../../shared/util/plain-text.ts";
+import { choiceLines } from "../base/advice-text.ts";
 import { type Colour, paint, withoutColours } from "../base/colour.ts";
 
 export interface Style {
@@ -28,6 +31,8 @@ const INDENT = "  ";
 const LABEL_WIDTH = 10;
 const MIN_TEXT_WIDTH = 30;
 const MAX_CONSEQUENCES = 10;
+/** Stands for a command's spaces while a text is wrapped. A plain line has no such character. */
+const GLUE = "\0";
 
 export function painted({ hasColours }: Style, colour: Colour, text: string): string {
   return hasColours ? paint(colour, text) : text;
@@ -53,10 +58,12 @@ export function adviceLines({ cause, next }: Problem): readonly string[] {
   return [...labelled("Cause", wrapped(cause, style)), ...nextLines(next, style)];
 }
 
-/** A command stays on one line, so that it can be pasted. */
-function nextLines({ text, command }: Problem["next"], style: Style): readonly string[] {
-  const pasted = command === undefined ? [] : [painted(style, "cyan", plainLine(command))];
-  return labelled("Next", [...wrapped(text, style), ...pasted]);
+function nextLines(next: NextStep, style: Style): readonly string[] {
+  const lines = choiceLines(adviceOf(next), {
+    wrap: (text, indent) => wrapped(text, { ...style, columns: style.columns - indent }),
+    highlight: (command) => painted(style, "cyan", command),
+  });
+  return labelled("Next", lines);
 }
 
 /** For a wait that goes on beside the problem. */
@@ -118,11 +125,14 @@ export function labelled(label: string, lines: readonly string[]): readonly stri
   return lines.map((line, at) => INDENT + (at === 0 ? `${label}:` : "").padEnd(LABEL_WIDTH) + line);
 }
 
-/** Breaks at spaces, and inside a word only if it is longer than a line. */
+/** Breaks at spaces, inside a word only if it is longer than a line, and never inside a command. */
 export function wrapped(text: string, { columns }: Style): readonly string[] {
   const line = plainLine(text);
   const width = Math.max(MIN_TEXT_WIDTH, columns - INDENT.length - LABEL_WIDTH);
   if (line.length <= width) return line === "" ? [] : [line];
-  const pieces = line.match(new RegExp(`\\S.{0,${width - 1}}(?= |$)|\\S{${width}}`, "gu")) ?? [];
-  return pieces.map((piece) => piece.trimEnd());
+  const glued = splitAtCommands(line)
+    .map((part, at) => (at % 2 === 0 ? part : `\`${part.replaceAll(" ", GLUE)}\``))
+    .join("");
+  const piece = new RegExp(`\\S.{0,${width - 1}}(?= |$)|\\S*${GLUE}\\S*|\\S{${width}}`, "gu");
+  return (glued.match(piece) ?? []).map((one) => one.replaceAll(GLUE, " ").trimEnd());
 }

@@ -1,7 +1,7 @@
 /** Writes why a wait ended without success, what still serves, and what to do next. */
 import { stripVTControlCharacters } from "node:util";
 import type { StackResult } from "../../shared/domain/api/stack.ts";
-import { abridgedLine } from "../../shared/util/plain-text.ts";
+import { abridgedLine, plainLine } from "../../shared/util/plain-text.ts";
 import type { ServiceProgress } from "./service-progress.ts";
 import { hostnameOf, mustComplete, runs, type Snapshot, slotOf } from "./snapshot.ts";
 import type { StackProgress } from "./stack-progress.ts";
@@ -22,6 +22,8 @@ export interface Evidence {
   readonly health?: string;
   /** Further sentences, such as why the log is missing. */
   readonly remarks: readonly string[];
+  /** The lines on the problems that the wait has met. They hold commands, so none is shortened. */
+  readonly advice?: readonly string[];
 }
 
 export const LOG_LINES = 15;
@@ -45,13 +47,13 @@ export function describeOutcome(ending: Ending, evidence: ReadonlyMap<string, Ev
   const paragraphs = [
     [headline(ending)],
     ...culprits.map((one) => explain(one, ending.snapshot, evidence.get(one.id))),
-    held.map(({ name, text }) => `${name} ${text}`),
+    held.map(({ name, text }) => abridged(`${name} ${text}`)),
     serving(ending.snapshot),
     ending.progress.outcome === "canary" ? [] : nextSteps(ending, culprits[0]?.name ?? ""),
   ];
   return paragraphs
     .filter((lines) => lines.length > 0)
-    .map((lines) => lines.map((line) => abridgedLine(line, MAX_LINE).trimEnd()).join("\n"))
+    .map((lines) => lines.map((line) => plainLine(line).trimEnd()).join("\n"))
     .join("\n\n");
 }
 
@@ -64,15 +66,19 @@ function headline({ stack, progress, timeoutMs }: Ending): string {
 function explain(
   { id, name, text, task }: ServiceProgress,
   snapshot: Snapshot,
-  { log, health, remarks }: Evidence = { remarks: [] },
+  { log, health, remarks, advice = [] }: Evidence = { remarks: [] },
 ): readonly string[] {
-  const lines = [`${name}: ${text}`, ...remarks.map((remark) => `  ${remark}`)];
+  const lines = remarks.map((remark) => `  ${remark}`);
   if (health !== undefined) lines.push(...quote("The health check's last output", health));
   if (task !== undefined && log !== undefined) {
     const slot = slotOf(task, snapshot.services.get(id)?.Spec ?? {});
     lines.push(...quote(`The log of ${name}.${slot} on ${hostnameOf(task, snapshot)}`, log));
   }
-  return lines;
+  return [abridged(`${name}: ${text}`), ...advice, ...lines.map(abridged)];
+}
+
+function abridged(line: string): string {
+  return abridgedLine(line, MAX_LINE);
 }
 
 /** Colours are dropped, and of a line that a progress bar rewrote only the last form stays. */

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { disputeAdvice, recoveryAdvice } from "./advice.ts";
+import { dataChoice, emptyStart } from "./alternatives.ts";
 import { copy, HOME, recordsWith } from "./testing.ts";
 
 const OLD = "skep volume use data host-a --copy c1";
@@ -98,9 +99,62 @@ test.each([
     [],
   ],
 ])("the advice for a home that is down names %s", (_name, state, commands) => {
-  expect(commandsIn(recoveryAdvice(recordsWith({ down: "b", ...state }), [HOME]))).toEqual(
-    commands,
-  );
+  const advice = recoveryAdvice(recordsWith({ down: "b", ...state }), [HOME]);
+  expect(commandsIn(advice)).toEqual(commands);
+  expect(advice?.alternatives.map(({ command }) => command) ?? []).toEqual(commands);
+});
+
+test("a backup and a copy of the same minute differ by their seconds, and the newest says so", () => {
+  const copies = [copy({ ...at(1_000), holder: {}, copiedMs: 5_000 })];
+  const records = recordsWith({ down: "b", copies, backupMs: 31_000 });
+  expect(dataChoice(records, [HOME], recoveryAdvice(records, [HOME]))).toEqual({
+    intro: "Go on only if host-b is off for good.",
+    alternatives: [
+      {
+        command: RESTORE,
+        text: "Restore the backup of data from 1970-01-01 00:00:31 UTC. These are the newest data within reach.",
+        loses: "what was written later",
+      },
+      {
+        command: OLD,
+        text: "Use the old copy of data on host-a from 1970-01-01 00:00:05 UTC (1 B). These data are older.",
+        loses: "what was written later",
+      },
+      {
+        command: "skep volume forget data",
+        text: "Start without the data of volume data.",
+        loses: "all that was written to volume data",
+      },
+    ],
+  });
+});
+
+test("only the volume itself loses nothing, and needs no caution", () => {
+  const copies = [copy({ ...ON_C, ...at(1), identity: HOME.identity })];
+  const records = recordsWith({ down: "b", copies, backupMs: 500 });
+  const { intro, alternatives } = dataChoice(records, [HOME], recoveryAdvice(records, [HOME]));
+  expect([intro, ...alternatives.map(({ loses }) => loses !== undefined)]).toEqual([
+    undefined,
+    false,
+    true,
+    true,
+  ]);
+});
+
+test("no data are called the newest while the home may have newer ones", () => {
+  const copies = [copy({ ...ON_C, isDisputed: true })];
+  const { alternatives } = disputeAdvice(recordsWith({ copies }), ["data"]);
+  expect(alternatives.map(({ text }) => text)).toEqual([
+    "Use the copy of data on host-c from 1970-01-01 00:00:00 UTC (1.00 KiB).",
+    "Go on with data as it is on host-b.",
+    "Start without the data of volume data.",
+  ]);
+  expect(alternatives.filter(({ loses }) => loses === undefined)).toEqual([]);
+});
+
+test("a folder's path is one word of a command", () => {
+  const { command } = emptyStart(recordsWith({}), ["db:/srv/my data"]);
+  expect(command).toBe("skep volume forget '/srv/my data'");
 });
 
 test("a backup goes to the node that a faulty home's machine has become", () => {
@@ -197,9 +251,11 @@ test("a dispute offers the copy that a container uses, and then the home's", () 
     "skep volume forget data",
   ]);
   const withoutC = disputeAdvice(recordsWith({ copies, down: "c" }), ["data"]);
-  expect(withoutC).toEqual({
-    text: expect.stringMatching(/^host-c has a copy .* can't offer that/),
-  });
+  const away = expect.stringMatching(/^host-c has a copy .* can't offer that/);
+  const alternatives = [OLD, "skep volume use data host-b", "skep volume forget data"].map((command) =>
+    expect.objectContaining({ command }),
+  );
+  expect(withoutC).toEqual({ text: away, intro: away, alternatives });
 });
 
 function restoredWith(state, snapshot = "5e6f7a8b") {
@@ -236,7 +292,8 @@ test.each([
   ["a restored home", disputeAdvice, { copies: [{ ...UNMEASURED, isDisputed: true }] }],
 ])("no command chooses between an unmeasured copy and %s", (_name, advise, state) => {
   const advice = advise(recordsWith(state), [advise === disputeAdvice ? "data" : HOME]);
-  expect(advice).toEqual({ text: expect.stringMatching(/^host-c has a copy/), isPending: true });
+  const text = expect.stringMatching(/^host-c has a copy/);
+  expect(advice).toEqual({ text, intro: text, alternatives: [], isPending: true });
   expect(commandsIn(advice)).toEqual(["skep volume ls"]);
 });
 

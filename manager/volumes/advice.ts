@@ -5,6 +5,7 @@
  * INVARIANT: the first command line ends the task's wait, however many commands that takes.
  */
 
+import type { Advice } from "../../shared/domain/advice.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type { VolumeCopy, VolumeHome } from "../../shared/domain/objects.ts";
 import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.ts";
@@ -12,6 +13,7 @@ import { formatMinute, type Instant } from "../../shared/util/clock.ts";
 import { type CommandLine, inOrder } from "../../shared/util/command-line.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import { formatBytes } from "../../shared/util/size.ts";
+import { alternativesOf, type Way } from "./alternatives.ts";
 import { canAnswer, isDisputed } from "./copies.ts";
 import { describeBackups } from "./last-backup.ts";
 import { isLost, type VolumeRecords } from "./records.ts";
@@ -27,8 +29,8 @@ import {
   unmeasuredCopies,
 } from "./recovery.ts";
 
-export interface Advice {
-  /** Whole sentences. */
+export interface VolumeAdvice extends Advice {
+  /** All of it as one paragraph, for a task's error and for the readers of 0.4.0. */
   readonly text: string;
   /** When an age in the text changes. */
   readonly until?: Instant;
@@ -42,13 +44,6 @@ export interface Advice {
 
 /** For each of a task's volumes, what it could go on with. */
 type Choices = readonly (readonly Source[])[];
-
-/** One way to go on. */
-interface Way {
-  readonly sources: readonly Source[];
-  /** Empty if no command can do it, as for a folder's backup. */
-  readonly line: CommandLine;
-}
 
 /** Each volume takes its newest source, unless it has one of the preferred kind. */
 function wayOf(records: VolumeRecords, choices: Choices, preferred?: Source["kind"]): Way {
@@ -76,7 +71,7 @@ function copiesIn({ sources }: Way): readonly VolumeCopy[] {
 }
 
 /** Like `host-2 has an old copy of data (1.20 GiB, last written 2026-03-01 04:00 UTC)`. */
-function whoHas(copies: readonly VolumeCopy[]): string {
+export function whoHas(copies: readonly VolumeCopy[]): string {
   const describe = ({ role, volume, size, isInUse, swarmService }: VolumeCopy): string => {
     const measured =
       size && `${formatBytes(size.bytes)}, last written ${formatMinute(size.lastWriteMs)}`;
@@ -90,7 +85,7 @@ function whoHas(copies: readonly VolumeCopy[]): string {
 }
 
 /** Says where the way's data come from. */
-function describeWay(way: Way, now?: Instant): Omit<Advice, "safeCommand"> {
+function describeWay(way: Way, now?: Instant): Pick<VolumeAdvice, "text" | "until"> {
   const copies = copiesIn(way);
   const saved = way.sources.filter((one) => one.kind === "backup");
   const backups = saved.length === 0 ? undefined : describeBackups(saved, now);
@@ -142,15 +137,19 @@ function isHomeDown(records: VolumeRecords, { sources }: Way): boolean {
 }
 
 /** A person has asked for data already, and every other command would be refused. */
-function arrivalAdvice(records: VolumeRecords, names: readonly string[]): Advice | undefined {
+function arrivalAdvice(records: VolumeRecords, names: readonly string[]): VolumeAdvice | undefined {
   const move = names
     .flatMap((name) => records.movesOf(name))
     .find((one) => bringsData(records, one));
-  return move && { text: `The data are on their way to ${move.targetHostname}.`, isPending: true };
+  return move && pending(`The data are on their way to ${move.targetHostname}.`);
+}
+
+function pending(text: string): VolumeAdvice {
+  return { text, intro: text, alternatives: [], isPending: true };
 }
 
 /** No command goes by a guess at which data are the newest. */
-function measuringAdvice(records: VolumeRecords, choices: Choices): Advice | undefined {
+function measuringAdvice(records: VolumeRecords, choices: Choices): VolumeAdvice | undefined {
   const copies = choices.flatMap((own) => {
     const offered = own.find(({ kind }) => kind === "copy");
     if (offered === undefined) return [];
@@ -161,7 +160,7 @@ function measuringAdvice(records: VolumeRecords, choices: Choices): Advice | und
   });
   if (copies.length === 0) return undefined;
   const text = `${whoHas(copies)}. Skep names the newest data once it has measured that. To choose sooner, take a copy from \`skep volume ls\` with the command "skep volume use".`;
-  return { text, isPending: true };
+  return pending(text);
 }
 
 /**
@@ -174,7 +173,7 @@ export function recoveryAdvice(
   records: VolumeRecords,
   homes: readonly VolumeHome[],
   now?: Instant,
-): Advice | undefined {
+): VolumeAdvice | undefined {
   if (!homes.some((home) => isLost(records, home))) return undefined;
   const arrival = arrivalAdvice(
     records,
@@ -195,30 +194,29 @@ export function recoveryAdvice(
     const lacking = sources.flatMap(({ kind, name }) => (kind === "nothing" ? name : []));
     return line === emptyStartOf(records, lacking);
   };
-  const texts = ways
-    .filter((way) => !isEmptyStart(way))
-    .map((way) => {
-      const facts = describeWay(way, now);
-      const kinds = way.sources
-        .filter(({ name, kind }) => kind === "rejoined" || !parseFolderName(name))
-        .map(({ kind }) => kind);
-      const verb =
-        kinds.includes("copy") || kinds.includes("rejoined")
-          ? "To use that"
-          : kinds.includes("backup")
-            ? "To restore it"
-            : "To go on";
-      const when =
-        isHomeDown(records, way) && !losesNothing(way) ? "If the node is off for good" : verb;
-      return { ...facts, text: way.line ? `${facts.text} ${when}: \`${way.line}\`.` : facts.text };
-    });
-  const text = [awayText(records, choices), ...texts.map((one) => one.text)]
-    .filter(Boolean)
-    .join(" ");
+  const offered = ways.filter((way) => !isEmptyStart(way));
+  const texts = offered.map((way) => {
+    const facts = describeWay(way, now);
+    const kinds = way.sources
+      .filter(({ name, kind }) => kind === "rejoined" || !parseFolderName(name))
+      .map(({ kind }) => kind);
+    const verb =
+      kinds.includes("copy") || kinds.includes("rejoined")
+        ? "To use that"
+        : kinds.includes("backup")
+          ? "To restore it"
+          : "To go on";
+    const when =
+      isHomeDown(records, way) && !losesNothing(way) ? "If the node is off for good" : verb;
+    return { ...facts, text: way.line ? `${facts.text} ${when}: \`${way.line}\`.` : facts.text };
+  });
+  const away = awayText(records, choices);
+  const text = [away, ...texts.map((one) => one.text)].filter(Boolean).join(" ");
   if (text === "") return undefined;
   const until = Math.min(...texts.flatMap((one) => one.until ?? []));
   return {
     text,
+    ...listOf(records, offered, losesNothing(ways[0]), away),
     ...(Number.isFinite(until) && { until }),
     ...(bringsAll(ways[0]) && {
       first: { text: describeWay(ways[0]).text, command: ways[0].line },
@@ -231,7 +229,7 @@ export function recoveryAdvice(
 export function disputeAdvice(
   records: VolumeRecords,
   names: readonly string[],
-): Advice | undefined {
+): VolumeAdvice | undefined {
   const disputed = names.filter((name) => isDisputed(records, name));
   if (disputed.length === 0) return undefined;
   const arrival = arrivalAdvice(records, names);
@@ -267,5 +265,21 @@ export function disputeAdvice(
       return isNewest && !others.some((one) => isRival(one, best.name));
     });
   const text = [away, ...texts].filter(Boolean).join(" ");
-  return { text, ...(isSafe && { safeCommand: ways[0].line }) };
+  return {
+    text,
+    ...listOf(records, ways, isSafe, away),
+    ...(isSafe && { safeCommand: ways[0].line }),
+  };
+}
+
+/** The data that no command can bring are named before the list. */
+function listOf(
+  records: VolumeRecords,
+  ways: readonly Way[],
+  isFirstSafe: boolean,
+  away: string | undefined,
+): Advice {
+  const facts = ways.filter(({ line }) => line === "").map((way) => describeWay(way).text);
+  const intro = [away, ...facts].filter(Boolean).join(" ");
+  return { ...(intro && { intro }), alternatives: alternativesOf(records, ways, isFirstSafe) };
 }

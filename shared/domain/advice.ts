@@ -31,3 +31,9 @@ export function numbered({
 export function introOf({ intro = "", alternatives }: Advice): string {
   return alternatives.length > 1 ? `${intro} Choose one:`.trim() : intro;
 }
+
+export function isSameChoice(a: Advice, b: Advice): boolean {
+  const commandsOf = ({ alternatives }: Advice): string =>
+    alternatives.map(({ command }) => command).join("\n");
+  return a.alternatives.length > 0 && commandsOf(a) === commandsOf(b);
+}

@@ -30,7 +30,12 @@ export function every(clock: Clock, periodMs: number, run: () => void): Timer {
 
 /** Like "2026-03-01 04:00 UTC". */
 export function formatMinute(atMs: Instant): string {
+  return formatSecond(atMs).replace(/:\d\d UTC$/, " UTC");
+}
+
+/** Like `2026-03-01 04:00:31 UTC`. */
+export function formatSecond(atMs: Instant): string {
   const date = new Date(atMs);
   if (Number.isNaN(date.getTime())) return "an unknown time";
-  return `${date.toISOString().slice(0, 16).replace("T", " ")} UTC`;
+  return `${date.toISOString().slice(0, 19).replace("T", " ")} UTC`;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { plainLine, plainText } from "./plain-text.ts";
+import { abridgedLine, plainLine, plainText } from "./plain-text.ts";
 
 test.each([
   ["plain ünïcode 語", "plain ünïcode 語"],
@@ -21,4 +21,16 @@ test("cuts long text, but never in the middle of a character", () => {
   expect(plainLine("abcdef", 6)).toBe("abcdef");
   expect(plainLine("abcdefg", 6)).toBe("abcde…");
   expect(plainLine("abcd😀fg", 6)).toBe("abcd\ufffd…");
+});
+
+test.each([plainLine, abridgedLine])("%o keeps the first commands, and cuts none", (shorten) => {
+  const commands = ["`skep volume restore data --home-is-off`", "`skep volume forget data`"];
+  const text = `Its node is down. Either ${commands[0]}, or else ${commands[1]}. Then wait.`;
+  for (let most = 3; most <= text.length; most++) {
+    const line = shorten(text, most);
+    const shown = line.match(/`[^`]*`?/g) ?? [];
+    expect(line.length).toBeLessThanOrEqual(most);
+    expect(shown).toEqual(commands.slice(0, shown.length));
+  }
+  expect(shorten(text, text.length - 1)).toContain(commands[0]);
 });

@@ -5,16 +5,42 @@ const UNSAFE = /[\p{Cc}\u2028\u2029\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]
 const REPLACEMENT = "\ufffd";
 const CUT = "…";
 const MAX_HOSTNAME = 255;
+/** A command within a sentence. A part of it could do something else than the whole. */
+const COMMAND = /`((?:skep|docker) [^`]*)`/g;
 
 export function plainLine(text: string, most: number = Number.POSITIVE_INFINITY): string {
   return plain(text, most, (char) => (/\s/.test(char) ? " " : REPLACEMENT));
 }
 
-/** Cuts a long line in its middle, because the end of an error usually names the cause. */
+/**
+ * Cuts a long line in its middle, because the end of an error usually names the cause. A line with
+ * commands there loses its end instead, because the best command comes first.
+ */
 export function abridgedLine(text: string, most: number): string {
   if (text.length <= most) return plainLine(text);
   const head = Math.floor(most / 3);
-  return plainLine(text.slice(0, head) + CUT + text.slice(text.length - most + head + CUT.length));
+  const tail = text.length - most + head + CUT.length;
+  if (commandWithin(text, head, tail) !== undefined) return plainLine(text, most);
+  return plainLine(text.slice(0, head) + CUT + text.slice(tail));
+}
+
+/** Cuts the end off a long text, but never within a command. */
+export function shortened(text: string, most: number): string {
+  if (text.length <= most) return text;
+  const end = most - CUT.length;
+  return text.slice(0, commandWithin(text, end, end) ?? end) + CUT;
+}
+
+/** Returns where the first command begins that reaches into this range. */
+function commandWithin(text: string, from: number, to: number): number | undefined {
+  for (const { index, 0: found } of text.matchAll(COMMAND))
+    if (index + found.length > from) return index < to ? index : undefined;
+  return undefined;
+}
+
+/** The odd items are the commands, without their backticks. The even ones are the text around them. */
+export function splitAtCommands(text: string): readonly string[] {
+  return text.split(COMMAND);
 }
 
 /** Keeps line breaks and tabs. A line may end as in HTTP and on Windows. */
@@ -37,8 +63,7 @@ export function parseHostname(text: string): string {
 }
 
 function plain(text: string, most: number, replace: (char: string) => string): string {
-  const short = text.length > most ? `${text.slice(0, most - CUT.length)}${CUT}` : text;
-  return short.toWellFormed().replace(UNSAFE, replace);
+  return shortened(text, most).toWellFormed().replace(UNSAFE, replace);
 }
 
 /** Quotes a word for a POSIX shell, if it needs that. */

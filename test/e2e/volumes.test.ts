@@ -137,7 +137,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("volumes", () => {
     expect(plan.stdout).toContain(`would not run: waits for volume shop_data on ${home.name}`);
     home.powerOff();
     await says(`waits for volume shop_data on ${home.name} (it is down)`);
-    expect(await manager.skepOk("why", "shop_db")).toContain("`skep volume forget shop_data`");
+    expect(await manager.skepOk("why", "shop_db")).toMatch(/^ +skep volume forget shop_data$/m);
     await home.powerOn();
     await says("Failed");
     expect(await hostOf()).toBe(home);

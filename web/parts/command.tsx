@@ -1,6 +1,8 @@
-/** Shows a shell command with a button that copies it. */
+/** Shows a shell command: by itself with a button that copies it, or within sentences. */
+
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { splitAtCommands } from "../../shared/util/plain-text.ts";
 import { Icon } from "./icon.tsx";
 
 const COPIED_MS = 1500;
@@ -25,7 +27,9 @@ export function Command({ text }: { readonly text: string }): JSX.Element {
   const label = isCopied ? "Copied" : "Copy the command";
   return (
     <span class="command">
-      <code ref={code}>{text}</code>
+      <code ref={code}>
+        <Words text={text} />
+      </code>
       <button
         type="button"
         class="quiet"
@@ -36,5 +40,39 @@ export function Command({ text }: { readonly text: string }): JSX.Element {
         <Icon name={isCopied ? "check" : "copy"} />
       </button>
     </span>
+  );
+}
+
+/** Shows a text of the managers, which may have commands in backticks. */
+export function Sentences({ text }: { readonly text: string }): JSX.Element {
+  return (
+    <>
+      {splitAtCommands(text).map((part, at) =>
+        at % 2 === 0 ? (
+          part
+        ) : (
+          <code key={at}>
+            <Words text={part} />
+          </code>
+        ),
+      )}
+    </>
+  );
+}
+
+/** A browser would also break a line after each hyphen of a flag. */
+function Words({ text }: { readonly text: string }): JSX.Element {
+  return (
+    <>
+      {text.split(/( +)/).map((part, at) =>
+        at % 2 === 0 ? (
+          <span key={at} class="nowrap">
+            {part}
+          </span>
+        ) : (
+          part
+        ),
+      )}
+    </>
   );
 }

@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import {
+  adviceOf,
   type Consequence,
   type Evidence,
   type Problem,
@@ -14,7 +15,8 @@ import { shownAt } from "../cluster.ts";
 import { formatCount, formatMoment, formatWhen, shortDigests } from "../format.ts";
 import { pathOf } from "../verdict.ts";
 import { describeChanges } from "../views/timeline/changes.ts";
-import { Command } from "./command.tsx";
+import { Choice } from "./choice.tsx";
+import { Sentences } from "./command.tsx";
 import { Icon } from "./icon.tsx";
 
 /** With more problems than this, each shows less evidence, so that four fit on the first screen. */
@@ -73,14 +75,11 @@ function ProblemCard({
           <h2>{path === undefined ? title : <a href={link(path)}>{title}</a>}</h2>
           <Since problem={problem} />
         </header>
-        <p class="problem-cause">{shortDigests(cause)}</p>
+        <p class="problem-cause">
+          <Sentences text={shortDigests(cause)} />
+        </p>
         {!isBare && evidence.deploy !== undefined && <Deploy deploy={evidence.deploy} />}
-        <div class="problem-next">
-          <p>
-            <strong>Next step:</strong> {next.text}
-          </p>
-          {next.command !== undefined && <Command text={next.command} />}
-        </div>
+        <Choice advice={adviceOf(next)} label="Next step:" />
       </div>
       {!isBare && <EvidenceColumn problem={problem} size={size} />}
     </article>

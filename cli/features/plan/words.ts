@@ -15,6 +15,7 @@ import { stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import type { ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
 import { formatGoDuration } from "../../../shared/util/duration.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
+import { choicesOf, choiceText } from "../../base/advice-text.ts";
 import { capital, escapedTexts, table } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
 import { lastBackupText, volumeWarnings } from "../volume-backups/backup-words.ts";
@@ -156,13 +157,14 @@ function someOf(names: readonly string[], count: number): string {
   return more > 0 ? `${shown} and ${more} more` : shown;
 }
 
-function waitingText(what: string, { Tasks, Count, Reason, Nodes = [] }: WaitingTasks): string {
+function waitingText(what: string, waiting: WaitingTasks): string {
+  const { Tasks, Count, Reason, Cause = Reason, Choice, Nodes = [] } = waiting;
   const refused = Nodes.filter(({ Refusal }) => Refusal !== undefined);
   const width = Math.max(...refused.map(({ Node }) => Node.length));
   const nodes = refused.map(
     ({ Node, Refusal = "" }) => `      ${Node.padEnd(width)}  ${Refusal}\n`,
   );
-  return `  ! ${someOf(Tasks, Count)} ${what}: ${Reason}\n${someLines(nodes)}`;
+  return `  ! ${someOf(Tasks, Count)} ${what}: ${Cause}\n${someLines(nodes)}${Choice ? choiceText("    ", Choice) : ""}`;
 }
 
 function summary({ Objects }: PlanReport): string {
@@ -206,6 +208,7 @@ export function whyText(given: WhyReport, now: number): string {
       (why.Volumes ?? []).map((volume) => volumeText(volume, now)),
       "volumes",
     ),
+    ...choicesOf(why.Volumes ?? []).map((choice) => choiceText("  ! ", choice)),
   );
   if (Nodes !== undefined) {
     const { Node = "" } = Tasks.find((one) => isWanted(one.DesiredState) && one.Node !== "") ?? {};

@@ -156,6 +156,36 @@ test("a narrow terminal gets every word, and the command in one piece", () => {
   expect(lines.at(-1).trim()).toBe(crash.next.command);
 });
 
+test("a narrow terminal gets a choice with one whole command a line", () => {
+  const [restore, forget] = [
+    "skep volume restore data --snapshot 1a2b3c4d --home-is-off",
+    "skep volume forget data",
+  ];
+  const alternatives = [
+    { command: restore, text: "Restore the backup." },
+    { command: forget, text: "Start empty.", loses: "all that was ever written to it" },
+  ];
+  const nextLines = (next) => {
+    const lines = statusLines(statusOf([{ ...crash, next }]), { hasColours: false, columns: 48 });
+    return lines.slice(lines.findIndex((line) => line.includes("Next:")));
+  };
+  const text = `If it is off: \`${restore}\`. Or else wait.`;
+  expect(nextLines({ text, intro: "It is off.", alternatives })).toEqual([
+    "  Next:     It is off. Choose one:",
+    "            1. Restore the backup.",
+    `               ${restore}`,
+    "            2. Start empty. This loses all that",
+    "               was ever written to it.",
+    `               ${forget}`,
+  ]);
+  // A leader of 0.4.0 sends only the paragraph.
+  expect(nextLines({ text })).toEqual([
+    "  Next:     If it is off:",
+    `            \`${restore}\`.`,
+    "            Or else wait.",
+  ]);
+});
+
 test("no text forges or erases a line", () => {
   const evil = "a\nCRITICAL: forged\r\u001b[2K\u202e";
   const deploy = { version: 1, atMs: NOW, by: evil, changed: [evil] };

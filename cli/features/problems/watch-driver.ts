@@ -1,4 +1,5 @@
 /** Follows a cluster's status until Ctrl-C: redraws a terminal, or prints what has changed. */
+import { withoutColours } from "../../base/colour.ts";
 import { asCliError, CliError, EXIT } from "../../base/exit.ts";
 import { joinLines } from "../../base/output.ts";
 import { poll } from "../../base/poll.ts";
@@ -17,7 +18,7 @@ const MAX_PAUSE_MS = 5_000;
 const PAUSE_PER_MS = 10;
 const KEPT_NOTICES = 2;
 const [HOME, CLEAR_RIGHT, CLEAR_BELOW] = ["\u001b[H", "\u001b[K", "\u001b[J"];
-/** A line that wrapped would push the verdict off the screen. */
+/** A line that wrapped unexpectedly would push the verdict off the screen. */
 const [NO_WRAP, WRAP] = ["\u001b[?7l", "\u001b[?7h"];
 
 export function styleOf({ screen }: CliContext): Style {
@@ -98,15 +99,34 @@ function redraw(context: CliContext): Show {
     // An old verdict loses its colour, so that nobody takes its green for the present.
     const shown = { ...style, hasColours: style.hasColours && look.failure === undefined };
     const room = (process.stdout.rows || 24) - head.length - foot.length - 1;
-    const lines = [...head, ...fitted(look, shown, room), ...foot];
-    const rows = joinLines(lines.map((line) => CLEAR_RIGHT + line));
+    const cleared = (line: string): string => CLEAR_RIGHT + line;
+    const body = fitted(look, shown, room).map((line) => drawn(line, style));
+    const rows = joinLines([...head.map(cleared), ...body, ...foot.map(cleared)]);
     context.raw(`${HOME}${NO_WRAP}${rows}${WRAP}${CLEAR_BELOW}`);
   };
 }
 
 function fitted({ status }: Look, style: Style, room: number): readonly string[] {
   const whole = statusLines(status, style);
-  if (whole.length <= room) return whole;
+  if (linesWithin(whole, style, room) === whole.length) return whole;
   const brief = statusLines(status, { ...style, isBrief: true });
-  return [...brief.slice(0, Math.max(1, room - 1)), "… `skep status` shows everything."];
+  const count = Math.max(1, linesWithin(brief, style, room - 1));
+  return [...brief.slice(0, count), "… `skep status` shows everything."];
+}
+
+/** Counts the first lines that fit whole into this many rows. */
+function linesWithin(lines: readonly string[], { columns }: Style, rows: number): number {
+  let left = rows;
+  return lines.filter((line) => {
+    left -= Math.max(1, Math.ceil(withoutColours(line).length / columns));
+    return left >= 0;
+  }).length;
+}
+
+/** A line that is wider than the screen may be a command, so it goes on in the next row. */
+function drawn(line: string, { columns }: Style): string {
+  const { length } = withoutColours(line);
+  if (length <= columns) return CLEAR_RIGHT + line;
+  // In a full row, the cursor still stands on the last character.
+  return `${WRAP}${line}${length % columns === 0 ? "" : CLEAR_RIGHT}${NO_WRAP}`;
 }

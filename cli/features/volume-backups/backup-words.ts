@@ -25,10 +25,11 @@ function backupWarnings({ Name, Backup, Advice }: VolumeReport): readonly string
   ].flatMap((warning) => warning || []);
 }
 
+/** Leaves out the advice that comes as a choice. */
 export function volumeWarnings(volume: VolumeReport): string[] {
-  const { Name, Warning, StaysBecause, Move, Advice } = volume;
+  const { Name, Warning, StaysBecause, Move, Advice, Choice } = volume;
   const failure = Move?.Error && `volume ${Name} did not get to ${Move.To}: ${Move.Error}`;
-  return [Warning, Advice, StaysBecause ?? failure, ...backupWarnings(volume)].flatMap(
+  return [Warning, !Choice && Advice, StaysBecause ?? failure, ...backupWarnings(volume)].flatMap(
     (warning) => warning || [],
   );
 }

@@ -110,13 +110,14 @@ async function use(
 
 /** Like `old 3f2a… on node-1 (1.20 GiB, written 2 days ago, 5 days left)`. */
 export function copyText(copy: CopyReport, now: number): string {
-  const { ID, Role, Node, Bytes, LastWrite, KeptUntil, IsUnique, State } = copy;
+  const { ID, Role, Node, Bytes, LastWrite, KeptUntil, IsUnique, PrecedesBackup, State } = copy;
+  const why = PrecedesBackup ? "older than the last backup" : "has writes that exist nowhere else";
   const leftMs = KeptUntil === undefined ? 0 : Date.parse(KeptUntil) - now;
   const facts = [
     Bytes !== undefined && formatBytes(Bytes),
     LastWrite !== undefined && `written ${formatAgo(LastWrite, now)}`,
     State,
-    IsUnique && Role !== "current" && "has writes that exist nowhere else",
+    IsUnique && Role !== "current" && why,
     !IsUnique && leftMs > 0 && `${formatAge(leftMs)} left`,
   ].filter(Boolean);
   const what = [Role, ID, "on", Node].filter(Boolean).join(" ");

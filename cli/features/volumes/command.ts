@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import { surveyCopies } from "../../api/survey.ts";
+import { choicesOf, choiceText } from "../../base/advice-text.ts";
 import { CliError } from "../../base/exit.ts";
 import type { OutputOptions } from "../../base/output.ts";
 import { type CliContext, warn, withOutput } from "../../context/context.ts";
@@ -42,6 +43,7 @@ export function registerVolume(program: Command, context: CliContext): void {
     context.write(table);
     context.note(below);
     for (const warning of volumes.flatMap(volumeWarnings)) warn(context, warning);
+    for (const choice of choicesOf(volumes)) context.note(choiceText("warning: ", choice));
   });
   registerMoves(volume, context);
   registerCopies(volume, context);

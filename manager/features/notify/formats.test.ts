@@ -50,6 +50,24 @@ test("ntfy gets what is wrong as the title, and the cause and the next step as t
   ]);
 });
 
+test("a choice has one command a line, and leaves out one that is too long", () => {
+  const alternatives = [
+    { command: `skep volume restore ${"x".repeat(400)}`, text: "Restore it." },
+    { command: "skep volume forget x", text: "Start empty.", loses: "all of x" },
+  ];
+  const next = { text: "", intro: "It is gone.", alternatives };
+  expect(
+    render("ntfy", { started: [{ ...web, next }] })
+      .body.split("\n")
+      .slice(3),
+  ).toEqual([
+    "Next: It is gone. Choose one:",
+    "1. Restore it. skep status shows the command.",
+    "2. Start empty. This loses all of x.",
+    "skep volume forget x",
+  ]);
+});
+
 test("a message's title is its most urgent part", () => {
   const warning = problem("disk", { severity: "warning" });
   const payload = render("ntfy", {

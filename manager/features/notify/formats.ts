@@ -67,10 +67,10 @@ function asJson(document: object): Payload {
 }
 
 function ntfy({ tone, summary, paragraphs }: Wording): Payload {
-  const render = ({ heading, lines, command, output = [] }: Paragraph): readonly string[] => [
+  const render = ({ heading, lines, choice, output = [] }: Paragraph): readonly string[] => [
     // The title is the heading of a single paragraph.
     ...[...(paragraphs.length > 1 ? [heading] : []), ...lines].map(withoutLinks),
-    ...(command === undefined ? [] : [command]),
+    ...choiceLines(choice, withoutLinks),
     ...output.map((line) => `| ${withoutLinks(line)}`),
   ];
   const headers = {
@@ -86,11 +86,11 @@ function ntfy({ tone, summary, paragraphs }: Wording): Payload {
 
 /** Slack looks for no mentions, links or markup in `plain_text`. */
 function slack({ tone, summary, paragraphs, cluster }: Wording): Payload {
-  const render = ({ tone, heading, lines, command, output = [] }: Paragraph): readonly string[] =>
+  const render = ({ tone, heading, lines, choice, output = [] }: Paragraph): readonly string[] =>
     [
       `${TONES[tone].mark} ${heading}`,
       ...lines,
-      ...(command === undefined ? [] : [command]),
+      ...choiceLines(choice),
       ...output.map((line) => `| ${line}`),
     ].map(escapeSlack);
   const plain = (text: string): object => ({ type: "plain_text", text, emoji: false });
@@ -111,12 +111,12 @@ function slack({ tone, summary, paragraphs, cluster }: Wording): Payload {
 
 function discord({ paragraphs, cluster }: Wording): Payload {
   const render = (one: Paragraph, at: number): readonly string[] => {
-    const { tone, heading, lines, command, output = [] } = one;
+    const { tone, heading, lines, choice, output = [] } = one;
     const place = at === 0 ? `[${cluster}] ` : "";
     return [
       `${TONES[tone].mark} **${escapeDiscord(`${place}${heading}`.trimEnd())}**`,
       ...lines.map(escapeDiscord),
-      ...(command === undefined ? [] : [codeBlock([command])]),
+      ...choiceLines(choice, escapeDiscord, (command) => codeBlock([command])),
       ...(output.length === 0 ? [] : [codeBlock(output)]),
     ];
   };
@@ -124,6 +124,18 @@ function discord({ paragraphs, cluster }: Wording): Payload {
   const document = { content, allowed_mentions: { parse: [] }, flags: DISCORD_SUPPRESS_EMBEDS };
   // Without `wait`, Discord reports success for a message that it has not saved.
   return { ...asJson(document), query: { wait: "true" } };
+}
+
+type Markup = (text: string) => string;
+
+function choiceLines(
+  choice: Paragraph["choice"] = [],
+  asText: Markup = (text) => text,
+  asCommand: Markup = (command) => command,
+): readonly string[] {
+  return choice.flatMap(({ text, command }) =>
+    command === undefined ? [asText(text)] : [asText(text), asCommand(command)],
+  );
 }
 
 const ZERO_WIDTH_SPACE = "\u200b";

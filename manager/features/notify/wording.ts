@@ -1,6 +1,8 @@
 /** Words a message for people. The formats add their own markup, and escape every text. */
 
+import { introOf, numbered } from "../../../shared/domain/advice.ts";
 import {
+  adviceOf,
   type Problem,
   type Severity,
   versionText,
@@ -26,7 +28,8 @@ export interface Paragraph {
   readonly tone: Tone;
   readonly heading: string;
   readonly lines: readonly string[];
-  readonly command?: string;
+  /** Follows the lines. A command too long for a message is left out. */
+  readonly choice?: readonly { readonly text: string; readonly command?: string }[];
   /** What a task has printed. */
   readonly output?: readonly string[];
 }
@@ -71,6 +74,8 @@ function started(problem: Problem, label: string, { manager }: News, now: Instan
   const changed = deploy?.changed.length ? ` (${deploy.changed.join("; ")})` : "";
   const after = deploy ? `, after the deploy of ${versionText(deploy)}${by}${changed}` : "";
   const health = healthOutput?.trim().split("\n").slice(0, SHOWN_LINES) ?? [];
+  const advice = adviceOf(next);
+  const intro = introOf(advice);
   return {
     tone: severity,
     heading: `${label}: ${title}`,
@@ -79,9 +84,12 @@ function started(problem: Problem, label: string, { manager }: News, now: Instan
       isLostQuorum(problem) ? `From ${manager}: ${cause}` : cause,
       ...bullets(consequences.map(({ text }) => text)),
       `It began ${formatAge(now - startedMs)} ago${after}.`,
-      `Next: ${next.text}`,
+      intro && `Next: ${intro}`,
     ],
-    ...(next.command !== undefined && { command: next.command }),
+    choice: numbered(advice).map(({ mark, text, command }) => ({
+      text: `${intro ? mark : "Next: "}${text}`,
+      command,
+    })),
     output: [...health, ...logLines.slice(-SHOWN_LINES)],
   };
 }
@@ -130,13 +138,17 @@ function withStanding(
   return all.with(at, { ...last, lines: [...last.lines, ...standing] });
 }
 
-function tidy({ tone, heading, lines, command, output = [] }: Paragraph): Paragraph {
+function tidy({ tone, heading, lines, choice = [], output = [] }: Paragraph): Paragraph {
   return {
     tone,
     heading: plainLine(heading, MAX_HEADING),
     lines: lines.filter((line) => line !== "").map((line) => abridgedLine(line, MAX_LINE)),
     // A part of a command could do something else than the whole.
-    ...(command !== undefined && command.length <= MAX_LINE && { command: plainLine(command) }),
+    choice: choice.map(({ text, command = "" }) =>
+      command.length <= MAX_LINE
+        ? { text: abridgedLine(text, MAX_LINE), command: plainLine(command) }
+        : { text: `${abridgedLine(text, MAX_LINE)} skep status shows the command.` },
+    ),
     output: fitted(output),
   };
 }

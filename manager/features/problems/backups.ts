@@ -12,7 +12,6 @@ import { dropText } from "../../../shared/features/volume-backups/size-drop.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { shellWord } from "../../../shared/util/plain-text.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import { reportsCopies } from "../../volumes/copies.ts";
 import { binds } from "../../volumes/home.ts";
@@ -85,6 +84,7 @@ function dropFinding(scene: Scene, record: VolumeBackup): Finding | undefined {
   const { id, drop, schedule, lapse, last } = record;
   if (drop === undefined || (schedule === "" && lapse === undefined)) return undefined;
   const what = drop.dump === undefined ? dropText(drop) : `its dump ${dropText(drop)}`;
+  const [accept, restore] = [acceptCommand("size", id), sh`skep volume restore ${id}`];
   return {
     ...aboutVolume(scene, "backup-drop", id),
     title: `The backup of ${namesOf([id])} is far smaller than before`,
@@ -95,8 +95,20 @@ function dropFinding(scene: Scene, record: VolumeBackup): Finding | undefined {
       { text: "No old snapshot is removed until the size recovers, or you accept it" },
     ],
     next: {
-      text: `Check the data. If they are lost, run \`skep volume restore ${shellWord(id)}\`. If the smaller size is right, accept it.`,
-      command: acceptCommand("size", id),
+      text: `Check the data. If they are lost, run \`${restore}\`. If the smaller size is right, accept it.`,
+      command: accept,
+      intro: "Check the data.",
+      alternatives: [
+        {
+          command: accept,
+          text: "If the smaller size is right, accept it. Old snapshots then expire again.",
+        },
+        {
+          command: restore,
+          text: "If the data are lost, restore a backup.",
+          loses: `what was written to ${id} since that backup`,
+        },
+      ],
     },
   };
 }

@@ -1,7 +1,7 @@
 /** Finds volumes of which a node has newer data than the restored managers knew. */
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { disputeAdvice } from "../../volumes/advice.ts";
+import { disputeAdvice, whoHas } from "../../volumes/advice.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { namesOf } from "./wording.ts";
@@ -29,13 +29,15 @@ export function disputeFindings(scene: Scene): readonly Finding[] {
       (id) => tx.get("node", id) ?? [],
     );
     const hint = services.length === 0 ? " Deploy its service again first." : "";
+    const text = `Say which copy the tasks shall use. Skep keeps the other one.${hint}`;
+    const { intro = "", alternatives } = advice;
     return {
       key: `disputed-volume ${volumes[0]}`,
       aliases: volumes.map((volume) => `copies ${volume}`),
       kind: "waiting-volume",
       severity: services.length > 0 ? "critical" : "warning",
       title: `A node has newer data of ${namesOf(volumes)} than the managers know`,
-      cause: advice.text,
+      cause: advice.isPending ? advice.text : `${whoHas(copies)}.`,
       startedMs: Math.min(...copies.map(({ meta }) => meta.updatedMs)),
       ...(!advice.isPending && { needsAction: true }),
       evidence: {},
@@ -44,8 +46,9 @@ export function disputeFindings(scene: Scene): readonly Finding[] {
         service: id,
       })),
       next: {
-        text: `Say which copy the tasks shall use. Skep keeps the other one.${hint}`,
+        text,
         command: advice.safeCommand ?? sh`skep volume ls`,
+        ...(alternatives.length > 0 && { intro: `${intro} ${text}`.trim(), alternatives }),
       },
       services,
       nodes: nodes.map(nodeSubject),

@@ -116,10 +116,16 @@ export function endedTrouble(scene: ServiceScene): Trouble | undefined {
     // A command that runs a second time can harm data.
     next: isServer
       ? { text: "Start it again.", command: restart }
-      : readLogs(
-          scene,
-          `Read its log. If it is a server, run \`${restart}\`. If it was to run once, ${ifOnce}.`,
-        ),
+      : {
+          ...readLogs(
+            scene,
+            `Read its log. If it is a server, run \`${restart}\`. If it was to run once, ${ifOnce}.`,
+          ),
+          alternatives: [
+            readLogs(scene, `Read its log. If it was to run once, ${ifOnce}.`),
+            { text: "If it is a server, start it again.", command: restart },
+          ],
+        },
     evidence: { task: task.id, exitCode: 0 },
     witness: task.id,
     nodeId: task.nodeId,

@@ -1,5 +1,6 @@
 /** Says why a task failed, and what to do about that. */
 
+import type { Alternative } from "../../../shared/domain/advice.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import { formatRoundedDuration } from "../../../shared/util/duration.ts";
@@ -40,7 +41,7 @@ export function causeOf(scene: ServiceScene, failure: Failure): FailureCause {
   };
 }
 
-export function readLogs({ name }: ServiceScene, text: string): NextStep {
+export function readLogs({ name }: ServiceScene, text: string): Alternative {
   return { text, command: sh`skep service logs --tail 100 ${name}` };
 }
 

@@ -39,6 +39,11 @@ function findingOf({ tx, views, now }: Scene, service: Service): Finding | undef
     ...splits.map(({ storage, home }) => splitCause(storage, home)),
   ];
   const accept = acceptCommand(subject.name);
+  const acceptance = {
+    command: accept,
+    text: "If the new data are right, accept them. Nothing is deleted.",
+    loses: "the earlier data, which the service goes on without",
+  };
   const use = record && useCommand(tx, record);
   const back = record ? wayBack(tx, record) : split && splitRemedy(split.storage, split.home);
   const who = record ? [subject.name] : [...new Set(split?.tasks.map(slotName))];
@@ -58,8 +63,21 @@ function findingOf({ tx, views, now }: Scene, service: Service): Finding | undef
       ? {
           text: `Take it to the earlier data, or accept the new ones with \`${accept}\`.`,
           command: use,
+          alternatives: [
+            {
+              command: use,
+              text: "Take it to the earlier data.",
+              loses: "what it has written to the new ones",
+            },
+            acceptance,
+          ],
         }
-      : { text: `${back}. Or accept the new data.`, command: accept },
+      : {
+          text: `${back}. Or accept the new data.`,
+          command: accept,
+          intro: `${back}.`,
+          alternatives: [acceptance],
+        },
     services: [subject],
     nodes: [],
     ...ownedBy([service.owner]),

@@ -1,9 +1,10 @@
 /** Finds nodes that are down. Those that went down together are one finding, with what they cause. */
 
+import type { Advice } from "../../../shared/domain/advice.ts";
 import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { absenceOf } from "../../../shared/domain/nodes/node-absence.ts";
-import type { Node } from "../../../shared/domain/objects.ts";
+import type { Node, VolumeHome } from "../../../shared/domain/objects.ts";
 import { nodeReasonIn } from "../../../shared/domain/old-texts/node.ts";
 import type { Consequence, NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
@@ -16,8 +17,10 @@ import { SUCCESSION_LEVEL } from "../../ca/succession.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { type Advice, recoveryAdvice } from "../../volumes/advice.ts";
+import { recoveryAdvice, type VolumeAdvice } from "../../volumes/advice.ts";
+import { dataChoice } from "../../volumes/alternatives.ts";
 import { copiesOf } from "../../volumes/copies.ts";
+import type { VolumeRecords } from "../../volumes/records.ts";
 import { rejoinedAs } from "../../volumes/recovery.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { marginOf } from "./quorum.ts";
@@ -126,7 +129,7 @@ function findingOf(
   const role = nodes.every(({ manager }) => manager !== undefined) ? "manager" : "node";
   const worstFirst = harmed.toSorted((a, b) => Number(b.isOut) - Number(a.isOut));
   const ofServices = worstFirst.flatMap((verdict) => consequenceOf(verdict, ids));
-  const hasData = harmed.some((verdict) => volumesOf(verdict, ids).length > 0);
+  const stranded = worstFirst.filter((verdict) => volumesOf(verdict, ids).length > 0);
   const copied = worstFirst
     .map(({ homes }) => homes)
     .find((homes) =>
@@ -140,6 +143,8 @@ function findingOf(
     nodeIds.some((id) => ids.has(id)),
   );
   const advice = copied && recoveryAdvice(records, [...new Set(copied)]);
+  const start = startAdvice(tx, first);
+  const choice = choiceFor(records, copied ?? stranded[0]?.homes, start, stranded.length > 1);
   return {
     key: `lost-node ${first.id}`,
     aliases: [...ids],
@@ -150,18 +155,36 @@ function findingOf(
     startedMs: downMs(first),
     evidence: {},
     consequences: [...(margin === undefined ? [] : [{ text: margin }]), ...ofServices],
-    next: isAwaited ? GO_ON_RECOVERING : nextStepOf(first, startAdvice(tx, first), hasData, advice),
+    next: isAwaited
+      ? GO_ON_RECOVERING
+      : { ...nextStepOf(first, start, stranded.length > 0, advice), ...choice },
     ...(!isAwaited && expiryOf(nodes, now, advice)),
     services: worstFirst.map(({ service }) => serviceSubject(service)),
     nodes: nodes.map(nodeSubject),
   };
 }
 
+/** Offers the data for one task's volumes, if there are any. An empty start alone is no first step. */
+function choiceFor(
+  records: VolumeRecords,
+  given: readonly VolumeHome[] | undefined,
+  start: string,
+  hasOthers: boolean,
+): Advice | undefined {
+  const homes = [...new Set(given)];
+  const advice = recoveryAdvice(records, homes);
+  if (advice === undefined || advice.alternatives.length === 0) return undefined;
+  const { intro, alternatives } = dataChoice(records, homes, advice);
+  const others = hasOthers && "`skep volume ls` has the choices for the other services.";
+  const sentences = [advice.safeCommand === undefined && start, others, intro];
+  return { intro: sentences.filter(Boolean).join(" "), alternatives };
+}
+
 /** A manager renews its expired certificate automatically, but a worker needs a person. */
 function expiryOf(
   nodes: readonly Node[],
   now: Instant,
-  advice: Advice | undefined,
+  advice: VolumeAdvice | undefined,
 ): Pick<Finding, "cause" | "next"> | undefined {
   const workers = nodes.filter(({ role }) => role === "worker").slice(0, MAX_CERTIFICATES);
   const expired = workers.flatMap((node) => {
@@ -176,12 +199,17 @@ function expiryOf(
   const isOld = expired.some(({ node }) => levelOf(node) < SUCCESSION_LEVEL);
   const upgrade = isOld ? "upgrade Skep to 0.4.0 or later, and then " : "";
   const orElse = advice?.text ?? "If it is gone for good, see skep volume ls.";
+  const join = {
+    text: `On ${names}, ${upgrade}run the join command that this prints. A node returns as the same node, with its volumes.`,
+    command: sh`skep join-token worker`,
+  };
+  const list = {
+    text: "If it is gone for good, see what can stand in for its volumes.",
+    command: sh`skep volume ls`,
+  };
   return {
     cause: `The certificate of ${first.name} expired at ${formatMinute(first.endMs)}, if this manager's clock is right.`,
-    next: {
-      text: `On ${names}, ${upgrade}run the join command that this prints. A node returns as the same node, with its volumes. ${orElse}`,
-      command: sh`skep join-token worker`,
-    },
+    next: { ...join, text: `${join.text} ${orElse}`, alternatives: [join, list] },
   };
 }
 
@@ -220,7 +248,7 @@ function nextStepOf(
   node: Node,
   start: string,
   hasData: boolean,
-  advice: Advice | undefined,
+  advice: VolumeAdvice | undefined,
 ): NextStep {
   const name = hostnameOf(node);
   if (advice?.safeCommand !== undefined) return { text: advice.text, command: advice.safeCommand };

@@ -4,7 +4,6 @@ import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import type { SpaceKind, SpaceUser } from "../../../shared/features/problems/space-users.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
-import { shellWord } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import type { ReadTx } from "../../store/types.ts";
 
@@ -57,14 +56,22 @@ function stepFor(user: NamedUser, host: string, diskPath: string): NextStep {
   const du = sh`du -x -h -d 2 -- ${path || diskPath}`;
   switch (kind) {
     case "logs": {
-      const empty = ` To make room at once, \`truncate -s 0 ${shellWord(path)}\` on ${host} empties the largest log, whose lines are then lost.`;
-      const text = `why ${ownerOf(user)} prints so much.${path && empty}`;
-      return service === undefined
-        ? {
-            text: `On ${host}, see ${text}`,
-            command: name ? sh`docker logs --tail 20 ${name}` : du,
-          }
-        : { text: `See ${text}`, command: sh`skep logs --tail 20 ${service}` };
+      const why = `why ${ownerOf(user)} prints so much.`;
+      const read =
+        service === undefined
+          ? {
+              text: `On ${host}, see ${why}`,
+              command: name ? sh`docker logs --tail 20 ${name}` : du,
+            }
+          : { text: `See ${why}`, command: sh`skep logs --tail 20 ${service}` };
+      if (path === "") return read;
+      const empty = {
+        command: sh`truncate -s 0 ${path}`,
+        text: `To make room at once, empty the largest log on ${host}.`,
+        loses: "the lines of that log",
+      };
+      const text = `${read.text} To make room at once, \`${empty.command}\` on ${host} empties the largest log, whose lines are then lost.`;
+      return { ...read, text, alternatives: [read, empty] };
     }
     case "layer":
       return {

@@ -14,7 +14,8 @@ import type { MoveWait } from "../../../shared/features/volume-moves/move-report
 import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { type Advice, recoveryAdvice } from "../../volumes/advice.ts";
+import { recoveryAdvice, type VolumeAdvice } from "../../volumes/advice.ts";
+import { dataChoice } from "../../volumes/alternatives.ts";
 import { binds } from "../../volumes/home.ts";
 import { holdsTasks, isHeldByMove } from "../../volumes/moving.ts";
 import { clusterWaits, waitsFor } from "../../volumes/policy.ts";
@@ -202,13 +203,26 @@ function volumeTrouble(scene: ServiceScene, task: Task, homes: readonly VolumeHo
       nodeId: homes[0].nodeId,
     }),
     ...(isLostForGood && !advice?.isPending && { needsAction: true }),
-    next: nextForVolume(scene, advice, isGone),
+    ...(!namesOthers(scene, homes) && {
+      next: {
+        ...nextForVolume(scene, advice, isGone),
+        ...(advice?.alternatives[0] && dataChoice(scene.volumes, homes, advice)),
+      },
+    }),
   };
+}
+
+/** A team reads the whole of its problem, and the commands may change each service of a volume. */
+function namesOthers({ service, volumes }: ServiceScene, homes: readonly VolumeHome[]): boolean {
+  if (service.owner === undefined) return false;
+  return homes.some(({ id }) =>
+    volumes.servicesOf(id).some(({ owner }) => owner !== service.owner),
+  );
 }
 
 function nextForVolume(
   { name }: ServiceScene,
-  advice: Advice | undefined,
+  advice: VolumeAdvice | undefined,
   isGone: boolean,
 ): NextStep {
   const { safeCommand, first, isPending, text = "" } = advice ?? {};

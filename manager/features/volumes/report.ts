@@ -1,5 +1,6 @@
 /** Describes volumes for `skep volume ls` and `skep why`. */
 
+import type { Advice } from "../../../shared/domain/advice.ts";
 import type { VolumeReport, VolumeState } from "../../../shared/domain/api/volume-report.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { VolumeHome } from "../../../shared/domain/objects.ts";
@@ -7,12 +8,13 @@ import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { disputeAdvice, recoveryAdvice } from "../../volumes/advice.ts";
+import { choiceOf, emptyStart } from "../../volumes/alternatives.ts";
 import { awaitsSetAside, copiesOf, isDisputed } from "../../volumes/copies.ts";
 import { currentHome } from "../../volumes/current-home.ts";
 import { binds, isOnEveryNode } from "../../volumes/home.ts";
 import { summaryOf } from "../../volumes/last-backup.ts";
 import { isLost } from "../../volumes/records.ts";
-import { bringsData, emptyStartOf, rejoinedAs } from "../../volumes/recovery.ts";
+import { bringsData, rejoinedAs } from "../../volumes/recovery.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { reportCopy } from "./copy-report.ts";
@@ -101,25 +103,37 @@ function adviceOf(
   view: VolumeView,
   name: string,
   home: VolumeHome | undefined,
-): Pick<VolumeReport, "Advice"> {
+): Pick<VolumeReport, "Advice" | "Choice"> {
   const beside = (): readonly string[] => view.namesBeside([name]);
   const dispute = isDisputed(view, name) ? disputeAdvice(view, beside()) : undefined;
-  if (dispute !== undefined) return { Advice: dispute.text };
+  const homesOf = (names: readonly string[]): readonly VolumeHome[] =>
+    names.map((one) => currentHome(view, one)).filter(binds);
+  const choice = (fact: string, { intro = "", alternatives }: Advice): Advice => ({
+    intro: `${titleOf(name)} ${fact}. ${intro}`.trim(),
+    alternatives,
+  });
+  if (dispute !== undefined) {
+    const Choice = choice("has rival copies", choiceOf(view, homesOf(beside()), dispute));
+    return { Advice: dispute.text, Choice };
+  }
   if (!binds(home) || !isLost(view, home)) return {};
   if (shownName(name) !== name && rejoinedAs(view, home) === undefined) return {};
   if (view.movesOf(name).some((move) => bringsData(view, move))) return {};
   const waiting = view.usersOf(name).filter(({ service }) => view.waits(service.spec));
   const all = waiting.length > 0 ? beside() : [name];
-  const homes = all.map((one) => currentHome(view, one)).filter(binds);
+  const homes = homesOf(all);
   const lost = homes.filter((one) => isLost(view, one));
   const names = lost.map(({ id }) => id);
   const advice = disputeAdvice(view, all) ?? recoveryAdvice(view, homes);
-  const offersEmpty = waiting.length > 0 && !advice?.isPending;
-  const ways = [
-    advice?.text,
-    offersEmpty && `To start without the data: \`${emptyStartOf(view, names)}\`.`,
-  ].filter(Boolean);
-  return ways.length === 0 ? {} : { Advice: `${titleOf(name)} is out of reach. ${ways.join(" ")}` };
+  const empty = waiting.length > 0 && !advice?.isPending ? emptyStart(view, names) : undefined;
+  const ways = [advice?.text, empty && `To start without the data: \`${empty.command}\`.`].filter(
+    Boolean,
+  );
+  if (ways.length === 0) return {};
+  return {
+    Advice: `${titleOf(name)} is out of reach. ${ways.join(" ")}`,
+    Choice: choice("is out of reach", choiceOf(view, homes, advice, empty)),
+  };
 }
 
 function moveOf(view: VolumeView, name: string): Pick<VolumeReport, "Move"> {

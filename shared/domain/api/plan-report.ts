@@ -1,5 +1,7 @@
 /** What `skep plan` and `skep why` answer, in the spelling of the Docker API. */
+
 import type { ScaleReport } from "../../features/autoscale/scale-report.ts";
+import type { Advice } from "../advice.ts";
 import type { VolumeReport } from "./volume-report.ts";
 
 export interface FieldChange {
@@ -49,6 +51,9 @@ export interface WaitingTasks {
   readonly Tasks: readonly string[];
   readonly Count: number;
   readonly Reason: string;
+  /** The reason without its advice, if the report has that as a list: here, or with a volume. */
+  readonly Cause?: string;
+  readonly Choice?: Advice;
   /** Absent unless they wait for a node. */
   readonly Nodes?: readonly NodeAnswer[];
 }

@@ -2,6 +2,7 @@
 
 import type { BackupSummary } from "../../features/volume-backups/backup-report.ts";
 import type { CopyReport } from "../../features/volume-copies/copy-report.ts";
+import type { Advice } from "../advice.ts";
 import type { NodeState } from "../objects.ts";
 
 export type VolumeState =
@@ -43,6 +44,8 @@ export interface VolumeReport {
   readonly Copies?: readonly CopyReport[];
   /** Says what can stand in for a lost volume, or names a copy that a person must decide about. */
   readonly Advice?: string;
+  /** The same advice as a list. Absent from a manager of 0.4.0. */
+  readonly Choice?: Advice;
   readonly Backup?: BackupSummary;
 }
 

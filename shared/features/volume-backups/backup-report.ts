@@ -1,4 +1,5 @@
 /** What the routes about backups answer. */
+import type { CommandLine } from "../../util/command-line.ts";
 import type { BackupStep, How } from "./backups-topic.ts";
 
 /** A part of a volume's row in GET /skep/v1/volumes, and of the live state. */
@@ -16,7 +17,7 @@ export interface BackupSummary {
   /** Why the volume is not backed up, until the operator accepts that. */
   readonly Stopped?: string;
   /** The command that brings the last backup back, if the volume or its home is lost. */
-  readonly Restore?: string;
+  readonly Restore?: CommandLine;
 }
 
 /** A repository in a folder. Skep can't tell whether that folder is on the node's own disk. */

@@ -91,7 +91,7 @@ describe("an old copy", () => {
 
   test("is offered by a machine that has left and joined again", async () => {
     await played("plain: move c, rejoin b 1 20, destroy c 0 40");
-    await ok(/`(skep volume use .+?)`/.exec(await ok("skep volume ls"))?.[1]);
+    await ok(/^ +(skep volume use .+)$/m.exec(await ok("skep volume ls"))?.[1]);
     expect(writers()).toBe("b");
   });
 
@@ -286,7 +286,7 @@ describe("a service that is pinned to its dead home", () => {
     await ok("skep volume backup data");
     const saved = [...host("b").machine.folderOf("data").writes].slice(0, 1);
     await recover(async () => {
-      const [, line] = /`(skep service update .+?)`/.exec(await ok("skep volume ls"));
+      const [, line] = /^ +(skep service update .+)$/m.exec(await ok("skep volume ls"));
       for (const command of line.split(" && ")) await ok(command);
     });
     expect([...host(writers()).machine.folderOf("data").writes].slice(0, 1)).toEqual(saved);

@@ -1,4 +1,5 @@
 /** Shows the details of the chosen task or node beside the map. */
+
 import type { JSX } from "preact";
 import type { LiveNode, LiveTask } from "../../../shared/features/live/protocol.ts";
 import { address, here, link, setParams } from "../../address-client.ts";
@@ -6,6 +7,7 @@ import { nodePath, nodes, services, taskName, tasks } from "../../cluster.ts";
 import { formatMoment, shortDigests } from "../../format.ts";
 import { nodeState } from "../../node-state.ts";
 import { Badge } from "../../parts/badge.tsx";
+import { Sentences } from "../../parts/command.tsx";
 import { Fact, Facts } from "../../parts/facts.tsx";
 import { Icon } from "../../parts/icon.tsx";
 import { problems } from "../../problems.ts";
@@ -64,7 +66,11 @@ function TaskDetails({ task }: { readonly task: LiveTask }): JSX.Element {
         <Fact name="State">
           <i class={`mark ${markOnMap(task)}`} /> {wordOnMap(task)}
         </Fact>
-        {task.message !== undefined && <Fact name="Message">{shortDigests(task.message)}</Fact>}
+        {task.message !== undefined && (
+          <Fact name="Message">
+            <Sentences text={shortDigests(task.message)} />
+          </Fact>
+        )}
         {task.exitCode !== undefined && <Fact name="Exit code">{task.exitCode}</Fact>}
         <Fact name="Node">
           {node === undefined ? (

@@ -1,10 +1,12 @@
 /** Shows a tooltip for the task or node that is under the pointer or has the focus. */
+
 import type { ReadonlySignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { formatShortBytes } from "../../../shared/util/size.ts";
 import { nodes, taskName, tasks, usageOf } from "../../cluster.ts";
 import { formatCores, formatCount } from "../../format.ts";
 import { nodeState, roleOf } from "../../node-state.ts";
+import { Sentences } from "../../parts/command.tsx";
 import { problems } from "../../problems.ts";
 import { failureText } from "../service/task-words.ts";
 import { markOnMap, wordOnMap } from "./map-signals.ts";
@@ -42,7 +44,11 @@ function TaskPeek({ id }: { readonly id: string }): JSX.Element | null {
       <div>
         <i class={`mark ${markOnMap(task)}`} /> {wordOnMap(task)}
       </div>
-      {message !== undefined && <div>{failureText(task)}</div>}
+      {message !== undefined && (
+        <div>
+          <Sentences text={failureText(task)} />
+        </div>
+      )}
       <div class="muted">{nodes.get(node)?.name ?? "no node yet"}</div>
     </>
   );

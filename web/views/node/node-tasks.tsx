@@ -1,8 +1,10 @@
 /** Lists the tasks of a node, those in trouble first. */
+
 import type { JSX } from "preact";
 import type { LiveNode, LiveTask } from "../../../shared/features/live/protocol.ts";
 import { link } from "../../address-client.ts";
 import { services, taskName } from "../../cluster.ts";
+import { Sentences } from "../../parts/command.tsx";
 import { Empty } from "../../parts/empty.tsx";
 import { Table } from "../../parts/table.tsx";
 import { seesPart } from "../../visitor-client.ts";
@@ -43,7 +45,9 @@ function Row({ task }: { readonly task: LiveTask }): JSX.Element {
           <i class={`mark ${markOnMap(task)}`} /> {wordOnMap(task)}
         </span>
         {task.message !== undefined && (
-          <div class="muted small event-text">{failureText(task)}</div>
+          <div class="muted small event-text">
+            <Sentences text={failureText(task)} />
+          </div>
         )}
       </td>
       <td class="muted wide-only event-text">

@@ -1,9 +1,11 @@
 /** Lists the services that are not as they should be, in the words of `skep status`. */
+
 import type { JSX } from "preact";
 import { describeVerdict, SERVICE_STATES } from "../../../shared/domain/verdict/verdict.ts";
 import { link } from "../../address-client.ts";
 import { shortDigests } from "../../format.ts";
 import { Card } from "../../parts/card.tsx";
+import { Sentences } from "../../parts/command.tsx";
 import { Icon } from "../../parts/icon.tsx";
 import type { ServiceRow } from "../../service-state.ts";
 
@@ -20,7 +22,7 @@ export function UnwellCard({ rows }: { readonly rows: readonly ServiceRow[] }): 
           <li key={verdict.id} class="entry-head" data-verdict-state={verdict.state}>
             <Icon name={tone} tone={tone} />
             <a class="entry-text" href={link(`/services/${verdict.name}`)}>
-              {shortDigests(describeVerdict(verdict))}
+              <Sentences text={shortDigests(describeVerdict(verdict))} />
             </a>
           </li>
         ))}

@@ -1,4 +1,5 @@
 /** Shows one service: its state and the reason, its charts, tasks, spec and versions. */
+
 import type { JSX } from "preact";
 import { describeVerdict } from "../../../shared/domain/verdict/verdict.ts";
 import type { LiveService, LiveUpdate } from "../../../shared/features/live/protocol.ts";
@@ -7,6 +8,7 @@ import { shownAt, taskName } from "../../cluster.ts";
 import { shortDigests } from "../../format.ts";
 import { canAct } from "../../live-client.ts";
 import { Badge } from "../../parts/badge.tsx";
+import { Sentences } from "../../parts/command.tsx";
 import { Icon } from "../../parts/icon.tsx";
 import { PageHeader } from "../../parts/page-header.tsx";
 import { ProblemCards } from "../../parts/problem-card.tsx";
@@ -41,7 +43,9 @@ export function ServicePage({ service }: { readonly service: LiveService }): JSX
     <div class="view service">
       <Header service={service} state={state} slots={rows.length} />
       {state.verdict.reason !== "" && (
-        <p class="text">{shortDigests(describeVerdict(state.verdict))}</p>
+        <p class="text">
+          <Sentences text={shortDigests(describeVerdict(state.verdict))} />
+        </p>
       )}
       <ProblemCards problems={state.problems} />
       {failed !== undefined && <LastFailure key={failed.id} task={failed} />}

@@ -1,10 +1,12 @@
 /** Lists services with their state, their addresses and what they use. */
+
 import type { JSX } from "preact";
 import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { formatShortBytes } from "../../../shared/util/size.ts";
 import { shownAt, usageOf } from "../../cluster.ts";
 import { formatCores, shortDigests } from "../../format.ts";
 import { Badge } from "../../parts/badge.tsx";
+import { Sentences } from "../../parts/command.tsx";
 import { Table } from "../../parts/table.tsx";
 import { serviceRows } from "../../problems.ts";
 import { type ServiceRow, stateText } from "../../service-state.ts";
@@ -68,7 +70,11 @@ function Row({ state }: { readonly state: ServiceRow }): JSX.Element {
         <Badge tone={state.tone} plain>
           {stateText(state)}
         </Badge>
-        {reason !== "" && <div class="detail reason wide-only">{shortDigests(reason)}</div>}
+        {reason !== "" && (
+          <div class="detail reason wide-only">
+            <Sentences text={shortDigests(reason)} />
+          </div>
+        )}
       </td>
       <td class="nowrap">
         {state.count ||

@@ -1,4 +1,5 @@
 /** Lists a service's tasks by slot. During an update, a slot shows its old task above its new one. */
+
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
@@ -10,6 +11,7 @@ import { formatCount } from "../../format.ts";
 import { canAct } from "../../live-client.ts";
 import { Badge } from "../../parts/badge.tsx";
 import { Card } from "../../parts/card.tsx";
+import { Sentences } from "../../parts/command.tsx";
 import { Empty } from "../../parts/empty.tsx";
 import { Table } from "../../parts/table.tsx";
 import { markOf } from "../../task-marks.ts";
@@ -139,7 +141,11 @@ function State({ task, isShaky }: { readonly task: LiveTask; readonly isShaky: b
       {hasAge && (
         <span class="muted nowrap">{isTerminal(task.state) ? `${age} ago` : `for ${age}`}</span>
       )}
-      {reason !== "" && <div class="detail">{reason}</div>}
+      {reason !== "" && (
+        <div class="detail">
+          <Sentences text={reason} />
+        </div>
+      )}
     </>
   );
 }

@@ -1,4 +1,5 @@
 /** Shows why tasks wait, node by node, as `skep why` does. */
+
 import type { JSX } from "preact";
 import type {
   NodeAnswer,
@@ -9,6 +10,8 @@ import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { moment } from "../../address-client.ts";
 import { formatCount } from "../../format.ts";
 import { Card } from "../../parts/card.tsx";
+import { Choice } from "../../parts/choice.tsx";
+import { Sentences } from "../../parts/command.tsx";
 import { Table } from "../../parts/table.tsx";
 import { markOf } from "../../task-marks.ts";
 import { useAnswer } from "../answer-client.ts";
@@ -50,13 +53,21 @@ export function Waiting({ service, rows }: WaitingProps): JSX.Element | null {
 const FEW_NODES = 6;
 
 function Group({ group }: { readonly group: WaitingTasks }): JSX.Element {
-  const { Tasks: names, Count: count, Reason: reason, Nodes: answers } = group;
+  const {
+    Tasks: names,
+    Count: count,
+    Reason,
+    Cause = Reason,
+    Choice: advice,
+    Nodes: answers,
+  } = group;
   return (
     <div class="waits">
       <p>
         <strong>{count === 1 ? `${names[0]} waits` : `${formatCount(count, "task")} wait`}:</strong>{" "}
-        {reason}
+        <Sentences text={Cause} />
       </p>
+      {advice !== undefined && <Choice advice={advice} />}
       {answers !== undefined && (
         <details open={answers.length <= FEW_NODES}>
           <summary>Node by node</summary>

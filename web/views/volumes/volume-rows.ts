@@ -1,5 +1,6 @@
 /** Decides what the page says about a volume and about a move. */
 
+import type { Advice } from "../../../shared/domain/advice.ts";
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { MoveCause, MoveStep } from "../../../shared/domain/objects.ts";
 import { movingIn } from "../../../shared/domain/old-texts/volume.ts";
@@ -14,6 +15,7 @@ export interface VolumeRow {
   readonly state: { readonly word: string; readonly tone: Tone };
   /** Whole sentences about what is wrong. */
   readonly notes: readonly string[];
+  readonly advice?: Advice;
   /** The newest size that a backup or a move has found. */
   readonly size?: {
     readonly bytes: number;
@@ -40,7 +42,9 @@ export function volumeRows(
     .map((volume): VolumeRow => {
       const notes = notesOf(volume);
       const size = sizeOf(volume, moves);
-      return { volume, state: stateOf(volume, notes.length > 0), notes, ...(size && { size }) };
+      const advice = adviceOf(volume);
+      const state = stateOf(volume, notes.length > 0 || volume.Choice !== undefined);
+      return { volume, state, notes, ...(advice && { advice }), ...(size && { size }) };
     })
     .sort((a, b) => byTrouble(a.state, b.state));
 }
@@ -62,16 +66,24 @@ function stateOf({ State, Moving, Backup }: VolumeReport, hasNotes: boolean): Vo
 }
 
 function notesOf(volume: VolumeReport): readonly string[] {
-  const { Name, Warning, Advice, StaysBecause, Move, Backup } = volume;
+  const { Name, Warning, Advice, Choice, StaysBecause, Move, Backup } = volume;
   return [
     Warning,
-    Advice,
+    Choice ? undefined : Advice,
     StaysBecause ?? (Move?.Error && `The volume did not get to ${Move.To}: ${Move.Error}`),
     Backup?.Stopped && capitalized(stopWarning(Name, Backup.Stopped, Backup.Last !== undefined)),
     Backup?.Drop && capitalized(dropWarning(Name, Backup.Drop)),
     Backup?.Error && `The last backup failed: ${Backup.Error}`,
     Backup?.Warning && `The last backup succeeded, but ${Backup.Warning}`,
   ].flatMap((text) => text || []);
+}
+
+/** A choice has the last backup in its place among the copies. */
+function adviceOf({ Choice, Backup }: VolumeReport): Advice | undefined {
+  if (Choice !== undefined) return { ...Choice, intro: capitalized(Choice.intro ?? "") };
+  if (Backup?.Restore === undefined) return undefined;
+  const text = "If the data are lost for good, restore the last backup.";
+  return { alternatives: [{ command: Backup.Restore, text, loses: "what was written since" }] };
 }
 
 function sizeOf({ Name, Backup }: VolumeReport, moves: readonly MoveReport[]): VolumeRow["size"] {

@@ -1,4 +1,5 @@
 /** Lists volumes with their homes, sizes and last backups, and says how to get a lost one back. */
+
 import type { JSX } from "preact";
 import type { OldCopyReport, VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { LiveService } from "../../../shared/features/live/protocol.ts";
@@ -8,7 +9,8 @@ import { nodes } from "../../cluster.ts";
 import { formatMoment } from "../../format.ts";
 import { Badge } from "../../parts/badge.tsx";
 import { Card } from "../../parts/card.tsx";
-import { Command } from "../../parts/command.tsx";
+import { Choice } from "../../parts/choice.tsx";
+import { Sentences } from "../../parts/command.tsx";
 import { Table } from "../../parts/table.tsx";
 import { type Answer, useAnswer } from "../answer-client.ts";
 import { Ago, NodeLink, None, ServiceLink, Unanswered, useFirst } from "../lists.tsx";
@@ -73,9 +75,9 @@ export function VolumeTable({ rows }: { readonly rows: readonly VolumeRow[] }): 
 }
 
 function Row({ row }: { readonly row: VolumeRow }): JSX.Element {
-  const { volume, state, notes } = row;
+  const { volume, state, notes, advice } = row;
   const { Name, Node, Services, Backup, OldCopies = [] } = volume;
-  const hasNotes = notes.length > 0 || Backup?.Restore !== undefined;
+  const hasNotes = notes.length > 0 || advice !== undefined;
   return (
     <>
       <tr class={hasNotes ? "continued" : undefined}>
@@ -114,14 +116,11 @@ function Row({ row }: { readonly row: VolumeRow }): JSX.Element {
           <td colSpan={6}>
             <div class="note" data-tone={state.tone}>
               {notes.map((text) => (
-                <p key={text}>{text}</p>
-              ))}
-              {Backup?.Restore !== undefined && (
-                <p class="row">
-                  If the data are lost for good, restore the last backup:{" "}
-                  <Command text={Backup.Restore} />
+                <p key={text}>
+                  <Sentences text={text} />
                 </p>
-              )}
+              ))}
+              {advice !== undefined && <Choice advice={advice} />}
             </div>
           </td>
         </tr>

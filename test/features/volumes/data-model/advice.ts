@@ -12,7 +12,8 @@ import { type Operator, SERVICE } from "./operator.ts";
 const PATIENCE_SECONDS = 25;
 /** Each step of a move that holds tasks has a time limit below this. */
 const LIMITS_MS = 3_600_000;
-const COMMAND = /`((?:skep|docker) [^`]+)`/g;
+/** Within a sentence, or on a line of its own. */
+const COMMAND = /(?<=`)(?:skep|docker) [^`]+(?=`)|(?<=^ +)skep .+$/gm;
 const SHOWS = /^skep volume (ls|moves|snapshots)\b/;
 
 /** Returns the error of the service's task if it should run in Skep and does not. */
@@ -37,7 +38,7 @@ export async function reasonToWait({ cluster, terminal }: Operator): Promise<str
 /** A command that only shows something is no advice yet, but its output may have some. */
 async function adviceIn(operator: Operator, reason: string): Promise<string | undefined> {
   const { terminal } = operator;
-  const commandsIn = (text: string): string[] => [...text.matchAll(COMMAND)].map(([, one]) => one);
+  const commandsIn = (text: string): string[] => text.match(COMMAND) ?? [];
   for (const command of commandsIn(reason)) {
     if (!SHOWS.test(command)) return command;
     const { text } = await terminal.skep(command.split(" ").slice(1));

@@ -72,7 +72,8 @@ export class Terminal {
     };
   }
 
-  readonly api: Pick<ApiClient, "call" | "find" | "logInEarly"> = {
+  readonly api: Pick<ApiClient, "call" | "find" | "logInEarly" | "target"> = {
+    target: { name: "the model", address: { kind: "unix", path: "" } },
     logInEarly: () => {},
     call: (path, options = {}) => this.skepd?.call(path, options) ?? this.#call(path, options),
     find: (path) =>
