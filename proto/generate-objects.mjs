@@ -186,6 +186,8 @@ function writeImports(fields) {
     [{ test: (name) => numbered.includes(name) }, "../task-state.ts"],
     [/^(ProblemKind|Severity)$/, "../verdict/problem.ts"],
     [/^(MessageFormat|News)$/, "../../features/notify/message.ts"],
+    [/^VolumeFault$/, "../volumes/volume-identity.ts"],
+    [/^TaskReason$/, "../task-reasons/reason.ts"],
     [/./, "../objects.ts"],
   ];
   const homeOf = (name) => homes.find(([pattern]) => pattern.test(name))[1];

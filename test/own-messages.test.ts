@@ -18,9 +18,10 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
     "agent/runtime/docker/task-containers-driver.ts",
     "agent/runtime/docker/volumes-driver.ts",
     "agent/runtime/pause/freeze-driver.ts",
+    "shared/domain/task-reasons/engine-error.ts",
     "shared/features/logs/engine-errors.ts",
   ],
-  "a registry": ["agent/images/choose-image.ts"],
+  "a registry": ["agent/images/choose-image.ts", "manager/features/problems/start-errors.ts"],
   restic: ["agent/features/volume-backups/restic-output.ts"],
   "nft, iptables, ip and bridge": [
     "agent/features/sites/firewall.ts",

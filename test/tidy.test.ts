@@ -168,7 +168,6 @@ const FOR_THE_CORE: Readonly<Record<string, string>> = {
   "notify/receiver-report.ts": "the shell completes the names of receivers",
   "sites/http-report.ts": "a deploy ends with the warnings of its sites",
   "sites/labels.ts": "a service with routes gets addresses, and other rules for its updates",
-  "sites/listening.ts": "a site's task runs only once it listens, and a wait says why it does not",
   "sites/route-text.ts": "a deploy ends with the addresses of its sites",
   "sites/rule-labels.ts": "no update or rollback may open a site that its rules protect",
   "volume-backups/backup-report.ts": "a volume's report names its last backup",

@@ -6,6 +6,9 @@
 import type { NodeDescription, Port, RuntimeName, Task } from "../../shared/domain/objects.ts";
 import type { ContainerHook, Driver, NetworkSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import type { LogLimit } from "../../shared/domain/specs/log-limit.ts";
+import type { PullReason } from "../../shared/domain/task-reasons/container.ts";
+import type { TaskReason } from "../../shared/domain/task-reasons/reason.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { PausableTask, Resume } from "./pause/pauses.ts";
@@ -34,7 +37,7 @@ export interface RunnableTask extends LogDefaults {
   /** Absent: the engine knows the spec's networks. */
   readonly networking?: ContainerNetworking;
   /** Called every few seconds while an image arrives. */
-  readonly onProgress?: (text: string) => void;
+  readonly onProgress?: (reason: PullReason) => void;
   /** Called after a pull. Rejects if the container must not be created now. */
   readonly beforeCreate?: () => Promise<void>;
 }
@@ -175,6 +178,12 @@ export async function lastChunks(
 /** A retry is useless, so the task is rejected. */
 export class TaskRejected extends Error {
   override readonly name = "TaskRejected";
+  readonly reason: TaskReason | undefined;
+
+  constructor(error: string | TaskError, options?: ErrorOptions) {
+    super(typeof error === "string" ? error : error.err, options);
+    this.reason = typeof error === "string" ? undefined : error.reason;
+  }
 }
 
 /**

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { notListening } from "../../shared/features/sites/listening.ts";
+import { notListening } from "../../shared/domain/task-reasons/listening.ts";
+import { wordsOf } from "../../shared/domain/task-reasons/words.ts";
 import { elsewhereThan, isListening, listeningPorts } from "./listening-ports.ts";
 
 const HEAD = "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid\n";
@@ -48,5 +49,5 @@ test.each([
   [", only on 3000; check the label skep.http", { "3000/tcp": ["0.0.0.0"] }],
 ])("a task that does not answer on port 80 gets the advice %j", (advice, sockets) => {
   const elsewhere = elsewhereThan(new Map(Object.entries(sockets)), 80);
-  expect(notListening(80, elsewhere)).toBe(`does not listen on port 80 yet${advice}`);
+  expect(wordsOf(notListening(80, elsewhere))).toBe(`does not listen on port 80 yet${advice}`);
 });

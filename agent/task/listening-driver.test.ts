@@ -24,7 +24,7 @@ async function waiting() {
   const listener = { host: "127.0.0.1", port: await freePort() };
   const end = new AbortController();
   const said = new EventTarget();
-  const onReason = (detail: string) => said.dispatchEvent(new CustomEvent("reason", { detail }));
+  const onReason = ({ err: detail }) => said.dispatchEvent(new CustomEvent("reason", { detail }));
   const ticks = setInterval(() => void clock.advance(500), 1);
   onTestFinished(() => clearInterval(ticks));
   const done = awaitListeners({ clock }, [listener], onReason, end.signal);
@@ -56,7 +56,7 @@ test.runIf(process.platform === "linux")("a task at another address is told so",
   onTestFinished(() => clearInterval(ticks));
   const end = new AbortController();
   const waiter = { clock, pid: process.pid, dial: async () => undefined };
-  const onReason = (reason: string) => end.abort(new Error(reason));
+  const onReason = ({ err }) => end.abort(new Error(err));
   await awaitListeners(waiter, [{ host: "192.0.2.1", port }], onReason, end.signal).catch(String);
   expect(end.signal.reason.message).toBe(
     `does not listen on port ${port} yet, except at 127.0.0.1; make it listen on 0.0.0.0`,

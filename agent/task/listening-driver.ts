@@ -4,8 +4,11 @@
  */
 
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { ListeningReason } from "../../shared/domain/task-reasons/listening.ts";
+import { notListening } from "../../shared/domain/task-reasons/listening.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import { taskError } from "../../shared/domain/task-reasons/words.ts";
 import { taskPortsOf } from "../../shared/features/sites/labels.ts";
-import { notListening } from "../../shared/features/sites/listening.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import type { ContainerNetworking, Observed } from "../runtime/runtime.ts";
@@ -45,7 +48,7 @@ export function listenersOf(
 export async function awaitListeners(
   { clock, dial = dialDirectly, pid }: Waiter,
   listeners: readonly TaskPort[],
-  onReason: (reason: string) => void,
+  onReason: (error: TaskError) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const slowFrom = clock.now() + QUICK_START_MS;
@@ -56,14 +59,14 @@ export async function awaitListeners(
       const isSlow = clock.now() >= slowFrom;
       if (clock.now() >= reasonAt) {
         reasonAt = clock.now() + REASON_PAUSE_MS;
-        onReason(await reasonOf(listener, pid));
+        onReason(taskError(await reasonOf(listener, pid)));
       }
       await sleep(clock, isSlow ? SLOW_PAUSE_MS : QUICK_PAUSE_MS, signal);
     }
   }
 }
 
-async function reasonOf({ port }: TaskPort, pid: number | undefined): Promise<string> {
+async function reasonOf({ port }: TaskPort, pid: number | undefined): Promise<ListeningReason> {
   if (!pid) return notListening(port);
   return notListening(port, elsewhereThan(await tcpPortsOf(pid), port));
 }

@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import { silentPathIn } from "../../shared/domain/nodes/silent-path.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
 import { bench, change, nodeId, specOf, task } from "./testing.ts";
@@ -23,7 +22,7 @@ describe("a mount that does not answer", () => {
     (await worker()).worker.apply(change([task("t1")], { specs: [specOf({ Mounts })] }));
     await clock.advance(4_000);
     expect(last.get("t1")?.state).toBe("preparing");
-    expect(silentPathIn(last.get("t1")?.err)).toBe("/mnt/web");
+    expect(last.get("t1")?.reason).toEqual({ kind: "silent-path", path: "/mnt/web" });
     expect(await runtime.list(nodeId)).toEqual([]);
     mount.answer();
     await clock.advance(4_000);
@@ -40,7 +39,7 @@ describe("a mount that does not answer", () => {
     mount.isDead = true;
     node.apply(change([task("t1")]));
     await clock.advance(4_000);
-    expect(silentPathIn(last.get("t1")?.err)).toBe("/mnt/web");
+    expect(last.get("t1")?.reason).toEqual({ kind: "silent-path", path: "/mnt/web" });
     node.apply(change([task("t1", "shutdown")]));
     await clock.advance(1_000);
     expect(last.get("t1")?.state).toBe("shutdown");
@@ -56,7 +55,7 @@ describe("a mount that does not answer", () => {
     };
     (await worker()).worker.apply(change([task("t1")], { specs: [specOf({ Mounts })] }));
     await clock.advance(25_000);
-    expect(silentPathIn(last.get("t1")?.err)).toBe("/mnt/web");
+    expect(last.get("t1")?.reason).toEqual({ kind: "silent-path", path: "/mnt/web" });
   });
 
   test("is no longer suspected once a slow start has ended", async () => {

@@ -2,8 +2,11 @@
  * Lets a task wait for the paths that it mounts. An engine that meets a dead mount holds the
  * container's lock for ever, and says nothing.
  */
+
 import { isBind } from "../../shared/domain/labels/api-access.ts";
 import type { ContainerSpec } from "../../shared/domain/spec.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import { taskError } from "../../shared/domain/task-reasons/words.ts";
 import { boundFolderOf } from "../../shared/domain/volumes/local-volumes.ts";
 import { duringAll } from "../../shared/node/abort-with.ts";
 import { sleep } from "../../shared/node/sleep.ts";
@@ -16,7 +19,7 @@ interface MountHost {
   readonly clock: Clock;
 }
 
-type OnWait = (reason: string | undefined) => void;
+type OnWait = (error: TaskError | undefined) => void;
 
 /** An engine's call that takes this much longer than it should probably hangs. */
 const SLOW_CALL_MS = 15_000;
@@ -42,7 +45,10 @@ export async function awaitMounts(
   const { runtime, clock } = host;
   for (const path of paths) {
     const look = runtime.folderIdentity?.(path, signal);
-    if (look !== undefined) await awaitAnswer(clock, path, look, onWait);
+    if (look === undefined) continue;
+    await awaitAnswer(clock, path, look, (text) =>
+      onWait(text === undefined ? undefined : taskError({ kind: "silent-path", path })),
+    );
   }
 }
 
@@ -53,20 +59,24 @@ export async function awaitMounts(
 export function explainSlowCall<Result>(
   host: MountHost,
   container: ContainerSpec,
-  call: { readonly verb: string; readonly usualMs: number; readonly done: Promise<Result> },
+  call: {
+    readonly verb: "start" | "stop";
+    readonly usualMs: number;
+    readonly done: Promise<Result>;
+  },
   onWait: OnWait,
 ): Promise<Result> {
   const sources = (container.Mounts ?? []).flatMap(({ Source }) => Source || []);
   if (sources.length === 0) return call.done;
-  const reason = `waits for the engine to ${call.verb} its container. Check that these mounts answer: ${sources.join(", ")}`;
+  const slow = taskError({ kind: "slow-engine", call: call.verb, mounts: sources });
   return duringAll([], async (during) => {
     let isTold = false;
     const explain = async (): Promise<void> => {
       await sleep(host.clock, call.usualMs + SLOW_CALL_MS, during);
       if (during.aborted) return;
       isTold = true;
-      onWait(reason);
-      const name = (text = reason): void => (during.aborted ? undefined : onWait(text));
+      onWait(slow);
+      const name = (error = slow): void => (during.aborted ? undefined : onWait(error));
       await awaitMounts(host, hostPathsOf(host, container), name, during);
     };
     void explain();

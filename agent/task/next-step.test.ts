@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { errorOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import {
   compareTaskStates,
   DESIRED_STATES,
@@ -43,8 +44,9 @@ function view(more: Partial<TaskView>): TaskView {
   };
 }
 
+/** An agent's reason must be the one that a manager would read from its text. */
 function become(state: TaskState, message: string, err?: string): TaskStep {
-  const verdict = err === undefined ? { state, message } : { state, message, err };
+  const verdict = err === undefined ? { state, message } : { state, message, ...errorOf({ err }) };
   return { kind: "become", verdict };
 }
 
@@ -260,7 +262,12 @@ test.each([
   ["starting", "failed"],
   ["running", "failed"],
 ] as const)("an error in state %s makes the task %s", (state, verdict) => {
-  expect(verdictOfError(state, "m", "e")).toEqual({ state: verdict, message: "m", err: "e" });
+  expect(verdictOfError({ state, message: "m" }, "e")).toEqual({
+    state: verdict,
+    message: "m",
+    err: "e",
+    reason: { kind: "other" },
+  });
 });
 
 test("a state only moves forward, and an ended task never starts anything", () => {

@@ -3,9 +3,13 @@
  * STARTING, and fail it from then on. An exited container never starts again.
  */
 
+import { readEngineError } from "../../shared/domain/task-reasons/engine-error.ts";
+import type { TaskReason } from "../../shared/domain/task-reasons/reason.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import { otherError, taskError } from "../../shared/domain/task-reasons/words.ts";
 import type { DesiredState, TaskState } from "../../shared/domain/task-state.ts";
 import { isTerminal, taskStateNumber } from "../../shared/domain/task-state.ts";
-import { INTERRUPTED, KILLED, NO_CONTAINER } from "../../shared/domain/tasks/interrupted.ts";
+import { INTERRUPTED, KILLED } from "../../shared/domain/tasks/interrupted.ts";
 import type { Observed } from "../runtime/runtime.ts";
 
 /**
@@ -35,10 +39,9 @@ export interface TaskView {
   readonly remake: "now" | "later" | "never";
 }
 
-export interface Verdict {
+export interface Verdict extends Partial<TaskError> {
   readonly state: TaskState;
   readonly message: string;
-  readonly err?: string;
 }
 
 export interface EngineSteps {
@@ -70,9 +73,7 @@ export type TaskStep =
   | { readonly kind: "forget" };
 
 const WAIT: TaskStep = { kind: "wait" };
-const OUT_OF_MEMORY = "out of memory";
-export const UNHEALTHY = "dockerexec: unhealthy container";
-export const ENGINE_ENDED = "the container engine stopped it as it ended";
+const NO_CONTAINER = taskError({ kind: "no-container" });
 
 export function nextStep(view: TaskView): TaskStep {
   const { state, desired, observed, gone } = view;
@@ -132,7 +133,7 @@ function stepOfStarting(view: TaskView, observed: Observed | undefined): TaskSte
   if (observed.state === "created") {
     return observed.error === ""
       ? { kind: "start" }
-      : become("failed", "starting", `starting container failed: ${observed.error}`);
+      : become("failed", "starting", engineError(`starting container failed: ${observed.error}`));
   }
   if (observed.state === "exited") {
     // Without a health check it was briefly RUNNING, which orchestrators rely on.
@@ -150,7 +151,7 @@ function stepOfStarting(view: TaskView, observed: Observed | undefined): TaskSte
 function stepOfRunning(view: TaskView, observed: Observed | undefined): TaskStep {
   if (observed === undefined) return become("failed", INTERRUPTED, NO_CONTAINER);
   if (observed.state === "created")
-    return become("failed", INTERRUPTED, "container is not running");
+    return become("failed", INTERRUPTED, otherError("container is not running"));
   if (observed.state === "exited") {
     const err = exitError(view, observed);
     if (err !== undefined) return failed(view, observed, err);
@@ -164,33 +165,41 @@ function stepOfRunning(view: TaskView, observed: Observed | undefined): TaskStep
   return view.networking === "attached" ? { kind: "connect" } : WAIT;
 }
 
-function failed(view: TaskView, observed: Observed, err: string): TaskStep {
+function failed(view: TaskView, observed: Observed, err: TaskError): TaskStep {
   const phase = view.state === "starting" ? "starting" : "started";
   if (view.unhealthy || observed.oomKilled) return become("failed", phase, err);
   if (observed.engineEndedSince === true) return become("failed", INTERRUPTED, err);
   return become("failed", observed.wasKilled === true ? KILLED : phase, err);
 }
 
-/** In Swarm's words; undefined for a success. */
-function exitError(view: TaskView, observed: Observed): string | undefined {
-  const killer = observed.oomKilled ? OUT_OF_MEMORY : "";
-  const cause = view.unhealthy ? UNHEALTHY : observed.error || killer;
-  if (observed.exitCode !== 0) {
-    const exit = `task: non-zero exit (${observed.exitCode})`;
-    return cause === "" ? exit : `${exit}: ${cause}`;
-  }
+/** Undefined for a success. */
+function exitError(view: TaskView, observed: Observed): TaskError | undefined {
+  const exit = { kind: "exit", code: observed.exitCode } as const;
   // A process that exits with 0 on the stop signal may still have failed.
-  if (view.unhealthy) return UNHEALTHY;
-  return observed.engineEndedSince === true ? ENGINE_ENDED : undefined;
+  if (view.unhealthy) return taskError({ ...exit, cause: "unhealthy" });
+  if (exit.code === 0)
+    return observed.engineEndedSince === true ? taskError({ kind: "engine-ended" }) : undefined;
+  if (observed.error !== "") return taskError({ ...exit, detail: observed.error });
+  return taskError(observed.oomKilled ? { ...exit, cause: "out-of-memory" } : exit);
 }
 
-function become(state: TaskState, message: string, err?: string): TaskStep {
-  const verdict = err === undefined ? { state, message } : { state, message, err };
-  return { kind: "become", verdict };
+function become(state: TaskState, message: string, error?: TaskError): TaskStep {
+  return { kind: "become", verdict: { state, message, ...error } };
 }
 
-/** The task's state after a permanent error. */
-export function verdictOfError(state: TaskState, message: string, err: string): Verdict {
+function engineError(err: string): TaskError {
+  return { err, reason: readEngineError(err) };
+}
+
+/**
+ * The task's state after a permanent error.
+ * @param reason absent if the error is in the engine's words
+ */
+export function verdictOfError(
+  { state, message }: Verdict,
+  err: string,
+  reason: TaskReason = readEngineError(err),
+): Verdict {
   const started = taskStateNumber(state) >= taskStateNumber("starting");
-  return { state: started ? "failed" : "rejected", message, err };
+  return { state: started ? "failed" : "rejected", message, err, reason };
 }

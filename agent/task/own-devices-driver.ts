@@ -3,6 +3,8 @@
  * a device when its task has ended, but also when it gives up the task of a silent node.
  */
 
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import { taskError } from "../../shared/domain/task-reasons/words.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
@@ -17,7 +19,7 @@ export interface DeviceWait {
   readonly id: TaskId;
   readonly devices: readonly string[];
   readonly isWanted: () => boolean;
-  readonly onReason: (reason: string) => void;
+  readonly onReason: (error: TaskError) => void;
 }
 
 const LOOK_AGAIN_MS = 250;
@@ -31,9 +33,7 @@ export async function awaitOwnDevices(
   for (let told: TaskId | undefined; isWanted(); ) {
     const user = await host.userOf(id, devices);
     if (user === undefined) return true;
-    if (user !== told) {
-      onReason(`waits for the end of task ${user.slice(0, 12)}, which may still use its device`);
-    }
+    if (user !== told) onReason(taskError({ kind: "device-in-use", task: user }));
     told = user;
     await sleep(host.clock, LOOK_AGAIN_MS, signal);
     signal.throwIfAborted();

@@ -4,6 +4,9 @@ import { ownDevicesOf } from "../../shared/domain/devices/node-devices.ts";
 import { hostPortsOfTask } from "../../shared/domain/network/port-bindings.ts";
 import type { Port, TaskStatus } from "../../shared/domain/objects.ts";
 import type { ContainerHook, ContainerSpec } from "../../shared/domain/spec.ts";
+import type { PullReason } from "../../shared/domain/task-reasons/container.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import { taskError } from "../../shared/domain/task-reasons/words.ts";
 import { hasRoutes } from "../../shared/features/sites/labels.ts";
 import { abortWith } from "../../shared/node/abort-with.ts";
 import type { LeasedSlots } from "../../shared/node/leased-slots.ts";
@@ -65,7 +68,7 @@ export interface StepsLoop {
   readonly hasLostPart: () => boolean;
   readonly become: (verdict: Verdict) => void;
   /** Changes only the status's error. */
-  readonly show: (err: string | undefined) => void;
+  readonly show: (error: TaskError | undefined) => void;
   readonly onStopped: () => void;
 }
 
@@ -171,7 +174,11 @@ export class TaskSteps {
     this.#mountWait = undefined;
   }
 
-  #explained<Result>(verb: string, usualMs: number, done: Promise<Result>): Promise<Result> {
+  #explained<Result>(
+    verb: "start" | "stop",
+    usualMs: number,
+    done: Promise<Result>,
+  ): Promise<Result> {
     const container = this.#host.containerOf(this.#id);
     return explainSlowCall(this.#host, container, { verb, usualMs, done }, this.#loop.show);
   }
@@ -179,9 +186,9 @@ export class TaskSteps {
   async #awaitVolumes(signal: AbortSignal): Promise<void> {
     const volumes = new TaskVolumes(this.#host, this.#id);
     this.#volumes = volumes;
-    await volumes.wait((err) => {
+    await volumes.wait((error) => {
       if (signal.aborted || this.#loop.status().state !== "preparing") return;
-      this.#loop.become({ state: "preparing", message: "preparing", ...(err && { err }) });
+      this.#loop.become({ state: "preparing", message: "preparing", ...error });
     }, signal);
   }
 
@@ -244,9 +251,10 @@ export class TaskSteps {
     const { spec } = this.#host.attachable(this.#id) ?? {};
     const observed = this.#loop.observed();
     if (spec === undefined || this.#attached === undefined || observed === undefined) return;
-    const onReason = (err: string): void => {
-      if (this.#loop.status().state !== "starting" || this.#loop.status().err === err) return;
-      this.#loop.become({ state: "starting", message: "starting", err });
+    const onReason = (error: TaskError): void => {
+      const { state, err } = this.#loop.status();
+      if (state !== "starting" || err === error.err) return;
+      this.#loop.become({ state: "starting", message: "starting", ...error });
     };
     const listeners = listenersOf(spec, this.#attached, observed);
     const { clock, network } = this.#host;
@@ -271,7 +279,7 @@ export class TaskSteps {
         const networking = this.#attached;
         const written = await withNewVolumes(runtime, this.#host.runnable(this.#id), signal);
         const runnable = hooks === undefined ? written : await hooks.prepare(written, signal);
-        const onProgress = (text: string): void => this.#showProgress(text, signal);
+        const onProgress = (reason: PullReason): void => this.#showProgress(reason, signal);
         const prepared = { ...runnable, ...(networking && { networking }), onProgress };
         if (step.kind !== "prepare" || !step.isRemake) {
           return await (this.#volumes ?? runtime).prepare(prepared, signal);
@@ -295,9 +303,8 @@ export class TaskSteps {
     return executors[step.kind]();
   }
 
-  /** As an error, because `docker service ps` shows no other text. */
-  #showProgress(text: string, signal: AbortSignal): void {
+  #showProgress(reason: PullReason, signal: AbortSignal): void {
     if (signal.aborted || this.#loop.status().state !== "preparing") return;
-    this.#loop.show(text);
+    this.#loop.show(taskError(reason));
   }
 }

@@ -1,12 +1,10 @@
 /** Runs one task: keeps its status, and starts each step that next-step.ts chooses in turn. */
 
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
-import {
-  NOT_HEALTHY_YET,
-  START_TIMEOUT_LABEL,
-  startPeriodText,
-} from "../../shared/domain/labels/start-timeout.ts";
+import { START_TIMEOUT_LABEL } from "../../shared/domain/labels/start-timeout.ts";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
+import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
+import { taskError, withError } from "../../shared/domain/task-reasons/words.ts";
 import {
   compareTaskStates,
   type DesiredState,
@@ -93,9 +91,8 @@ export class TaskLoop {
       imageId: () => this.#imageId,
       hasLostPart: () => this.#removals > 0,
       become: (verdict) => this.#become(verdict),
-      show: (err) => {
-        const { err: _, ...status } = this.#status;
-        this.#status = { ...status, ...(err !== undefined && { err }) };
+      show: (error) => {
+        this.#status = withError(this.#status, error);
         host.onStatus(id, this.#status);
       },
       onStopped: () => {
@@ -295,17 +292,21 @@ export class TaskLoop {
   #tellStartPeriod(): void {
     const { startPeriodMs = 0, startedMs } = this.observed ?? {};
     if (this.#status.state !== "starting" || startPeriodMs <= LONG_START_MS) return;
-    const err = startPeriodText(startPeriodMs);
-    if (this.#status.err === err) return;
+    const error = taskError({ kind: "start-period", ms: startPeriodMs });
+    if (this.#status.err === error.err) return;
     const { clock } = this.#host;
     const leftMs = (startedMs ?? 0) + LONG_START_MS - clock.now();
     if (leftMs > 0) this.#slowStart = clock.after(leftMs, () => this.pump());
-    else this.#become({ state: "starting", message: "starting", err });
+    else this.#become({ state: "starting", message: "starting", ...error });
   }
 
   #awaitHealth(): void {
-    if (this.#status.err === NOT_HEALTHY_YET) return;
-    this.#become({ state: "starting", message: "starting", err: NOT_HEALTHY_YET });
+    if (reasonOf(this.#status)?.kind === "not-healthy-yet") return;
+    this.#become({
+      state: "starting",
+      message: "starting",
+      ...taskError({ kind: "not-healthy-yet" }),
+    });
   }
 
   #become(verdict: Verdict): void {
@@ -377,7 +378,8 @@ export class TaskLoop {
       ? error instanceof TaskRejected || this.#failures >= MAX_ATTEMPTS
       : this.#status.state === "assigned" && this.#failures >= MAX_FIRST_INSPECTIONS;
     if (isFinal) {
-      this.#become(verdictOfError(this.#status.state, this.#status.message, err));
+      const reason = error instanceof TaskRejected ? error.reason : undefined;
+      this.#become(verdictOfError(this.#status, err, reason));
       return;
     }
     this.#host.logger.warn({ task: this.id, step: step.kind, err }, "engine operation failed");

@@ -1,5 +1,4 @@
 import { expect } from "vitest";
-import { NOT_HEALTHY_YET } from "../../shared/domain/labels/start-timeout.ts";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { ContainerSpec } from "../../shared/domain/spec.ts";
 import { compareTaskStates, type DesiredState } from "../../shared/domain/task-state.ts";
@@ -121,7 +120,7 @@ export function bench(): Bench {
     worker.onStatus((id, status) => {
       const earlier = before.get(id);
       const isRemark =
-        status.err === NOT_HEALTHY_YET ||
+        status.reason?.kind === "not-healthy-yet" ||
         [status, earlier].some((one) => one?.err?.startsWith("waits for"));
       if (earlier && !isRemark)
         expect(compareTaskStates(status.state, earlier.state)).toBeGreaterThan(0);

@@ -7,18 +7,19 @@ import { isBind } from "../../shared/domain/labels/api-access.ts";
 import { stackOrRunsStack } from "../../shared/domain/labels/run-label.ts";
 import type { FoundVolume, Task, VolumeCheck } from "../../shared/domain/objects.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
-import { parseFolderName, titleOf } from "../../shared/domain/volumes/folders.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import { taskError } from "../../shared/domain/task-reasons/words.ts";
+import { parseFolderName, shownName, titleOf } from "../../shared/domain/volumes/folders.ts";
 import {
   AS_AT_HOME,
   CREATOR_LABEL,
   EXTERNAL,
   faultOf,
-  faultText,
   isMarked,
   isSameVolume,
   MISSING,
+  type VolumeFault,
 } from "../../shared/domain/volumes/volume-identity.ts";
-import { SWARM_RUNS_IT } from "../../shared/features/migration/swarm-volumes.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
@@ -55,12 +56,12 @@ export class TaskVolumes {
   }
 
   /** @param onReason hears each new reason to wait, and undefined when the wait is over */
-  async wait(onReason: (reason: string | undefined) => void, signal: AbortSignal): Promise<void> {
+  async wait(onReason: (error: TaskError | undefined) => void, signal: AbortSignal): Promise<void> {
     for (let told: string | undefined; ; ) {
       const reason = (await this.#look(signal)) ?? (await this.#writerReason());
-      if (reason !== told) onReason(reason);
+      if (reason?.err !== told) onReason(reason);
       if (reason === undefined) return;
-      told = reason;
+      told = reason.err;
       await sleep(this.#host.clock, LOOK_AGAIN_MS, signal);
       signal.throwIfAborted();
     }
@@ -74,15 +75,15 @@ export class TaskVolumes {
   async awaitLastWriter(
     task: Task,
     isWanted: () => boolean,
-    onReason: (reason: string) => void,
+    onReason: (error: TaskError) => void,
     signal: AbortSignal,
   ): Promise<boolean> {
     for (let told: string | undefined; isWanted(); ) {
       const own = await this.#writerReason();
       const reason = own ?? (await this.#leftoverReason(task, signal));
       if (reason === undefined) return true;
-      if (reason !== told) onReason(reason);
-      told = reason;
+      if (reason.err !== told) onReason(reason);
+      told = reason.err;
       await sleep(this.#host.clock, own ? START_AGAIN_MS : LOOK_AGAIN_MS, signal);
       signal.throwIfAborted();
     }
@@ -95,7 +96,7 @@ export class TaskVolumes {
     // A pull may take minutes.
     const beforeCreate = async (): Promise<void> => {
       const fault = await this.#look(signal);
-      if (fault !== undefined) throw new Error(fault);
+      if (fault !== undefined) throw new Error(fault.err);
       for (const name of this.#missing()) made.add(name);
     };
     const marked = withMarks(runnable, this.#missing());
@@ -154,10 +155,10 @@ export class TaskVolumes {
   }
 
   /** Returns why the task must not start with what is there. */
-  async #look(signal: AbortSignal): Promise<string | undefined> {
+  async #look(signal: AbortSignal): Promise<TaskError | undefined> {
     const { runtime, node } = this.#host;
     const found: FoundVolume[] = [];
-    const faulty: (VolumeCheck & { readonly fault: string })[] = [];
+    const faulty: (VolumeCheck & { readonly fault: VolumeFault })[] = [];
     for (const check of this.#host.checksOf(this.#id)) {
       const path = parseFolderName(check.name)?.path;
       const identity = await (path === undefined
@@ -175,35 +176,39 @@ export class TaskVolumes {
       if (fault !== undefined) faulty.push({ ...check, fault });
     }
     this.found = found;
-    const [first, ...others] = faulty;
-    const names = others.map(({ name }) => name);
-    return first && faultText(first.name, first.fault, node.hostname, first.advice, names);
+    const [first] = faulty;
+    if (first === undefined) return undefined;
+    const { fault, advice } = first;
+    const volumes = faulty.map(({ name }) => shownName(name));
+    return taskError({ kind: "volume-fault", volumes, fault, hostname: node.hostname }, advice);
   }
 
   /**
    * A machine that has lost its data root is a new node, and no skepd ends the old one's tasks. A
    * cluster that was restored from a backup may not know that the service has gone back to a Swarm.
    */
-  async #leftoverReason(task: Task, signal: AbortSignal): Promise<string | undefined> {
+  async #leftoverReason(task: Task, signal: AbortSignal): Promise<TaskError | undefined> {
     const { runtime, node } = this.#host;
     for (const { name, oneWriter } of this.#host.checksOf(this.#id)) {
       if (!oneWriter) continue;
       const leftover = await runtime.volumes?.otherNodesWriter?.(name, task, signal);
       if (leftover === undefined || (parseFolderName(name) && !leftover.isTask)) continue;
-      const remedy = leftover.isTask
-        ? `If an earlier node has left it, stop it on ${node.hostname}`
-        : `${SWARM_RUNS_IT} Run \`skep migrate back ${task.serviceName}\`, or scale it to 0 there`;
-      return `waits for the end of ${leftover.title}, which may still write ${titleOf(name)}. ${remedy}`;
+      return taskError({
+        kind: "leftover-writer",
+        volumes: [shownName(name)],
+        writer: leftover.title,
+        ...(leftover.isTask ? { hostname: node.hostname } : { swarmService: task.serviceName }),
+      });
     }
     return undefined;
   }
 
   /** The managers give up a task whose node is silent for a day, but its container may run on. */
-  async #writerReason(): Promise<string | undefined> {
+  async #writerReason(): Promise<TaskError | undefined> {
     for (const { name, oneWriter } of this.#host.checksOf(this.#id)) {
       const writer = oneWriter ? await this.#host.writerOf(this.#id, name) : undefined;
       if (writer === undefined) continue;
-      return `waits for the end of task ${writer.slice(0, 12)}, which may still write ${titleOf(name)}`;
+      return taskError({ kind: "earlier-writer", volumes: [shownName(name)], task: writer });
     }
     return undefined;
   }

@@ -1,8 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { NOT_HEALTHY_YET } from "../../shared/domain/labels/start-timeout.ts";
 import type { Secret, Task } from "../../shared/domain/objects.ts";
+import { taskError } from "../../shared/domain/task-reasons/words.ts";
 import type { DesiredState } from "../../shared/domain/task-state.ts";
 import type { SecretId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
@@ -267,7 +267,10 @@ describe("a task with skep.start.timeout", () => {
 
   test("keeps starting while its check fails, and ends for a failure after its first success", async () => {
     const { clock, runtime, last } = await slow();
-    expect(last.get(id)).toMatchObject({ state: "starting", err: NOT_HEALTHY_YET });
+    expect(last.get(id)).toMatchObject({
+      state: "starting",
+      ...taskError({ kind: "not-healthy-yet" }),
+    });
     runtime.setHealth(id, "healthy");
     await clock.advance(1_000);
     expect(last.get(id)?.state).toBe("running");

@@ -8,6 +8,7 @@ import type {
   TaskSpec,
 } from "../../shared/domain/spec.ts";
 import type { UpdateReason } from "../../shared/domain/specs/update-reason.ts";
+import type { TaskReason } from "../../shared/domain/task-reasons/reason.ts";
 
 export interface ApiNode {
   readonly ID: string;
@@ -86,6 +87,8 @@ export interface ApiTask {
     readonly State: string;
     readonly Message?: string;
     readonly Err?: string;
+    /** Read it with `apiReason`, because a manager of 0.4.0 sends none. */
+    readonly SkepReason?: TaskReason;
     readonly ContainerStatus?: { readonly ContainerID?: string };
     readonly PortStatus?: { readonly Ports?: readonly ApiPort[] };
   };

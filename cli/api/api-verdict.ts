@@ -7,6 +7,8 @@ import { nodeReasonIn, sicknessIn } from "../../shared/domain/old-texts/node.ts"
 import { updateReasonIn } from "../../shared/domain/old-texts/service.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { nodeFrom } from "../../shared/domain/specs/api-node.ts";
+import type { TaskReason } from "../../shared/domain/task-reasons/reason.ts";
+import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import { KILLED } from "../../shared/domain/tasks/interrupted.ts";
 import {
   awaitedBy,
@@ -22,8 +24,9 @@ import { cached } from "../../shared/util/cached.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import type { ApiNode, ApiService, ApiTask } from "./api-types.ts";
 
-/** A held first start has this as its tasks' error. */
-const AWAITS_SERVICE = /^waits for \S+: /;
+export function apiReason({ Status }: Pick<ApiTask, "Status">): TaskReason | undefined {
+  return reasonOf({ err: Status.Err, message: Status.Message, reason: Status.SkepReason });
+}
 
 export function isJob({ Mode }: ServiceSpec): boolean {
   return Mode?.ReplicatedJob !== undefined || Mode?.GlobalJob !== undefined;
@@ -59,7 +62,9 @@ export function serviceFacts(
 ): ServiceFacts {
   const { State: state, Message: message = "" } = status ?? {};
   const reason = status?.SkepReason ?? updateReasonIn(message);
-  const errors = tasks.flatMap(({ Status }) => (Status.State === "pending" && Status.Err) || []);
+  const awaiting = tasks.find(
+    (task) => task.Status.State === "pending" && apiReason(task)?.kind === "services",
+  );
   const isScheduled = isJob(spec) && spec.Labels?.[LABELS.cron.name] !== undefined;
   const role = isScheduled ? "scheduled" : roleOf(spec, isAwaited);
   const isServer = role === "command" && !isJob(spec) && !isAwaited && wasStopped(tasks);
@@ -71,7 +76,7 @@ export function serviceFacts(
     constraints: spec.TaskTemplate?.Placement?.Constraints,
     update:
       state === undefined ? undefined : { state: state as UpdateFacts["state"], message, reason },
-    waitsFor: errors.find((error) => AWAITS_SERVICE.test(error)),
+    waitsFor: awaiting?.Status.Err,
     heldBy: reason?.kind === "awaits-services" ? message : undefined,
   };
 }
@@ -99,6 +104,7 @@ export function taskFacts(task: ApiTask, version = 0): TaskFacts {
     sinceMs: Date.parse(Timestamp) || 0,
     createdMs: Date.parse(task.CreatedAt ?? "") || 0,
     message: Err || undefined,
+    reason: Err ? apiReason(task) : undefined,
   };
 }
 

@@ -1,7 +1,8 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { notListening } from "../../shared/features/sites/listening.ts";
+import { notListening } from "../../shared/domain/task-reasons/listening.ts";
+import { wordsOf } from "../../shared/domain/task-reasons/words.ts";
 import { addressesIn, addressLines } from "./addresses.ts";
 import { reachOf } from "./reach.ts";
 import { knock, Reaches, tryAddresses } from "./reach-driver.ts";
@@ -56,7 +57,7 @@ test.each([
   ["10.0.1.7", 2],
   ["127.0.0.1", 30],
 ])("a site that listens only at %s fails after %i s", (address, after) => {
-  const Err = notListening(3000, { addresses: [address], ports: [] });
+  const Err = wordsOf(notListening(3000, { addresses: [address], ports: [] }));
   const { second, progress } = play(() => [service("web", [task("t", "starting", { Err })])]);
   expect([second, progress.outcome, progress.services[0].text]).toEqual([after, "failed", Err]);
 });

@@ -1,5 +1,5 @@
 /** Says what it means that an address accepts no connection. */
-import { isOnLoopback, listenAdvice } from "../../shared/features/sites/listening.ts";
+import { isOnLoopback, listenAdvice } from "../../shared/domain/task-reasons/listening.ts";
 import type { Address } from "./addresses.ts";
 import type { StackProgress } from "./stack-progress.ts";
 

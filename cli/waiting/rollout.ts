@@ -1,8 +1,9 @@
 /** Says how far a service is with its present spec. A wait counts no task of an earlier spec. */
 
+import { isPull } from "../../shared/domain/task-reasons/reason.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
-import { PULLING } from "../../shared/domain/tasks/successor.ts";
 import type { ServiceFacts } from "../../shared/domain/verdict/facts.ts";
+import { reasonIn } from "../../shared/domain/verdict/facts.ts";
 import {
   type Gap,
   type NodeOf,
@@ -86,9 +87,10 @@ export function obstacleOf({ facts, replicas }: Rollout): Obstacle | undefined {
   return gap && { task: gap.task.id };
 }
 
-function standsStill({ kind, task: { state, message }, before }: Gap): boolean {
+function standsStill({ kind, task, before }: Gap): boolean {
+  const { state, message } = task;
   if (kind === "abandoned" || kind === "ended") return true;
-  const isAtWork = state === "starting" || isTerminal(state) || message?.startsWith(PULLING);
+  const isAtWork = state === "starting" || isTerminal(state) || isPull(reasonIn(task));
   // The task that still stops may hold what this one lacks.
   const isHandover = before !== undefined && !isTerminal(before.state);
   return message !== undefined && !isAtWork && !isHandover;

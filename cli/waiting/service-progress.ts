@@ -4,11 +4,10 @@ import type { StackChange } from "../../shared/domain/api/stack.ts";
 import { LABELS } from "../../shared/domain/gen/labels.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
-import { NO_CONTAINER } from "../../shared/domain/tasks/interrupted.ts";
-import { isConnectedTo, type ServiceFacts } from "../../shared/domain/verdict/facts.ts";
+import { isOnLoopback } from "../../shared/domain/task-reasons/listening.ts";
+import { isConnectedTo, reasonIn, type ServiceFacts } from "../../shared/domain/verdict/facts.ts";
 import { describeGap, type NodeOf } from "../../shared/domain/verdict/replicas.ts";
 import { describeEnd, describeWait } from "../../shared/domain/verdict/task-words.ts";
-import { isOnLoopback, otherAddressIn } from "../../shared/features/sites/listening.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import { serviceFacts, taskFacts, wasStopped } from "../api/api-verdict.ts";
@@ -19,6 +18,7 @@ import {
   hostnameOf,
   mayGiveUp,
   mustComplete,
+  otherAddressOf,
   restartsAlways,
   runs,
   type Snapshot,
@@ -165,7 +165,7 @@ function abandoned(input: Input): Judgement | undefined {
   const { Spec: spec } = input.service;
   const gap = input.rollout.replicas.gaps.find(({ kind, task }) => {
     if (kind !== "ended" && kind !== "abandoned") return false;
-    const mayBeDone = kind === "ended" || task.message === NO_CONTAINER;
+    const mayBeDone = kind === "ended" || reasonIn(task)?.kind === "no-container";
     return mayBeDone ? !restartsAlways(spec) : mayGiveUp(spec);
   });
   const task = taskOf(input, gap?.task.id);
@@ -193,9 +193,11 @@ function crashing(input: Input): Judgement | undefined {
 }
 
 function misbound({ service, watch, now }: Input): Judgement | undefined {
-  const task = service.tasks.find(({ ID, Status }) => {
-    const isLocal = isOnLoopback(otherAddressIn(Status.Err) ?? "");
-    return now - (watch.misboundSince?.get(ID) ?? now) >= (isLocal ? ON_LOOPBACK_MS : REACTION_MS);
+  const task = service.tasks.find((one) => {
+    const isLocal = isOnLoopback(otherAddressOf(one) ?? "");
+    return (
+      now - (watch.misboundSince?.get(one.ID) ?? now) >= (isLocal ? ON_LOOPBACK_MS : REACTION_MS)
+    );
   });
   return task && { state: "failed", text: task.Status.Err ?? "", task };
 }

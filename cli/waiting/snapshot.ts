@@ -7,7 +7,7 @@ import { isTerminal, type TaskState } from "../../shared/domain/task-state.ts";
 import { isOwnFailure } from "../../shared/domain/tasks/interrupted.ts";
 import { roleOf } from "../../shared/domain/verdict/facts.ts";
 import type { ApiNode, ApiService, ApiTask } from "../api/api-types.ts";
-import { isJob } from "../api/api-verdict.ts";
+import { apiReason, isJob } from "../api/api-verdict.ts";
 import { isWanted, type MarkedTask } from "./rollout.ts";
 
 export interface StackTask extends MarkedTask {
@@ -54,7 +54,11 @@ export function hasEnded({ Status }: ApiTask): boolean {
 /** A drain, a reboot or `docker kill` is no crash. */
 export function hasCrashed({ Status }: ApiTask, spec: ServiceSpec): boolean {
   if (Status.State === "complete") return restartsAlways(spec) && roleOf(spec) !== "periodic";
-  return isOwnFailure({ state: Status.State as TaskState, message: Status.Message ?? "" });
+  return isOwnFailure({
+    state: Status.State as TaskState,
+    message: Status.Message ?? "",
+    ...(Status.SkepReason && { reason: Status.SkepReason }),
+  });
 }
 
 /** The managers can't tell whether a task still runs while its node is not ready. */
@@ -69,4 +73,10 @@ export function slotOf(task: ApiTask, spec: ServiceSpec): string {
 
 export function hostnameOf({ NodeID = "" }: ApiTask, { nodes }: Snapshot): string {
   return nodes.get(NodeID)?.Description?.Hostname ?? NodeID;
+}
+
+/** Returns the only address at which a site's task listens, if no request arrives there. */
+export function otherAddressOf(task: ApiTask): string | undefined {
+  const reason = apiReason(task);
+  return reason?.kind === "not-listening" ? reason.address : undefined;
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { NOT_RUN_AGAIN } from "../../shared/domain/labels/start-condition.ts";
-import { NOT_HEALTHY_YET } from "../../shared/domain/labels/start-timeout.ts";
+import { wordsOf } from "../../shared/domain/task-reasons/words.ts";
 import type { StackTask } from "./snapshot.ts";
 import { pauseAfter } from "./stack-progress.ts";
 import { crashed, node, play, type Story, service, snapshotOf, task } from "./testing.ts";
@@ -103,7 +103,7 @@ test.each<Row>([
   ["another service", () => [held("web", "waits for shop_db: healthy")], 120, "waits for shop_db: healthy"],
   ["a migration, with a global job that has no task yet", () => [service("job", [], { Mode: { GlobalJob: {} } }, update("updating", HOLD))], 120, HOLD, "update"],
   ["an image", () => [service("web", [task("t", "preparing", { Err: "pulling image: 3 of 9 MB" })])], 120, "pulling image: 3 of 9 MB (host-1)"],
-  ["health", () => [service("web", [task("t", "starting", { Err: NOT_HEALTHY_YET })])], 120, "not healthy yet on host-1"],
+  ["health", () => [service("web", [task("t", "starting", { Err: wordsOf({ kind: "not-healthy-yet" }) })])], 120, "not healthy yet on host-1"],
   ["a second replica", () => [service("web", [task("t", "running")], TWO)], 120, "waits for its tasks"],
   ["an update that has not begun", () => [service("web", [task("t", "running", OLD)])], 120, "replaces its tasks", "update"],
   ["a command whose spec has completed only before another one", () => [service("seed", [task("a", "complete"), task("b", "complete", OLD)], restart({ Condition: "none" }))], 120, "replaces its tasks", "update"],

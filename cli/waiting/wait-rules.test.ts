@@ -32,7 +32,7 @@ test.each([
   ["a task that is not restarted", () => [service("db", [crashed("t")])], 6],
   ["a service that waits for the troubled one of another deploy", () => [app], 6],
   ["a task that goes on within seconds", (s) => [service("db", [s < 5 ? task("t", "ready", FAULT) : task("t", "starting")])], undefined],
-  ["a cure that has not reached the last replica", () => [service("db", [task("t", "preparing", { Err: "pulling image: 1 MB" }), task("o", "ready", { Slot: 2, ...OLD, ...FAULT })], TWO), app], undefined],
+  ["a cure that has not reached the last replica", () => [service("db", [task("t", "preparing", { Err: "pulling image: 3 of 9 MB" }), task("o", "ready", { Slot: 2, ...OLD, ...FAULT })], TWO), app], undefined],
   ["a cure that waits for an old task's stop", () => [service("db", [task("o", "running", { DesiredState: "shutdown", ...OLD }), task("t", "pending", { NodeID: "", Err: "no suitable node" })])], undefined],
   ["a cure that waits for a migration", () => [service("db", [task("o", "ready", { ...OLD, ...FAULT })], {}, HOLD)], undefined],
 ])("a listed problem that needs a person, and %s", (_name, story, second) => {

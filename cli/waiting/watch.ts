@@ -5,13 +5,13 @@
 
 import type { StackChange, StackResult } from "../../shared/domain/api/stack.ts";
 import { dependenciesOf } from "../../shared/domain/labels/after-labels.ts";
-import { otherAddressIn } from "../../shared/features/sites/listening.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { isWanted } from "./rollout.ts";
 import {
   hasCrashed,
   hasEnded,
   mustComplete,
+  otherAddressOf,
   runs,
   type Snapshot,
   type StackService,
@@ -76,7 +76,7 @@ export function applySnapshot(watch: Watch, snapshot: Snapshot, now: Instant): W
       runningSince.set(task.ID, watch.runningSince.get(task.ID) ?? now - ranMs);
     }
     const wanted = service.tasks.filter((task) => isWanted(task) && task.isUpToDate);
-    for (const task of wanted.filter(({ Status }) => otherAddressIn(Status.Err))) {
+    for (const task of wanted.filter(otherAddressOf)) {
       misboundSince.set(task.ID, watch.misboundSince?.get(task.ID) ?? now);
     }
     const newest = wanted.at(-1);

@@ -17,6 +17,7 @@ import type {
 } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { publishedPorts } from "../../shared/domain/specs/published-ports.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { predecessorIdOf } from "../../shared/domain/tasks/successor.ts";
 import { holdsAddresses, isNetworkAttachment } from "../../shared/domain/tasks/task-networks.ts";
@@ -60,7 +61,7 @@ export class AllocatorView {
   readonly waitingHosts: RetryQueue<string> = new RetryQueue();
   /** Since when a network host is on a network that it does not need. */
   readonly idle: Map<string, ReadonlyMap<NetworkId, number>> = new Map();
-  readonly shortages: Map<ServiceId, string> = new Map();
+  readonly shortages: Map<ServiceId, TaskError> = new Map();
   ingressId: NetworkId | undefined;
   readonly #revisions: Map<string, SpecRevision> = new Map();
   readonly #held: Map<string, readonly Held[]> = new Map();

@@ -3,6 +3,8 @@
 import { fixedAddressesOf } from "../../shared/domain/network/fixed-addresses.ts";
 import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
 import type { Task } from "../../shared/domain/objects.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import { taskError } from "../../shared/domain/task-reasons/words.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { taskName } from "../../shared/domain/tasks/task-name.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
@@ -16,16 +18,17 @@ export function fixedOn(view: AllocatorView, task: Task, id: NetworkId): readonl
 }
 
 /** Says why the task must wait for one of its fixed addresses, if it must. */
-export function whyHeld(view: AllocatorView, task: Task): string | undefined {
+export function whyHeld(view: AllocatorView, task: Task): TaskError | undefined {
   const ofService = fixedAddressesOf(view.services.get(task.serviceId)?.spec ?? {});
   for (const { network, address } of fixedAddressesOf(view.specOf(task) ?? {})) {
-    const inUse = `address ${address} is in use on network ${network}`;
+    const inUse = { kind: "address-in-use", address, networkName: network } as const;
     // A task of an earlier spec may ask for an address that has gone to another service since.
     const isOwn = ofService.some((one) => one.address === address);
-    if (!isOwn && view.addresses.isReserved(address)) return inUse;
+    if (!isOwn && view.addresses.isReserved(address)) return taskError(inUse);
     for (const holder of view.holdersOf(address)) {
-      if (holder === "other") return inUse;
-      if (!mayShare(view, task, holder)) return `${inUse} by task ${taskName(holder)}`;
+      if (holder === "other") return taskError(inUse);
+      if (!mayShare(view, task, holder))
+        return taskError({ ...inUse, task: holder.id, taskName: taskName(holder) });
     }
   }
   return undefined;

@@ -13,6 +13,8 @@ import type {
 } from "../../shared/domain/objects.ts";
 import { portKey } from "../../shared/domain/specs/published-ports.ts";
 import { servedSpec } from "../../shared/domain/specs/served-spec.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import { otherError, taskError, withError } from "../../shared/domain/task-reasons/words.ts";
 import { isNetworkAttachment } from "../../shared/domain/tasks/task-networks.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
@@ -83,15 +85,15 @@ function firstOf(networks: ReadonlyMap<NetworkId, Instant>): Instant {
   return Math.min(...networks.values());
 }
 
-function noAddress(view: AllocatorView, id: NetworkId): string {
+function noAddress(view: AllocatorView, id: NetworkId): TaskError {
   return view.networks.has(id)
-    ? `no available IPs on network ${view.nameOf(id)} (${id})`
-    : `network ${id} not found`;
+    ? taskError({ kind: "no-address", network: id, networkName: view.nameOf(id) })
+    : otherError(`network ${id} not found`);
 }
 
 interface Shortage {
   readonly resource: string;
-  readonly text: string;
+  readonly error: TaskError;
 }
 
 /** As in Swarm; scripts read the first address. */
@@ -114,7 +116,7 @@ function planService(view: AllocatorView, service: Service, actions: AllocatorAc
     if (kept.some((vip) => vip.networkId === networkId)) continue;
     const addresses = view.addresses.next(networkId, () => 0n);
     if (addresses === undefined) {
-      shortage ??= { resource: networkId, text: noAddress(view, networkId) };
+      shortage ??= { resource: networkId, error: noAddress(view, networkId) };
     } else {
       for (const addr of addresses) virtualIps.push({ networkId, addr });
     }
@@ -122,10 +124,10 @@ function planService(view: AllocatorView, service: Service, actions: AllocatorAc
   const ports = choosePorts(view, before.ports);
   if (ports === undefined) {
     const text = `no available port in ${FIRST_DYNAMIC_PORT}-${LAST_DYNAMIC_PORT}`;
-    shortage ??= { resource: "tcp", text };
+    shortage ??= { resource: "tcp", error: otherError(text) };
   }
   if (needs.ingress && view.ingressId === undefined) {
-    shortage ??= { resource: "ingress", text: "the ingress network does not exist" };
+    shortage ??= { resource: "ingress", error: otherError("the ingress network does not exist") };
   }
   // All or nothing: half an endpoint only takes addresses from others.
   const after: Endpoint =
@@ -142,8 +144,8 @@ function planService(view: AllocatorView, service: Service, actions: AllocatorAc
     view.waitingTasks.freed(endpointOfService(service));
     return undefined;
   }
-  if (view.shortages.get(service.id) !== shortage.text) {
-    view.shortages.set(service.id, shortage.text);
+  if (view.shortages.get(service.id)?.err !== shortage.error.err) {
+    view.shortages.set(service.id, shortage.error);
     view.waitingTasks.freed(endpointOfService(service));
   }
   return shortage.resource;
@@ -193,9 +195,9 @@ function planTask(
     actions.push({ table: "task", before: task, after, endpoint });
     view.putTask(after);
   };
-  const tell = (text: string): void => {
-    if (task.status.err === text) return;
-    write({ ...task, status: { ...task.status, timestampMs: now, err: text } });
+  const tell = (error: TaskError): void => {
+    if (task.status.err === error.err) return;
+    write({ ...task, status: { ...withError(task.status, error), timestampMs: now } });
   };
   const needs = view.needsOf(task);
   if (needs === undefined) return `spec ${task.serviceId}`;
@@ -218,9 +220,8 @@ function planTask(
       fixed.length === 0
         ? addressesFor(view, networkId, config?.Addresses ?? [])
         : (view.addresses.completed(networkId, fixed) ?? noAddress(view, networkId));
-    const addresses =
-      typeof found === "string" ? (view.inheritable(task, networkId) ?? found) : found;
-    if (typeof addresses === "string") {
+    const addresses = "err" in found ? (view.inheritable(task, networkId) ?? found) : found;
+    if ("err" in addresses) {
       tell(addresses);
       return networkId;
     }
@@ -244,7 +245,7 @@ function addressesFor(
   view: AllocatorView,
   networkId: NetworkId,
   wanted: readonly string[],
-): readonly string[] | string {
+): readonly string[] | TaskError {
   if (wanted.length > 0) {
     const judged = wanted.map((text) => view.addresses.judge(networkId, text));
     const bad = judged.find(({ kind }) => kind !== "free");
@@ -252,11 +253,12 @@ function addressesFor(
     const texts = judged.map(({ cidr }) => cidr);
     if (bad === undefined && view.addresses.areOfOneSegment(networkId, texts)) return texts;
     if (bad === undefined) {
-      return `addresses ${texts.join(" and ")} are not in one segment of network ${name}`;
+      return otherError(
+        `addresses ${texts.join(" and ")} are not in one segment of network ${name}`,
+      );
     }
-    return bad.kind === "taken"
-      ? `address ${bad.cidr} is already in use on network ${name}`
-      : `address ${bad.cidr} is not in network ${name}`;
+    const fault = bad.kind === "taken" ? "is already in use on" : "is not in";
+    return otherError(`address ${bad.cidr} ${fault} network ${name}`);
   }
   // Leaves an address for every network host that is not on the network yet; without one, it could
   // not run tasks.

@@ -23,6 +23,7 @@ import { plainLine, plainText } from "../../shared/util/plain-text.ts";
 import type { TaskUsageSample } from "../api/usage.ts";
 import type { HealthRecord, NodeUsageSample } from "../telemetry/telemetry-store.ts";
 import { type ParsedDescription, parseDescription } from "./parse-description.ts";
+import { parseReason } from "./parse-reason.ts";
 import type { ReportedStatus } from "./statuses.ts";
 
 /** The manager adds these. */
@@ -110,7 +111,8 @@ export function weightOf(report: AgentReport): number {
   switch (report.kind) {
     case "statuses":
       return report.updates.reduce(
-        (sum, { status }) => sum + 200 + status.message.length + (status.err?.length ?? 0),
+        (sum, { status: { message, err = "", reason } }) =>
+          sum + 200 + message.length + err.length + (reason ? JSON.stringify(reason).length : 0),
         MESSAGE_BYTES,
       );
     case "description":
@@ -134,12 +136,14 @@ function parseUpdate(wire: skep.v1.TaskStatusUpdate.$Properties): ReportedStatus
   const { taskId, status } = wire;
   const state = parseState("status.state", status?.state);
   const err = plainLine(status?.err ?? "", MAX_ERROR);
+  const reason = err === "" ? undefined : parseReason(status?.reasonJson);
   const ports = listOf("status.ports", status?.ports, MAX_PORTS).flatMap(parseReportedPort);
   const parsed: TaskStatus = {
     state,
     timestampMs: amount(status?.timestampMs),
     message: plainLine(status?.message ?? "", MAX_MESSAGE),
     ...(err !== "" && { err }),
+    ...(reason && { reason }),
     ...(status?.container && { container: parseContainer(status.container) }),
     ...(ports.length > 0 && { ports }),
     ...(status?.withdrawn === true && { withdrawn: true }),

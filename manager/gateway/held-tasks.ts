@@ -2,6 +2,9 @@
 
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
+import { errorOf } from "../../shared/domain/task-reasons/reason-of.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import { withError } from "../../shared/domain/task-reasons/words.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
@@ -11,14 +14,17 @@ import type { FrozenTx, ReadTx } from "../store/types.ts";
 
 /** For `docker service ps`: a task that serves during a hold says what its successor waits for. */
 export function holdExplainer(tx: FrozenTx): (task: Task) => Task {
-  const reasons = new Map<ServiceId, string>();
-  const reasonOf = (service: Service | undefined): string =>
-    service !== undefined && isHeld(service) ? `update ${service.hold?.reason}` : "";
+  const errors = new Map<ServiceId, TaskError | null>();
+  const heldError = (service: Service | undefined): TaskError | null => {
+    const hold = service && isHeld(service) && errorOf({ err: service.hold?.reason });
+    if (!hold) return null;
+    return { err: `update ${hold.err}`, reason: { kind: "update-held", obstacle: hold.reason } };
+  };
   return (task) => {
     const { serviceId, status } = task;
-    const err = cached(reasons, serviceId, () => reasonOf(tx.get("service", serviceId)));
-    if (err === "" || !isWanted(task) || status.state !== "running" || status.err) return task;
-    return { ...task, status: { ...status, err } };
+    const error = cached(errors, serviceId, () => heldError(tx.get("service", serviceId)));
+    if (error === null || !isWanted(task) || status.state !== "running" || status.err) return task;
+    return { ...task, status: withError(status, error) };
   };
 }
 

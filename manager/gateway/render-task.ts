@@ -2,6 +2,7 @@
 
 import type { GenericResource, Network, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
+import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { type NetworkId, type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
 import { renderMeta, timestamp } from "../api/json.ts";
@@ -73,7 +74,8 @@ function taskText(task: Task, spec: string, networkText: (id: NetworkId) => stri
   );
 }
 
-function statusText({ timestampMs, state, message, err, container, ports }: TaskStatus): string {
+function statusText(status: TaskStatus): string {
+  const { timestampMs, state, message, err, container, ports } = status;
   const containerStatus =
     container &&
     `{"ContainerID":${text(container.containerId)},"PID":${container.pid}` +
@@ -81,6 +83,7 @@ function statusText({ timestampMs, state, message, err, container, ports }: Task
   return (
     `{"Timestamp":"${timestamp(timestampMs)}","State":"${state}","Message":${text(message)}` +
     field("Err", err) +
+    field("SkepReason", reasonOf(status)) +
     (containerStatus ? `,"ContainerStatus":${containerStatus}` : "") +
     `,"PortStatus":${ports?.length ? text({ Ports: ports.map(renderPort) }) : "{}"}}`
   );

@@ -6,8 +6,9 @@
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
+import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
+import { REJECTIONS } from "../../shared/domain/task-reasons/words.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
-import { NO_LONGER_FITS } from "../../shared/domain/tasks/interrupted.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { Change } from "../store/types.ts";
 import { hasUpdateEnded } from "./history.ts";
@@ -59,11 +60,13 @@ export function planEnforcement(
       nanoCpus -= cpus;
       memoryBytes -= memory;
     } else {
+      const obstacle = reasonOf(task.status);
       const status = {
         ...task.status,
         state: "rejected",
         timestampMs: now,
-        message: NO_LONGER_FITS,
+        message: REJECTIONS["no-longer-fits"],
+        reason: { kind: "no-longer-fits", ...(obstacle && { obstacle }) },
       } as const;
       changes.push(changeTask(task, { status }));
     }

@@ -15,6 +15,7 @@ import { removalOf } from "../../shared/domain/nodes/node-removal.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
+import { taskError, withError } from "../../shared/domain/task-reasons/words.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
@@ -112,7 +113,9 @@ export function absenceExplainer(tx: FrozenTx): (task: Task) => Task {
     if (node === null || !isOnNode(task)) return task;
     const service = tx.get("service", task.serviceId);
     const err = service && describeAbsence(tx, service, task, node);
-    return err === undefined ? task : { ...task, status: { ...task.status, err } };
+    if (err === undefined) return task;
+    const error = taskError({ kind: "node-down", node: node.id }, err);
+    return { ...task, status: withError(task.status, error) };
   };
 }
 

@@ -6,6 +6,7 @@
 import { isUnreachable, mustStop } from "../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { pinnedNodeOf } from "../../shared/domain/specs/migration-stage.ts";
+import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import {
   compareTaskStates,
   isOnNode,
@@ -14,7 +15,7 @@ import {
 } from "../../shared/domain/task-state.ts";
 import { INTERRUPTED } from "../../shared/domain/tasks/interrupted.ts";
 import { succeeds } from "../../shared/domain/tasks/successor.ts";
-import { foundPortTaken, PORT_WAIT_MS } from "../../shared/domain/tasks/taken-port.ts";
+import { PORT_WAIT_MS } from "../../shared/domain/tasks/taken-port.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { isLostRun } from "../features/cron/scheduled-job.ts";
 import { serviceForTask } from "./canary-plan.ts";
@@ -133,7 +134,7 @@ function planRestart(
  * interrupted task's creation, so that a machine that keeps interrupting is slowed too.
  */
 function restartDelayMs(task: Task, { delayMs }: RestartRules, now: Instant): number {
-  if (foundPortTaken(task.status)) {
+  if (reasonOf(task.status)?.kind === "port-taken") {
     // Its wait for the port counts, so that some task is always waiting for it.
     const waitedMs = Math.max(0, now - (task.startAfterMs ?? task.meta.createdMs));
     return Math.max(0, delayMs - Math.min(waitedMs, PORT_WAIT_MS));

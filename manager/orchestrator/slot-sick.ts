@@ -21,6 +21,8 @@ import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { pinnedNodeOf } from "../../shared/domain/specs/migration-stage.ts";
 import { isHeld as isUpdateHeld } from "../../shared/domain/specs/served-spec.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import { otherError } from "../../shared/domain/task-reasons/words.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { hasRun } from "../volumes/home.ts";
 import { isHeldBack } from "./canary.ts";
@@ -137,10 +139,12 @@ export function standInOf(plan: Plan, slot: Slot, task: Task): Task | undefined 
 }
 
 /** Says why `old` must not stop for its successor. Nodes with the same sickness are no worse off. */
-export function sickObstacle({ context }: Plan, next: Task, old: Task): string | undefined {
+export function sickObstacle({ context }: Plan, next: Task, old: Task): TaskError | undefined {
   const node = context.nodes.get(next.nodeId);
   const sickness = sicknessOf(node);
   if (node === undefined || sickness === undefined) return undefined;
   if (sickness === sicknessOf(context.nodes.get(old.nodeId))) return undefined;
-  return `${hostnameOf(node)} may be unable to run the task, because ${SICKNESSES[sickness]}`;
+  return otherError(
+    `${hostnameOf(node)} may be unable to run the task, because ${SICKNESSES[sickness]}`,
+  );
 }

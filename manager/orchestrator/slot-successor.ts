@@ -11,15 +11,21 @@ import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
 import { mustStop } from "../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
+import { withoutEmptyStart } from "../../shared/domain/old-texts/task.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { asksToStartFirst } from "../../shared/domain/specs/update-order.ts";
-import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
+import type { TaskReason } from "../../shared/domain/task-reasons/reason.ts";
 import {
-  PULLING,
-  predecessorIdOf,
-  succeeds,
-  takesPlaceOf,
-} from "../../shared/domain/tasks/successor.ts";
+  awaitsMove,
+  isHandover,
+  isPull,
+  lacksRoom,
+} from "../../shared/domain/task-reasons/reason.ts";
+import { errorOf } from "../../shared/domain/task-reasons/reason-of.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import { REJECTIONS } from "../../shared/domain/task-reasons/words.ts";
+import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
+import { predecessorIdOf, succeeds, takesPlaceOf } from "../../shared/domain/tasks/successor.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
 import type { Plan } from "./context.ts";
@@ -35,11 +41,6 @@ export const REFUSAL_MS = 20_000;
 /** The longest wait for something that another task is about to give up. */
 const MAX_ROOM_WAIT_MS = 600_000;
 const LOOK_AGAIN_MS = 5_000;
-const HELD_BY_A_TASK =
-  /insufficient resources|in use|max replicas|no available IPs|waits (a moment|for the end of)/;
-/** A move or a restore has time limits of its own. */
-const HELD_BY_A_MOVE = /^waits (while|until) /;
-export const CANNOT_START = "cannot take over from the running task";
 
 /** True if the task's container may be running, and should be. */
 export function isAtWork({ desiredState, status: { state } }: Task): boolean {
@@ -84,9 +85,15 @@ export function excludesPredecessor(plan: Plan, service: Service, next: Task, sl
 }
 
 /** Why the task gets no node, or why its node does not prepare it. */
-function obstacleOf({ status: { state, err = "" } }: Task): string | undefined {
-  if (err === "" || err.startsWith(PULLING) || HELD_BY_A_MOVE.test(err)) return undefined;
-  return state === "new" || state === "pending" || state === "preparing" ? err : undefined;
+function obstacleOf({ status }: Task): TaskError | undefined {
+  if (!["new", "pending", "preparing"].includes(status.state)) return undefined;
+  const error = errorOf(status);
+  return isPull(error?.reason) || awaitsMove(error?.reason) ? undefined : error;
+}
+
+function isHeldByTask(reason: TaskReason): boolean {
+  if (reason.kind === "home") return reason.filter === "hostPort";
+  return lacksRoom(reason) || isHandover(reason) || reason.kind === "address-in-use";
 }
 
 /**
@@ -97,8 +104,8 @@ function obstacleOf({ status: { state, err = "" } }: Task): string | undefined {
 export function maybeRefuse(plan: Plan, service: Service, slot: Slot, next: Task): boolean {
   const { nodes } = plan.context;
   const holder = holderFor(next, slot.tasks);
-  const err = obstacleOf(next) ?? (holder && sickObstacle(plan, next, holder));
-  const old = err === undefined ? undefined : lastWorking(plan, slot.key);
+  const obstacle = obstacleOf(next) ?? (holder && sickObstacle(plan, next, holder));
+  const old = obstacle === undefined ? undefined : lastWorking(plan, slot.key);
   if (old === undefined || plan.view.isDirty(next, nodes)) return false;
   const node = nodes.get(old.nodeId);
   // The old task's node may be what the new task waits for. Its return leads to another plan.
@@ -107,7 +114,7 @@ export function maybeRefuse(plan: Plan, service: Service, slot: Slot, next: Task
   // The old task's end may have freed the room, and the scheduler has yet to see that.
   const endedMs = isTerminal(old.status.state) ? old.meta.updatedMs : 0;
   const times = [next.meta.createdMs, node.meta.updatedMs, endedMs];
-  return maybeReject(plan, next, times, REFUSAL_MS, err);
+  return maybeReject(plan, next, times, REFUSAL_MS, obstacle);
 }
 
 /** Rejects a task that has met an obstacle for `waitMs` since the last of `times`, and returns whether it did. */
@@ -116,9 +123,9 @@ export function maybeReject(
   next: Task,
   times: readonly Instant[],
   waitMs: number,
-  err: string | undefined = obstacleOf(next),
+  obstacle: TaskError | undefined = obstacleOf(next),
 ): boolean {
-  if (err === undefined) return false;
+  if (obstacle === undefined) return false;
   const { now, leadingSince, isRoomComing } = plan.context;
   const key = plan.view.slotKey(next);
   const since = plan.waitingSince(...times, leadingSince);
@@ -126,15 +133,23 @@ export function maybeReject(
     plan.wake(since + waitMs, key);
     return false;
   }
-  if (HELD_BY_A_TASK.test(err) && now < since + MAX_ROOM_WAIT_MS && isRoomComing?.() === true) {
+  if (
+    isHeldByTask(obstacle.reason) &&
+    now < since + MAX_ROOM_WAIT_MS &&
+    isRoomComing?.() === true
+  ) {
     plan.wake(now + LOOK_AGAIN_MS, key);
     return false;
   }
-  // A start without the data is no way out while the old task serves them.
-  const sentences = err.split(/\. (?=[A-Z`])/);
-  const reason = sentences.filter((one) => !one.includes("skep volume forget")).join(". ");
-  const status = { timestampMs: now, message: CANNOT_START, err: reason };
-  plan.act(changeTask(next, { status: { ...status, state: "rejected" } }));
+  const status = {
+    state: "rejected",
+    timestampMs: now,
+    message: REJECTIONS["cannot-take-over"],
+    // A start without the data is no way out while the old task serves them.
+    err: withoutEmptyStart(obstacle.err),
+    reason: { kind: "cannot-take-over", obstacle: obstacle.reason },
+  } as const;
+  plan.act(changeTask(next, { status }));
   return true;
 }
 

@@ -1,9 +1,10 @@
 /** What follows a task whose container was removed before its node saw the exit code. */
 import { expect, test } from "vitest";
-import { INTERRUPTED, NO_CONTAINER } from "../../shared/domain/tasks/interrupted.ts";
+import { INTERRUPTED } from "../../shared/domain/tasks/interrupted.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
 import { failedForGood, meetsNow } from "../features/start-order/present-spec.ts";
 
+const NO_CONTAINER = "No such container";
 const TaskTemplate = { ContainerSpec: { Image: "app:1" } };
 const ON_FAILURE = {
   TaskTemplate: { ...TaskTemplate, RestartPolicy: { Condition: "on-failure" } },

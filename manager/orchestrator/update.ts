@@ -5,6 +5,7 @@ import { isUnreachable, mustStop } from "../../shared/domain/nodes/node-absence.
 import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts";
 import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
+import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import {
   compareTaskStates,
   isOnNode,
@@ -31,7 +32,7 @@ import {
 } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 import { standInOf } from "./slot-sick.ts";
-import { CANNOT_START, isAtWork, REFUSAL_MS } from "./slot-successor.ts";
+import { isAtWork, REFUSAL_MS } from "./slot-successor.ts";
 import { newUpdateRun, type UpdateRun } from "./update-run.ts";
 import { becauseOf, failUpdate, finished, putService, withStatus } from "./update-status.ts";
 
@@ -191,7 +192,7 @@ function maybeFail({ plan, service, run, rules }: Input, touched: readonly strin
 function noteRejection(plan: Plan, run: UpdateRun, task: Task): void {
   const key = plan.view.slotKey(task);
   if (task.status.state !== "rejected" || lastWorking(plan, key) === undefined) return;
-  const isFinal = run.retried.has(key) || task.status.message === CANNOT_START;
+  const isFinal = run.retried.has(key) || reasonOf(task.status)?.kind === "cannot-take-over";
   if (isFinal) run.refused.set(key, becauseOf(task));
   else run.retried.add(key);
 }

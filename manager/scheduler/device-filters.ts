@@ -11,7 +11,6 @@ export const CONTAINER_FILTER: Filter<true> = {
   name: "container",
   demand: ({ ContainerSpec }) => (ContainerSpec?.FromLabels === undefined ? undefined : true),
   refuses: (_wanted, { node }) => node.description?.runtime === "process",
-  phrase: (nodes) => `devices and engine options need a container engine, missing on ${nodes}`,
   detail: () =>
     "it runs tasks as processes, which can't have the labels for devices, privileges, " +
     "shared memory or engine options",
@@ -21,7 +20,6 @@ export const DEVICE_FILTER: Filter<DeviceNeeds> = {
   name: "devices",
   demand: ({ ContainerSpec }) => deviceNeedsOf(ContainerSpec?.FromLabels),
   refuses: (needs, node) => refusalOf(needs, node) !== undefined,
-  phrase: (nodes) => `missing device, GPU or runtime on ${nodes}`,
   detail: (needs, node) => refusalOf(needs, node) ?? "",
 };
 

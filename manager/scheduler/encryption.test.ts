@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
 import type { Network, Node } from "../../shared/domain/objects.ts";
+import { refusalsText } from "../../shared/domain/task-reasons/placement.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
 import { node, service, task } from "../../test/lib/objects.ts";
-import { explain, type Rejection, rejectionOf } from "./filters.ts";
+import { type Rejection, refusalsOf, rejectionOf } from "./filters.ts";
 import { SchedulerView } from "./scheduler-view.ts";
 
 const NOW = 1_000_000;
@@ -66,7 +67,7 @@ test.each<[string, string, boolean, Rejection | undefined]>([
 });
 
 test("explains a missing WireGuard key", () => {
-  expect(explain(new Map([["encryption", 2]]))).toBe(
+  expect(refusalsText(refusalsOf(new Map([["encryption", 2]])))).toBe(
     "encrypted networks need WireGuard, missing on 2 nodes",
   );
 });

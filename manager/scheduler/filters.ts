@@ -1,7 +1,7 @@
 /**
  * The filters that decide whether a task may run on a node. Each is one entry of FILTERS: what a
- * spec demands, which nodes do not meet it, and how users read that. Order and words are Swarm's;
- * `runtime` and those after it are Skep's own.
+ * spec demands, which nodes do not meet it, and why. The order is Swarm's; `runtime` and those
+ * after it are Skep's own.
  */
 
 import { GPU } from "../../shared/domain/devices/node-devices.ts";
@@ -15,6 +15,7 @@ import {
   parseConstraints,
 } from "../../shared/domain/specs/constraint.ts";
 import { type Platform, platformFits } from "../../shared/domain/specs/platform.ts";
+import type { FilterName, NodeRefusal } from "../../shared/domain/task-reasons/placement.ts";
 import { formatBytesRoundedDown } from "../../shared/util/size.ts";
 import { CONTAINER_FILTER, DEVICE_FILTER } from "./device-filters.ts";
 import { type GenericNeed, hasEnough } from "./generic-resources.ts";
@@ -22,8 +23,8 @@ import { levelFilter } from "./level-filter.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 
 /** A filter's name, or `maxReplicas`: the service's own limit. */
-export type Rejection = string;
-const MAX_REPLICAS = "maxReplicas";
+export type Rejection = FilterName;
+const MAX_REPLICAS: Rejection = "maxReplicas";
 
 /** What a task takes of a node. */
 export interface Room {
@@ -59,8 +60,6 @@ export interface Filter<Demand> {
    */
   readonly demand: (spec: TaskSpec, context: Context) => Demand | undefined;
   readonly refuses: (demand: Demand, node: SchedulerNode) => boolean;
-  /** @param nodes like "1 node" or "3 nodes" */
-  readonly phrase: (nodes: string) => string;
   /** Why this node is refused, for `skep why`. */
   readonly detail: (demand: Demand, node: SchedulerNode) => string;
 }
@@ -79,7 +78,6 @@ const FILTERS: readonly AnyFilter[] = [
     name: "ready",
     demand: () => true,
     refuses: (_wanted, node) => !node.ready,
-    phrase: (nodes) => `${nodes} not available for new tasks`,
     detail: (_wanted, { node }) =>
       node.status.state === "ready"
         ? `its availability is ${node.spec.Availability}`
@@ -90,14 +88,12 @@ const FILTERS: readonly AnyFilter[] = [
     demand: (_spec, { room }) =>
       room.nanoCpus > 0 || room.memoryBytes > 0 || room.generic.length > 0 ? room : undefined,
     refuses: lacksResources,
-    phrase: (nodes) => `insufficient resources on ${nodes}`,
     detail: missingResources,
   }),
   filter<readonly PluginNeed[]>({
     name: "plugins",
     demand: (spec, { networkDrivers }) => orNothing(pluginsOf(spec, networkDrivers)),
     refuses: (needs, node) => !needs.every((need) => hasPlugin(node, need)),
-    phrase: (nodes) => `missing plugin on ${nodes}`,
     detail: (needs, node) => {
       const missing = needs.filter((need) => !hasPlugin(node, need));
       return `it lacks the plugin ${missing.map(({ name }) => name).join(", ")}`;
@@ -108,7 +104,6 @@ const FILTERS: readonly AnyFilter[] = [
     demand: ({ Placement }) =>
       orNothing(Placement?.Constraints && constraintsOf(Placement.Constraints)),
     refuses: (constraints, { node }) => !matchesConstraints(constraints, node),
-    phrase: (nodes) => `scheduling constraints not satisfied on ${nodes}`,
     detail: (constraints, { node }) =>
       constraints
         .filter((constraint) => !matchesConstraint(constraint, node))
@@ -119,7 +114,6 @@ const FILTERS: readonly AnyFilter[] = [
     name: "platform",
     demand: ({ Placement }) => orNothing(Placement?.Platforms),
     refuses: (platforms, { node }) => !platformFits(platforms, node.description),
-    phrase: (nodes) => `unsupported platform on ${nodes}`,
     detail: (_platforms, { node: { description } }) =>
       `the image is not for ${description?.os}/${description?.architecture}`,
   }),
@@ -127,7 +121,6 @@ const FILTERS: readonly AnyFilter[] = [
     name: "hostPort",
     demand: (_spec, { room }) => orNothing(room.hostPorts),
     refuses: hostPortTaken,
-    phrase: (nodes) => `host-mode port already in use on ${nodes}`,
     detail: (ports, node) =>
       `host port ${ports.filter((port) => node.usesHostPort(port)).join(", ")} is in use`,
   }),
@@ -136,7 +129,6 @@ const FILTERS: readonly AnyFilter[] = [
     demand: ({ ContainerSpec }) =>
       ContainerSpec?.Mounts?.some(({ Type }) => Type === "cluster") === true ? true : undefined,
     refuses: () => true,
-    phrase: (nodes) => `cannot fulfill requested CSI volume mounts on ${nodes}`,
     detail: () => "cluster volumes are not supported",
   }),
   // The image `host` stands for a process of the machine: only process nodes run it, and they run
@@ -151,7 +143,6 @@ const FILTERS: readonly AnyFilter[] = [
       const runtime = node.description?.runtime ?? "docker";
       return runtime !== "fake" && (runtime === "process") !== (wanted === "process");
     },
-    phrase: (nodes) => `runtime cannot run this image on ${nodes}`,
     detail: (wanted) =>
       wanted === "process" ? "it runs only containers" : "it has no container engine",
   }),
@@ -160,14 +151,12 @@ const FILTERS: readonly AnyFilter[] = [
     demand: (_spec, { networkDrivers }) => (networkDrivers.includes("overlay") ? true : undefined),
     refuses: (_wanted, { node: { description } }) =>
       description?.runtime === "docker" && description.networkHost === undefined,
-    phrase: (nodes) => `cluster networks are unavailable on ${nodes}`,
     detail: () => "it has no cluster networks: `docker info` on that node says why",
   }),
   filter<true>({
     name: "address",
     demand: (_spec, { networkDrivers }) => (networkDrivers.includes("overlay") ? true : undefined),
     refuses: (_wanted, { node }) => lacksAddress(node),
-    phrase: (nodes) => `no address for the cluster's networks on ${nodes}`,
     detail: (_wanted, { node }) => `other nodes can't reach it (${node.status.message})`,
   }),
   filter<true>({
@@ -175,7 +164,6 @@ const FILTERS: readonly AnyFilter[] = [
     demand: (_spec, { encrypted }) => (encrypted ? true : undefined),
     refuses: (_wanted, { node }) =>
       node.description?.wireguardPublicKey === undefined && node.description?.runtime !== "fake",
-    phrase: (nodes) => `encrypted networks need WireGuard, missing on ${nodes}`,
     detail: () => "encrypted networks need WireGuard, which it lacks",
   }),
   filter(levelFilter(TASK_SPEC)),
@@ -209,14 +197,12 @@ export function checksOf(demands: Demands): readonly Check[] {
 
 export type RejectionCounts = ReadonlyMap<Rejection, number>;
 
-/** The parts of "no suitable node (…)", most frequent first; "" without any. */
-export function explain(counts: RejectionCounts): string {
-  return [...FILTERS, { name: MAX_REPLICAS, phrase: () => "max replicas per node limit exceed" }]
-    .map(({ name, phrase }) => ({ phrase, count: counts.get(name) ?? 0 }))
-    .filter(({ count }) => count > 0)
-    .sort((a, b) => b.count - a.count)
-    .map(({ phrase, count }) => phrase(count === 1 ? "1 node" : `${count} nodes`))
-    .join("; ");
+/** The most frequent is first. */
+export function refusalsOf(counts: RejectionCounts): readonly NodeRefusal[] {
+  return [...FILTERS.map(({ name }) => name), MAX_REPLICAS]
+    .map((filter) => ({ filter, nodes: counts.get(filter) ?? 0 }))
+    .filter(({ nodes }) => nodes > 0)
+    .sort((a, b) => b.nodes - a.nodes);
 }
 
 /** Only what other tasks of the node can change. */

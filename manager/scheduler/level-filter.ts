@@ -47,7 +47,6 @@ export function levelFilter(shape: Shape): Filter<Feature> {
       (bindsHostPort ? BOUND_PORT : undefined) ??
       (isSite ? SITE : undefined),
     refuses: ({ level }, { node }) => levelOf(node) < level,
-    phrase: (nodes) => `Skep is too old for this task on ${nodes}`,
     detail: ({ name, level }, { node }) =>
       `${name} needs feature level ${level}, and it ${runsVersion(node.description?.skepVersion)}`,
   };

@@ -8,12 +8,15 @@
 
 import { copyTask } from "../../shared/domain/gen/objects.ts";
 import type { GenericResource, Node, Task } from "../../shared/domain/objects.ts";
+import { errorOf } from "../../shared/domain/task-reasons/reason-of.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import { taskError, withError } from "../../shared/domain/task-reasons/words.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type Claim, claimsOf, needsOf } from "../volumes/claim.ts";
 import { holdReason } from "../volumes/moving.ts";
 import { Candidates, type GroupLoad } from "./candidates.ts";
-import { explain, type Rejection, rejectionOf } from "./filters.ts";
+import { type Rejection, refusalsOf, rejectionOf } from "./filters.ts";
 import { choose } from "./generic-resources.ts";
 import { Vacancies } from "./in-place.ts";
 import { Pool } from "./pool.ts";
@@ -88,14 +91,15 @@ function assigned(
   return after;
 }
 
-function told(task: Task, err: string, now: Instant): Task {
-  return { ...task, status: { ...task.status, timestampMs: now, err } };
+/** Undefined if the task already has this text, to save a log entry. */
+export function explanation(task: Task, error: TaskError, now: Instant): Explanation | undefined {
+  if ((task.status.err ?? "") === error.err) return undefined;
+  const status = { ...withError(task.status, error), timestampMs: now };
+  return { kind: "explanation", before: task, after: { ...task, status } };
 }
 
-/** Undefined if the task already has this text, to save a log entry. */
-export function explanation(task: Task, err: string, now: Instant): Explanation | undefined {
-  if ((task.status.err ?? "") === err) return undefined;
-  return { kind: "explanation", before: task, after: told(task, err, now) };
+function hasOtherError({ reason }: TaskRecord, err: string | undefined): boolean {
+  return reason?.err !== err;
 }
 
 export class Placer {
@@ -105,7 +109,7 @@ export class Placer {
   #last: { readonly key: string; readonly pool: Pool } | undefined;
   readonly #spreads = new Map<string, { topology: number; index: SpreadIndex }>();
   /** Cached for a pass, because each looks at every node. */
-  readonly #explanations = new Map<string, string>();
+  readonly #explanations = new Map<string, TaskError>();
   #vacancies: Vacancies | undefined;
   #volumesRevision = 0;
 
@@ -190,7 +194,7 @@ export class Placer {
     let left = limit;
     for (const record of batch.records) {
       if (left === 0) break;
-      const before = record.reason;
+      const before = record.reason?.err;
       record.reason = undefined;
       if (view.successors.predecessorOf(record.task) !== undefined) {
         view.withoutPredecessor(record.task, () => {
@@ -200,7 +204,7 @@ export class Placer {
           results.push(result);
         });
       } else others.push(record);
-      group.unexplained ||= record.reason !== before;
+      group.unexplained ||= hasOtherError(record, before);
     }
     if (left > 0) results.push(this.#placeBatch({ ...batch, records: others, limit: left }));
     const placements = results.flatMap((result) => result.placements);
@@ -254,7 +258,7 @@ export class Placer {
       const needs = needsOf(view.volumes, task);
       const choice = chooseByVolumes({ view, task, requirements, needs }, now);
       const reason = choice.kind === "wait" ? choice.reason : undefined;
-      group.unexplained ||= reason !== record.reason;
+      group.unexplained ||= hasOtherError(record, reason?.err);
       record.reason = reason;
       if (choice.kind === "wait") {
         if (choice.until !== undefined) retryAt = Math.min(choice.until, retryAt ?? Infinity);
@@ -312,10 +316,11 @@ export class Placer {
     const ours = this.#view.tasksOn(task.serviceId, node.slot);
     const rejection = rejectionOf(requirements.class, node, ours, requirements.maxReplicas);
     const whyNot =
-      this.#view.waitsFor(task.serviceId) ??
+      errorOf({ err: this.#view.waitsFor(task.serviceId) }) ??
       holdReason(this.#view.volumes, task, task.nodeId) ??
       writerReason({ view: this.#view, task, requirements, needs: [] }) ??
-      (rejection && explain(new Map([[rejection, 1]])));
+      (rejection &&
+        taskError({ kind: "node-refuses", refusals: [{ filter: rejection, nodes: 1 }] }));
     if (whyNot !== undefined) {
       const inPlace = ours > 0 ? this.#placeInPlace(task, now, true) : undefined;
       if (inPlace !== undefined) return inPlace;
@@ -327,19 +332,18 @@ export class Placer {
     return this.#take(task, assigned(task, node, generic, CONFIRMED, now), node, now);
   }
 
-  /** In Swarm's words. */
-  whyNot(group: PendingGroup): string {
-    if (group.service.waitsFor !== undefined) return group.service.waitsFor;
+  whyNot(group: PendingGroup): TaskError | undefined {
+    if (group.service.waitsFor !== undefined) return errorOf({ err: group.service.waitsFor });
     const requirements = this.#view.requirementsOfGroup(group);
-    if (requirements === undefined) return "";
+    if (requirements === undefined) return undefined;
     const limited = requirements.maxReplicas > 0;
     const key = limited ? `${group.specKey} ${requirements.class.key}` : requirements.class.key;
     return cached(this.#explanations, key, () => this.#refusals(group, requirements));
   }
 
-  #refusals(group: PendingGroup, requirements: Requirements): string {
-    const parts = explain(this.#countRejections(group, requirements));
-    return parts === "" ? "no suitable node" : `no suitable node (${parts})`;
+  #refusals(group: PendingGroup, requirements: Requirements): TaskError {
+    const refusals = refusalsOf(this.#countRejections(group, requirements));
+    return taskError({ kind: "no-node", refusals });
   }
 
   #countRejections(group: PendingGroup, requirements: Requirements): Map<Rejection, number> {

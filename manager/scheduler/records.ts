@@ -2,8 +2,10 @@
  * The view's records of services and tasks. They point at each other, because lookups among 100,000
  * services are most of a placement's cost.
  */
+
 import type { Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
 import type { ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
 import type { Requirements } from "./requirements.ts";
@@ -88,7 +90,7 @@ export interface TaskRecord {
   /** For a pending task. */
   group: PendingGroup | undefined;
   /** Why a pending task waits, if that is not its group's reason. Empty: for no reason to tell. */
-  reason: string | undefined;
+  reason: TaskError | undefined;
   /** This and the following fields are for holding tasks; undefined while the node is unknown. */
   node: SchedulerNode | undefined;
   /** Undefined while the spec is unknown. */

@@ -221,13 +221,13 @@ export class SchedulerLoop implements NewTaskPlacer {
 
   /** Queues the group again if more than `limit` of its tasks need a new reason. */
   #explain(group: PendingGroup, limit: number): readonly Decision[] {
-    const text = this.#placer.whyNot(group);
-    if (text === "" || (text === group.explained && !group.unexplained)) return [];
+    const error = this.#placer.whyNot(group);
+    if (error === undefined || (error.err === group.explained && !group.unexplained)) return [];
     const now = this.#options.clock.now();
     const decisions: Decision[] = [];
     let later = 0;
-    for (const { task, reason = text } of group.tasks.values()) {
-      if (task.status.err === reason) continue;
+    for (const { task, reason = error } of group.tasks.values()) {
+      if (task.status.err === reason.err) continue;
       if (decisions.length >= limit) {
         group.unexplained = true;
         this.#view.fresh.add(group);
@@ -244,7 +244,7 @@ export class SchedulerLoop implements NewTaskPlacer {
       this.#view.putTask(decision.after, now);
     }
     if (later > 0) this.#retellAt = Math.min(now + RETELL_MS, this.#retellAt ?? Infinity);
-    group.explained = text;
+    group.explained = error.err;
     group.unexplained = later > 0;
     return decisions;
   }

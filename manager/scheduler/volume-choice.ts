@@ -5,8 +5,11 @@ import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import { removalOf } from "../../shared/domain/nodes/node-removal.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
+import type { TaskReason } from "../../shared/domain/task-reasons/reason.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import { otherError, taskError } from "../../shared/domain/task-reasons/words.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
-import { parseFolderName, shownName, titleOf } from "../../shared/domain/volumes/folders.ts";
+import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { recoveryAdvice } from "../volumes/advice.ts";
@@ -38,7 +41,7 @@ export type VolumeChoice =
   | { readonly kind: "node"; readonly node: SchedulerNode }
   /** The best node that passes the first of these tests that any passes; else the best of all. */
   | { readonly kind: "any"; readonly tests: readonly NodeTest[] }
-  | { readonly kind: "wait"; readonly reason: string; readonly until?: Instant };
+  | { readonly kind: "wait"; readonly reason: TaskError; readonly until?: Instant };
 
 export interface VolumeTask {
   readonly view: SchedulerView;
@@ -52,10 +55,8 @@ export function chooseByVolumes(input: VolumeTask, now: Instant): VolumeChoice {
   const held = holdReason(view.volumes, task);
   if (held !== undefined) return { kind: "wait", reason: held };
   const heardBy = needs.length > 0 ? awaitsNodesUntil(view.volumes, now) : undefined;
-  if (heardBy !== undefined) {
-    const reason = "waits a moment for the nodes to report their volumes to the restored cluster";
-    return { kind: "wait", reason, until: heardBy };
-  }
+  if (heardBy !== undefined)
+    return { kind: "wait", reason: taskError({ kind: "nodes-unheard" }), until: heardBy };
   const { homes, waits } = bondsOf(input);
   if (homes.length > 0 && waits) return chooseHome(input, homes, now);
   const writer = writerReason(input);
@@ -76,7 +77,7 @@ export function chooseByVolumes(input: VolumeTask, now: Instant): VolumeChoice {
   }
   const isFirst = needs.some(({ home }) => home === undefined) && homes.length === 0;
   const until = isFirst && view.nodeCount > 1 ? settlesAt(view, task, now) : now;
-  if (until > now) return { kind: "wait", reason: "", until };
+  if (until > now) return { kind: "wait", reason: otherError(""), until };
   return { kind: "any", tests: testsOf(input, sharers) };
 }
 
@@ -155,30 +156,39 @@ function chooseHome(input: VolumeTask, homes: readonly VolumeHome[], now: Instan
     home.nodeId === first.nodeId ||
     all.some(({ node }) => isAt(home, node.id, view.volumes.nodeOf));
   if (!homes.every(isThere)) {
-    const places = homes.map(({ id, hostname }) => `${shownName(id)} on ${hostname}`).join(", ");
+    const volumes = homes.map(({ id }) => shownName(id));
+    const hostnames = homes.map(({ hostname }) => hostname);
     const lost = homes.filter((home) => isLost(view.volumes, home)).map(({ id }) => id);
-    const cause = `its volumes have different homes: ${places}.`;
+    const cause = { kind: "split-homes", volumes, hostnames } as const;
     return waitFor(input, homes, cause, lost.length > 0 ? lost : ["NAME"], now);
   }
   const writer = all.some(({ ready }) => ready) ? writerReason(input) : undefined;
   if (writer !== undefined) return { kind: "wait", reason: writer };
   const node = all.find((one) => fits(input, one));
   if (node !== undefined) return { kind: "node", node };
-  const names = [...new Set(homes.map(({ id }) => shownName(id)))];
-  const volumes = names.length === 1 ? titleOf(first.id) : `volumes ${names.join(", ")}`;
-  const place =
-    own === undefined
-      ? `${first.hostname} (it was removed)`
-      : `${hostnameOf(own.node)} (${refusalOf(input, own)})`;
+  const volumes = [...new Set(homes.map(({ id }) => shownName(id)))];
+  const place = own ? refusingNode(input, own) : { node: first.nodeId, hostname: first.hostname };
   const ids = homes.map(({ id }) => id);
-  return waitFor(input, homes, `waits for ${volumes} on ${place}.`, ids, now);
+  return waitFor(input, homes, { kind: "home", volumes, ...place }, ids, now);
+}
+
+function refusingNode(input: VolumeTask, one: SchedulerNode) {
+  const { view, task, requirements } = input;
+  const ours = view.tasksOn(task.serviceId, one.slot);
+  const filter = rejectionOf(requirements.class, one, ours, requirements.maxReplicas);
+  return {
+    node: one.node.id,
+    hostname: hostnameOf(one.node),
+    refusal: refusalOf(input, one) ?? "",
+    ...(filter && { filter }),
+  };
 }
 
 /** The advice begins with what keeps the newest data, and ends with an empty start. */
 function waitFor(
   input: VolumeTask,
   homes: readonly VolumeHome[],
-  cause: string,
+  cause: TaskReason,
   names: readonly string[],
   now: Instant,
 ): VolumeChoice {
@@ -190,13 +200,12 @@ function waitFor(
   if (isKeeper(input.view.volumes, input.task)) {
     const one = `skep service scale ${input.task.serviceName}=1`;
     const first = `To move or restore the data, first run one replica: \`${one}\`.`;
-    return { kind: "wait", reason: [cause, first, waysOut(input, names)].join(" ") };
+    return { kind: "wait", reason: taskError(cause, `${first} ${waysOut(input, names)}`) };
   }
   const advice = areUp ? undefined : recoveryAdvice(input.view.volumes, homes, now);
   const text = areUp ? (moveAdvice(input, homes, keepers) ?? rollbackAdvice(input)) : advice?.text;
-  const reason = [cause, text, !advice?.isPending && waysOut(input, names)]
-    .filter(Boolean)
-    .join(" ");
+  const ways = [text, !advice?.isPending && waysOut(input, names)];
+  const reason = taskError(cause, ways.filter(Boolean).join(" "));
   return { kind: "wait", reason, ...(advice?.until !== undefined && { until: advice.until }) };
 }
 
@@ -265,20 +274,23 @@ export function refusalOf(
   return check?.detail(node) ?? `it has ${ours} of at most ${maxReplicas} tasks of the service`;
 }
 
-export function writerReason({ view, task, needs }: VolumeTask): string | undefined {
+export function writerReason({ view, task, needs }: VolumeTask): TaskError | undefined {
   const own = needs.map((need) => ({ ...need, writer: earlierWriter(view.volumes, task, need) }));
   for (const { writer, name } of [...own, renamedWriter(view.volumes, task) ?? []].flat()) {
     if (writer === undefined) continue;
     const node = view.volumes.nodeOf(writer.nodeId);
     const hostname = node === undefined ? writer.nodeId : hostnameOf(node);
     const isRun = runOf(view.volumes.service(writer.serviceId)?.spec) !== undefined;
-    const title = isRun
-      ? `the one-off run ${writer.serviceName}`
-      : `task ${writer.id.slice(0, 12)}`;
-    const earlier = `${title} on ${hostname}`;
-    const reason = `waits for the end of ${earlier}, which may still write ${titleOf(name)}`;
-    if (node?.status.state !== "down") return reason;
-    return `${reason}. Two writers damage data, so only if that machine is off: ${removalOf(node)}`;
+    const advice =
+      node?.status.state === "down"
+        ? `Two writers damage data, so only if that machine is off: ${removalOf(node)}`
+        : "";
+    const who = { task: writer.id, ...(isRun && { run: writer.serviceName }) };
+    const volumes = [shownName(name)];
+    return taskError(
+      { kind: "earlier-writer", volumes, ...who, node: writer.nodeId, hostname },
+      advice,
+    );
   }
   return undefined;
 }
@@ -299,8 +311,9 @@ function tryHome(input: VolumeTask, home: VolumeHome): VolumeChoice | undefined 
     ["unknown", "disconnected"].includes(status.state) && spec.Availability === "active";
   const awaited = nodes.find((one) => (one.ready ? isStopping(one) : isReturning(one)));
   if (awaited === undefined) return undefined;
-  const place = `${hostnameOf(awaited.node)} (${refusalOf(input, awaited)})`;
-  return { kind: "wait", reason: `waits a moment for ${titleOf(home.id)} on ${place}` };
+  const place = refusingNode(input, awaited);
+  const reason = taskError({ kind: "home-soon", volumes: [shownName(home.id)], ...place });
+  return { kind: "wait", reason };
 }
 
 interface Sharers {

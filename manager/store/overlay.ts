@@ -5,8 +5,10 @@
  * INVARIANT: an object written here has a unique negative version, so that clients can't match it
  * and outdated copies are refused. It gets its real version when the entry is applied.
  */
+
 import { copyTask } from "../../shared/domain/gen/objects.ts";
 import type { Meta, Task } from "../../shared/domain/objects.ts";
+import { REASON_LEVEL } from "../../shared/domain/task-reasons/reason.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { encodeUpdate } from "./actions.ts";
@@ -186,7 +188,8 @@ export class OverlayTx implements WriteTx {
     return this.#base.count(table) + this.#layers[table].added;
   }
 
-  create<T extends TableName>(table: T, object: Tables[T]): void {
+  create<T extends TableName>(table: T, given: Tables[T]): void {
+    const object = this.#storable(table, given);
     if (this.get(table, object.id as IdOf<T>) !== undefined) {
       throw new ClusterError("ALREADY_EXISTS", `${table} ${object.id} already exists`);
     }
@@ -196,7 +199,8 @@ export class OverlayTx implements WriteTx {
     this.#write(table, object.id, created, 1);
   }
 
-  update<T extends TableName>(table: T, object: Tables[T]): void {
+  update<T extends TableName>(table: T, given: Tables[T]): void {
+    const object = this.#storable(table, given);
     const before = this.get(table, object.id as IdOf<T>);
     if (before === undefined) throw notFound(table, object.id);
     if (before.meta.versionIndex !== object.meta.versionIndex) {
@@ -212,6 +216,15 @@ export class OverlayTx implements WriteTx {
     if (this.get(table, id as IdOf<typeof table>) === undefined) throw notFound(table, id);
     this.#entry.add({ remove: { table, id } });
     this.#write(table, id, null, -1);
+  }
+
+  /** Nobody asks for a task's reason, so it must not raise the level in use and end the way back. */
+  #storable<T extends TableName>(table: T, object: Tables[T]): Tables[T] {
+    if (table !== "task" || this.#level >= REASON_LEVEL) return object;
+    const { status } = object as Task;
+    if (status.reason === undefined) return object;
+    const { reason: _, ...rest } = status;
+    return { ...object, status: rest };
   }
 
   /** Raises the level in use to what the write needs, or throws if a manager is below that. */

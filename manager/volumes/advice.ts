@@ -8,6 +8,7 @@
 import type { Advice } from "../../shared/domain/advice.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type { VolumeCopy, VolumeHome } from "../../shared/domain/objects.ts";
+import { freeCopyAdvice } from "../../shared/domain/task-reasons/volumes.ts";
 import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.ts";
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
 import { type CommandLine, inOrder } from "../../shared/util/command-line.ts";
@@ -117,16 +118,6 @@ function awayText(records: VolumeRecords, choices: Choices): string | undefined 
   const hosts = [...new Set(busy.map(({ hostname }) => hostname))].join(", ");
   const remedy = hosts && ` ${freeCopyAdvice(hosts)}.`;
   return `${whoHas(away)}, but can't offer that now.${remedy}`;
-}
-
-/** A node that answers sets a copy aside as soon as no container uses it. */
-function freeCopyAdvice(hosts: string): string {
-  return `First remove the containers on ${hosts} that use it, if any do`;
-}
-
-/** For whatever can't go on while the node has an outdated copy under the volume's name. */
-export function putAwayReason(hostname: string, name: string): string {
-  return `waits until ${hostname} has put away its outdated copy of volume ${name}. ${freeCopyAdvice(hostname)}`;
 }
 
 function isHomeDown(records: VolumeRecords, { sources }: Way): boolean {

@@ -5,9 +5,10 @@
  */
 
 import type { AwaitedVolume, Node, Task, VolumeMove } from "../../shared/domain/objects.ts";
-import { shownName, titleOf } from "../../shared/domain/volumes/folders.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import { taskError } from "../../shared/domain/task-reasons/words.ts";
+import { shownName } from "../../shared/domain/volumes/folders.ts";
 import { localVolumesOf, withPlainVolumes } from "../../shared/domain/volumes/local-volumes.ts";
-import { shellWord } from "../../shared/util/plain-text.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { WriteTx } from "../store/types.ts";
 import { reportsCopies } from "./copies.ts";
@@ -64,22 +65,16 @@ export function stopAwaiting(
   return ended;
 }
 
-export function awaitedReason(view: VolumeView, task: Task): string | undefined {
+export function awaitedReason(view: VolumeView, task: Task): TaskError | undefined {
   const { serviceId, specVersion, slot } = task;
   const spec = view.awaited.size === 0 ? undefined : view.specOf(serviceId, specVersion);
   if (spec === undefined) return undefined;
   const awaited = localVolumesOf(withPlainVolumes(spec), serviceId, slot).flatMap(
     ({ name }) => view.awaited.get(name) ?? [],
   );
-  const names = awaited.map(({ name }) => name);
-  if (names.length === 0) return undefined;
-  if (awaited.every((one) => isHeld(view, one)))
-    return `waits for your word on ${names.map(titleOf).join(", ")}, of which only the dump is reliable. \`skep recover\` says what to do`;
-  const forget = ["skep volume forget", ...names.map((name) => shellWord(shownName(name)))];
-  return (
-    `waits for ${names.map(titleOf).join(", ")}, which the recovered cluster has not got back. ` +
-    `\`skep recover\` goes on, or says why it can't. To start without the data: \`${forget.join(" ")}\``
-  );
+  if (awaited.length === 0) return undefined;
+  const kind = awaited.every((one) => isHeld(view, one)) ? "dump-only" : "not-recovered";
+  return taskError({ kind, volumes: awaited.map(({ name }) => shownName(name)) });
 }
 
 /** Gives up the restore of an awaited volume when a node turns up that has newer data. */

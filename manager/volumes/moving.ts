@@ -2,11 +2,14 @@
 
 import { removalOf } from "../../shared/domain/nodes/node-removal.ts";
 import type { Node, Task, VolumeMove } from "../../shared/domain/objects.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import { taskError } from "../../shared/domain/task-reasons/words.ts";
+import { shownName } from "../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type NodeId, specRevisionId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
-import { disputeAdvice, putAwayReason } from "./advice.ts";
+import { disputeAdvice } from "./advice.ts";
 import { awaitedReason } from "./awaited.ts";
 import { isDisputed, reportsCopies } from "./copies.ts";
 import { isAt, isReachable } from "./home.ts";
@@ -45,24 +48,33 @@ export function hasOutdatedCopy(view: VolumeRecords, name: string, nodeId: NodeI
   return view.movesOf(name).some((move) => leavesCopyOn(move, name, nodeId));
 }
 
-function reasonOf(move: VolumeMove, name: string, nodeId: NodeId | undefined): string | undefined {
+function reasonOf(
+  move: VolumeMove,
+  name: string,
+  nodeId: NodeId | undefined,
+): TaskError | undefined {
+  const volumes = [name];
   if (holdsTasks(move)) {
-    const verb = move.cause === "restore" ? "is being restored on" : "moves to";
-    return `waits while volume ${name} ${verb} ${move.targetHostname}`;
+    const target = { node: move.targetId, hostname: move.targetHostname };
+    const restore = move.cause === "restore" && ({ isRestore: true } as const);
+    return taskError({ kind: "volume-moving", volumes, ...target, ...restore });
   }
   if (nodeId === undefined || !leavesCopyOn(move, name, nodeId)) return undefined;
   const hostname = nodeId === move.sourceId ? move.sourceHostname : move.targetHostname;
-  return putAwayReason(hostname, name);
+  return taskError({ kind: "outdated-copy", volumes, node: nodeId, hostname });
 }
 
-function copyReason(records: VolumeRecords, name: string, nodeId?: NodeId): string | undefined {
+function copyReason(records: VolumeRecords, name: string, nodeId?: NodeId): TaskError | undefined {
   for (const copy of records.recordedCopiesOf(name)) {
     const { hostname, role, fate } = copy;
     const node = records.nodeOf(copy.nodeId);
-    if (copy.isInUse && node !== undefined && isReachable(node))
-      return `waits for the end of a container on ${hostname}, which may still write volume ${name}. Two writers damage data, so if it never ends, switch that machine off before ${removalOf(node)}`;
+    const place = { volumes: [name], node: copy.nodeId, hostname };
+    if (copy.isInUse && node !== undefined && isReachable(node)) {
+      const advice = `Two writers damage data, so if it never ends, switch that machine off before ${removalOf(node)}`;
+      return taskError({ kind: "copy-in-use", ...place }, advice);
+    }
     if (role === "other" && fate && nodeId !== undefined && isAt(copy, nodeId, records.nodeOf))
-      return putAwayReason(hostname, name);
+      return taskError({ kind: "outdated-copy", ...place });
   }
   return undefined;
 }
@@ -73,15 +85,15 @@ function reasonAmong(
   names: readonly string[],
   nodeId: NodeId | undefined,
   advise: () => string = () => "",
-): string | undefined {
+): TaskError | undefined {
   for (const name of names) {
     for (const move of records.movesOf(name)) {
       const reason = reasonOf(move, name, nodeId);
       if (reason !== undefined) return reason;
     }
   }
-  if (names.some((name) => isDisputed(records, name)))
-    return `waits for your decision: ${advise()}`;
+  const volumes = names.filter((name) => isDisputed(records, name)).map(shownName);
+  if (volumes.length > 0) return taskError({ kind: "disputed", volumes }, advise());
   return names.map((name) => copyReason(records, name, nodeId)).find(Boolean);
 }
 
@@ -91,7 +103,7 @@ function reasonAmong(
  *
  * @param nodeId the node that was chosen for the task, if there is one yet
  */
-export function holdReason(view: VolumeView, task: Task, nodeId?: NodeId): string | undefined {
+export function holdReason(view: VolumeView, task: Task, nodeId?: NodeId): TaskError | undefined {
   const names = view.volumesOf(task).map(({ name }) => name);
   if (names.length === 0) return awaitedReason(view, task);
   const advise = (): string => disputeAdvice(view, names)?.text ?? "";

@@ -1492,6 +1492,8 @@ export namespace skep {
 
             withdrawn: boolean;
 
+            reasonJson: Uint8Array;
+
             volumes: skep.v1.FoundVolume.$Properties[];
 
             static encode(message: skep.v1.TaskStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
@@ -1516,6 +1518,8 @@ export namespace skep {
                 ports?: (skep.v1.PortConfig.$Properties[]|null);
 
                 withdrawn?: (boolean|null);
+
+                reasonJson?: (Uint8Array|null);
 
                 volumes?: (skep.v1.FoundVolume.$Properties[]|null);
 

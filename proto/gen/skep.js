@@ -4522,6 +4522,8 @@ export const skep = $root.skep = (() => {
 
             TaskStatus.prototype.withdrawn = false;
 
+            TaskStatus.prototype.reasonJson = $util.newBuffer([]);
+
             TaskStatus.prototype.volumes = $util.emptyArray;
 
             TaskStatus.encode = function (message, writer, _depth) {
@@ -4546,6 +4548,8 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.PortConfig.encode(message.ports[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.withdrawn != null && $Object.hasOwnProperty.call(message, "withdrawn") && message.withdrawn !== false)
                     writer.uint32(/* id 8, wireType 0 =*/64).bool(message.withdrawn);
+                if (message.reasonJson != null && $Object.hasOwnProperty.call(message, "reasonJson") && message.reasonJson.length)
+                    writer.uint32(/* id 9, wireType 2 =*/74).bytes(message.reasonJson);
                 if (message.volumes != null && message.volumes.length)
                     for (let i = 0; i < message.volumes.length; ++i)
                         $root.skep.v1.FoundVolume.encode(message.volumes[i], writer.uint32(/* id 50, wireType 2 =*/402).fork(), _depth + 1).ldelim();
@@ -4639,6 +4643,15 @@ export const skep = $root.skep = (() => {
                                 message.withdrawn = value;
                             else
                                 delete message.withdrawn;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.reasonJson = value;
+                            else
+                                delete message.reasonJson;
                             continue;
                         }
                     case 50: {

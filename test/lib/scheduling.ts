@@ -1,7 +1,9 @@
 /** Runs the placer without a store or clock. */
+
 import { Placer } from "../../manager/scheduler/placer.ts";
 import { SchedulerView } from "../../manager/scheduler/scheduler-view.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
+import { withError } from "../../shared/domain/task-reasons/words.ts";
 
 export interface World {
   readonly nodes: readonly Node[];
@@ -37,9 +39,9 @@ export class Scheduling {
         const { placements, exhausted } = this.placer.place(group, limit, this.now);
         for (const { after } of placements) this.tasks.set(after.id, after);
         if (exhausted) {
-          const err = this.placer.whyNot(group);
+          const error = this.placer.whyNot(group);
           for (const { task } of group.tasks.values()) {
-            this.tasks.set(task.id, { ...task, status: { ...task.status, err } });
+            this.tasks.set(task.id, { ...task, status: withError(task.status, error) });
           }
         }
         if (exhausted || group.tasks.size === 0 || placements.length === 0) break;

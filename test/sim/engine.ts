@@ -1,6 +1,5 @@
 /** Gives a fake engine what takes minutes or never ends: pulls that advance, slow boots, and calls that hang. */
 import { engineCheck } from "../../agent/features/problems/engine-check/capability.ts";
-import { pullText } from "../../agent/runtime/docker/pull-progress.ts";
 import type { Observed, RunnableTask, Runtime } from "../../agent/runtime/runtime.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { sleep } from "../../shared/node/sleep.ts";
@@ -63,7 +62,11 @@ export class EngineFaults {
         await pass(id, "prepare", signal);
         const { pullMs = 0 } = this.#imageOf(id) ?? {};
         for (let ms = 0; ms < pullMs; ms += PROGRESS_MS) {
-          runnable.onProgress?.(pullText({ bytes: ms * BYTES_A_MS, size: pullMs * BYTES_A_MS }));
+          runnable.onProgress?.({
+            kind: "pulling",
+            bytes: ms * BYTES_A_MS,
+            size: pullMs * BYTES_A_MS,
+          });
           await sleep(clock, PROGRESS_MS, signal);
           await pass(id, 2 * ms + PROGRESS_MS >= pullMs ? "pull" : undefined, signal);
         }

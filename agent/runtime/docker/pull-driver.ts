@@ -3,6 +3,8 @@
  * may have moved. A failed pull is ignored if the image is present.
  */
 
+import type { PullReason } from "../../../shared/domain/task-reasons/container.ts";
+import { taskError, wordsOf } from "../../../shared/domain/task-reasons/words.ts";
 import { untilAborted } from "../../../shared/node/until-aborted.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { type Backoff, backoffMs } from "../../../shared/util/backoff.ts";
@@ -22,7 +24,7 @@ import {
   pullQuery,
 } from "../../engine/image-reference.ts";
 import { PartRemoved, TaskRejected } from "../runtime.ts";
-import { type Amount, PullProgress, pullText } from "./pull-progress.ts";
+import { type Amount, PullProgress } from "./pull-progress.ts";
 
 /** Longest silence during a pull. */
 const PULL_SILENCE_MS = 5 * 60_000;
@@ -70,7 +72,7 @@ export interface PullRecords {
 export interface ImageRequest {
   readonly image: string;
   readonly registryAuth?: Uint8Array | undefined;
-  readonly onProgress?: ((text: string) => void) | undefined;
+  readonly onProgress?: ((reason: PullReason) => void) | undefined;
 }
 
 interface ContainerImageRequest extends ImageRequest {
@@ -93,7 +95,7 @@ interface Pull {
 interface Underway {
   readonly result: Promise<void>;
   readonly abort: AbortController;
-  readonly listeners: Set<(text: string) => void>;
+  readonly listeners: Set<(reason: PullReason) => void>;
   waiting: number;
 }
 
@@ -111,8 +113,8 @@ async function awaitCopy(
     const pause = withTimeout(signal, backoffMs(REPORTS, pauses));
     if (await untilAborted(ended, pause).catch(() => false)) return;
     signal.throwIfAborted();
-    const amount = await copy.amount();
-    if (amount.size > 0) onProgress?.(pullText(amount));
+    const { bytes, size } = await copy.amount();
+    if (size > 0) onProgress?.({ kind: "pulling", bytes, size });
   }
 }
 
@@ -136,7 +138,7 @@ export class ImagePuller {
     await this.#cluster?.pulls?.willUse(image, signal);
     const present = await untilAborted(this.#isPresentForAll(image), signal);
     if (present && (isPinned(image) || this.#failedLately(image))) return image;
-    if (isImageId(image)) throw new TaskRejected(`No such image: ${image}`);
+    if (isImageId(image)) throw new TaskRejected(taskError({ kind: "no-image", image }));
     const fromCluster = present ? undefined : await this.#fromCluster(request, signal);
     if (fromCluster !== undefined) return fromCluster;
     const credentials = registryAuth && encodeAuth(registryAuth);
@@ -152,7 +154,8 @@ export class ImagePuller {
       }
       // The engine is away, so a retry may help.
       if (error instanceof ClusterError && !(error instanceof EngineError)) throw error;
-      throw new TaskRejected(`No such image: ${image} (${messageOf(error)})`, { cause: error });
+      const missing = taskError({ kind: "no-image", image, detail: messageOf(error) });
+      throw new TaskRejected(missing, { cause: error });
     }
   }
 
@@ -169,7 +172,7 @@ export class ImagePuller {
     }
     const name = await this.ensure(request, signal);
     const imageId = await this.#idOf(name, signal);
-    if (imageId === undefined) throw new PartRemoved(`No such image: ${image}`);
+    if (imageId === undefined) throw new PartRemoved(wordsOf({ kind: "no-image", image }));
     if (earlier === undefined || imageId === earlier) return { name, imageId };
     throw new TaskRejected(`the task's image was removed, and ${image} now names another one`);
   }
@@ -238,8 +241,8 @@ export class ImagePuller {
     if (pull === undefined) {
       const abort = new AbortController();
       const listeners: Underway["listeners"] = new Set();
-      const onProgress = (text: string): void => {
-        for (const listener of listeners) listener(text);
+      const onProgress = (reason: PullReason): void => {
+        for (const listener of listeners) listener(reason);
       };
       const run = (): Promise<void> => this.#pull({ ...wanted, onProgress }, abort.signal);
       const result = this.#cluster?.pulls?.record(wanted.image, run, abort.signal) ?? run();
@@ -291,7 +294,7 @@ export class ImagePuller {
       progress.note(line);
       if (this.#now() < reportAt) continue;
       reportAt = this.#now() + backoffMs(REPORTS, ++pauses);
-      if (progress.text !== undefined) onProgress?.(progress.text);
+      if (progress.reason !== undefined) onProgress?.(progress.reason);
     }
   }
 }

@@ -1,7 +1,6 @@
 /** Sums up how much of an image has been transferred, from the lines of the engine's answer. */
 
-import { PULLING, UNPACKING } from "../../../shared/domain/tasks/successor.ts";
-import { megabytesOf } from "../../../shared/util/size.ts";
+import type { PullReason } from "../../../shared/domain/task-reasons/container.ts";
 import type { EnginePullLine } from "../../engine/engine-types.ts";
 
 export interface Amount {
@@ -47,14 +46,10 @@ export class PullProgress {
     this.#download.note(line);
   }
 
-  /** `docker service ps` shows 30 characters. Undefined while no size is known. */
-  get text(): string | undefined {
+  /** Undefined while no size is known. */
+  get reason(): PullReason | undefined {
     const { amount } = this.#download;
     if (amount.size === 0) return undefined;
-    return amount.bytes < amount.size ? pullText(amount) : UNPACKING;
+    return amount.bytes < amount.size ? { kind: "pulling", ...amount } : { kind: "unpacking" };
   }
-}
-
-export function pullText({ bytes, size }: Amount): string {
-  return `${PULLING}${megabytesOf(bytes, size)}`;
 }

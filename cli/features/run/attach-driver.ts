@@ -1,9 +1,12 @@
 /** Connects this process to a run's command, and ends with that command's exit code. */
+
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { addAbortSignal, type Duplex, type Readable } from "node:stream";
 import { finished } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
+import { exitCauseText } from "../../../shared/domain/task-reasons/container.ts";
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
 import {
   type CreatedRun,
@@ -164,8 +167,9 @@ async function exitCodeOf(
     throw failureOf(run, status);
   }
   await copied;
-  const [, cause] = /^task: non-zero exit \(\d+\): (.+)/s.exec(status.Reason) ?? [];
-  if (cause !== undefined) context.note(`${run.Name}: ${escapedLine(cause)}\n`);
+  const reason = reasonOf({ err: status.Reason, reason: status.SkepReason });
+  const cause = reason?.kind === "exit" ? exitCauseText(reason) : "";
+  if (cause !== "") context.note(`${run.Name}: ${escapedLine(cause)}\n`);
   return status.ExitCode;
 }
 

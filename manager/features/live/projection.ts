@@ -14,6 +14,7 @@ import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
 import type { Labels } from "../../../shared/domain/spec.ts";
 import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { publishedSpec } from "../../../shared/domain/specs/served-spec.ts";
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import type {
   LiveChanges,
   LiveNode,
@@ -117,6 +118,7 @@ function liveUpdate({
 
 export function liveTask(task: Task): LiveTask {
   const { id, status } = task;
+  const reason = reasonOf(status);
   return {
     id,
     service: task.serviceId,
@@ -128,6 +130,7 @@ export function liveTask(task: Task): LiveTask {
     sinceMs: status.timestampMs,
     createdMs: task.meta.createdMs,
     ...(status.err !== undefined && status.err !== "" && { message: status.err }),
+    ...(reason && { reason }),
     ...(exitCodeOf(task) !== undefined && { exitCode: exitCodeOf(task) }),
     ...(status.withdrawn === true && { unhealthy: true }),
   } as LiveTask;
@@ -212,6 +215,8 @@ function taskPatch(before: Task, after: Task): Patch<LiveTask> | undefined {
   if (old.state !== status.state) put("state", status.state);
   if (old.timestampMs !== status.timestampMs) put("sinceMs", status.timestampMs);
   if ((old.err ?? "") !== (status.err ?? "")) put("message", status.err || null);
+  const reason = reasonOf(status);
+  if (!isSame(reasonOf(old), reason)) put("reason", reason ?? null);
   if (old.withdrawn !== status.withdrawn) put("unhealthy", status.withdrawn === true || null);
   const exitCode = exitCodeOf(after);
   if (exitCodeOf(before) !== exitCode) put("exitCode", exitCode ?? null);

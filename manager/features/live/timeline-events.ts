@@ -1,5 +1,8 @@
 /** Says in plain words what happened, from the live state and the changes that follow. */
 
+import { exitCauseText } from "../../../shared/domain/task-reasons/container.ts";
+import { wasUnhealthy } from "../../../shared/domain/task-reasons/reason.ts";
+import { reasonIn } from "../../../shared/domain/verdict/facts.ts";
 import { type LiveMaps, patched } from "../../../shared/features/live/live-tables.ts";
 import type {
   DeployNote,
@@ -184,8 +187,7 @@ function ofTask(state: LiveMaps, before: LiveTask | undefined, after: LiveTask):
   const place = where === undefined ? "" : ` on ${where}`;
   const hasFailed = before?.state !== after.state && isFailure(after.state);
   // Such a task is stopped, which counts as a failure.
-  const isUnhealthy =
-    after.unhealthy === true || (hasFailed && UNHEALTHY.test(after.message ?? ""));
+  const isUnhealthy = after.unhealthy === true || (hasFailed && wasUnhealthy(reasonIn(after)));
   if (hasFailed && !isUnhealthy) {
     const text = `${name} failed${place}: ${reasonOf(after)}`;
     return [{ kind: "failure", text, ...ids, group: `failure-${service.id}` }];
@@ -197,15 +199,13 @@ function ofTask(state: LiveMaps, before: LiveTask | undefined, after: LiveTask):
   return [];
 }
 
-/** Swarm's words. */
-const UNHEALTHY = /unhealthy container/;
-
 /** Without Swarm's `task: non-zero exit (1): …`. */
-function reasonOf({ exitCode = 0, message: given = "" }: LiveTask): string {
-  const message = plainLine(given, MAX_REASON);
-  if (exitCode === 0) return message || "no reason given";
-  const cause = /^task: non-zero exit \(\d+\)(?:: (.+))?$/s.exec(message)?.[1];
-  return cause === undefined ? `exit code ${exitCode}` : `exit code ${exitCode} (${cause})`;
+function reasonOf(task: LiveTask): string {
+  const { exitCode = 0, message = "" } = task;
+  if (exitCode === 0) return plainLine(message, MAX_REASON) || "no reason given";
+  const reason = reasonIn(task);
+  const cause = reason?.kind === "exit" ? plainLine(exitCauseText(reason), MAX_REASON) : "";
+  return cause === "" ? `exit code ${exitCode}` : `exit code ${exitCode} (${cause})`;
 }
 
 export interface Election {

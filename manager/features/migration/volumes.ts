@@ -2,13 +2,13 @@
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../shared/domain/objects.ts";
+import { putAwayReason } from "../../../shared/domain/task-reasons/volumes.ts";
 import { isVolumeName } from "../../../shared/domain/volumes/copy-names.ts";
 import type { FoundHome, SeenHome } from "../../../shared/features/migration/api.ts";
 import { volumesOfSlots } from "../../../shared/features/migration/swarm-volumes.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { WriteTx } from "../../store/types.ts";
-import { putAwayReason } from "../../volumes/advice.ts";
 import { storesHomes } from "../../volumes/claim.ts";
 import { currentHome } from "../../volumes/current-home.ts";
 import { binds, homeAt, writeHome } from "../../volumes/home.ts";

@@ -2,13 +2,15 @@
 
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
+import type { TaskError } from "../../../shared/domain/task-reasons/words.ts";
+import { taskError, withError } from "../../../shared/domain/task-reasons/words.ts";
 import {
   compareTaskStates,
   isTerminal,
   isWanted,
   type TaskState,
 } from "../../../shared/domain/task-state.ts";
-import { faultText } from "../../../shared/domain/volumes/volume-identity.ts";
+import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import type { Clock, Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
@@ -37,19 +39,21 @@ function reportOf(task: Task, node: Node | undefined, reached: TaskState): TaskS
 /** A task whose volume is known to be gone stays in PREPARING, as it would with a real agent. */
 function report(tx: WriteTx, task: Task, reached: TaskState, timestampMs: Instant): void {
   const isPreparing = isWanted(task) && compareTaskStates(task.status.state, "preparing") <= 0;
-  const err = isPreparing ? knownFault(tx, task) : undefined;
-  if (err !== undefined && err === task.status.err) return;
-  const { err: _, ...sound } = task.status;
-  const status = { ...sound, state: reached, timestampMs, message: "planned" };
-  const after: Task = { ...task, status: err ? { ...status, state: "preparing", err } : status };
+  const fault = isPreparing ? knownFault(tx, task) : undefined;
+  if (fault !== undefined && fault.err === task.status.err) return;
+  const state = fault === undefined ? reached : "preparing";
+  const status = withError({ ...task.status, state, timestampMs, message: "planned" }, fault);
+  const after: Task = { ...task, status };
   tx.update("task", after);
   if (task.volumes !== undefined) noteVolumes(tx, task, after);
 }
 
-function knownFault(tx: ReadTx, task: Task): string | undefined {
+function knownFault(tx: ReadTx, task: Task): TaskError | undefined {
   for (const { name, mustExist } of task.volumes ?? []) {
     const home = mustExist ? tx.get("volumeHome", name) : undefined;
-    if (home?.fault !== undefined) return faultText(name, home.fault, home.hostname);
+    if (home?.fault === undefined) continue;
+    const { fault, hostname } = home;
+    return taskError({ kind: "volume-fault", volumes: [shownName(name)], fault, hostname });
   }
   return undefined;
 }

@@ -1,7 +1,7 @@
 /** Finds the backups of volumes and of the cluster that fail, hang, don't run or have shrunk. */
 
-import { silentPathIn } from "../../../shared/domain/nodes/silent-path.ts";
 import type { VolumeBackup } from "../../../shared/domain/objects.ts";
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import {
   acceptCommand,
@@ -183,7 +183,8 @@ function stallFindings(
       const node = run && scene.tx.get("node", run.nodeId);
       if (!run || !node || message === undefined || state === "done" || state === "failed")
         return [];
-      const graceMs = silentPathIn(message) === undefined ? STALL_MS : SILENT_PATH_MS;
+      const isSilent = reasonOf({ err: message })?.kind === "silent-path";
+      const graceMs = isSilent ? SILENT_PATH_MS : STALL_MS;
       if (!scene.hasLasted("failed-backup", `backup ${id}`, graceMs)) return [];
       const subject = nodeSubject(node);
       const owners = ofRun.map((record) => ownerOfVolume(scene.tx, record.id));

@@ -1,6 +1,7 @@
 /** Says why a task failed, and what to do about that. */
 
 import type { Alternative } from "../../../shared/domain/advice.ts";
+import { wasUnhealthy } from "../../../shared/domain/task-reasons/reason.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import { formatRoundedDuration } from "../../../shared/util/duration.ts";
@@ -13,20 +14,16 @@ import { reasonText } from "./wording.ts";
 
 type FailureCause = Omit<Trouble, "sinceMs">;
 
-/** These match the errors that agents report, which are in Swarm's words. */
-const UNHEALTHY = /unhealthy container/;
-const OUT_OF_MEMORY = /^task: non-zero exit \(\d+\): out of memory$/;
-const EXITED = /^task: non-zero exit \(\d+\)$/;
-
 export function causeOf(scene: ServiceScene, failure: Failure): FailureCause {
-  const { taskId, nodeId, specVersion, exitCode, err, state } = failure;
-  const isOutOfMemory = OUT_OF_MEMORY.test(err);
-  const hasRun = isOutOfMemory || state === "complete" || EXITED.test(err) || UNHEALTHY.test(err);
+  const { taskId, nodeId, specVersion, exitCode, reason, state } = failure;
+  const exit = reason?.kind === "exit" ? reason : undefined;
+  const isOutOfMemory = exit?.cause === "out-of-memory";
+  const hasRun = state === "complete" || (exit !== undefined && exit.detail === undefined);
   if (!hasRun && failure.upMs === undefined) {
     return { ...cannotStart(scene, failure), nodeId, specVersion };
   }
   // Skep stops an unhealthy task, so its exit code says nothing.
-  const hasExited = exitCode !== undefined && !UNHEALTHY.test(err);
+  const hasExited = exitCode !== undefined && !wasUnhealthy(reason);
   return {
     kind: "crash-loop",
     ...(isOutOfMemory ? outOfMemory(scene) : endOfRun(scene, failure)),
@@ -79,8 +76,9 @@ function whenOf(upMs: number | undefined): string {
   return upMs < 1_500 ? "right after its start" : `after about ${formatRoundedDuration(upMs)}`;
 }
 
-function endOfRun(scene: ServiceScene, { err, exitCode, upMs, state }: Failure): Explanation {
-  if (UNHEALTHY.test(err)) {
+function endOfRun(scene: ServiceScene, failure: Failure): Explanation {
+  const { err, reason, exitCode, upMs, state } = failure;
+  if (wasUnhealthy(reason)) {
     return {
       says: ["fails its health check"],
       cause:
@@ -106,9 +104,10 @@ function endOfRun(scene: ServiceScene, { err, exitCode, upMs, state }: Failure):
     sharedKey: `exit ${exitCode}`,
     needsSameOutput: true,
     says: ["keeps crashing", "keep crashing"],
-    cause: EXITED.test(err)
-      ? `Its process exits with code ${exitCode} ${when}.`
-      : `Its task fails ${when}: ${reasonText(err || "no reason given")}`,
+    cause:
+      reason?.kind === "exit" && reason.detail === undefined
+        ? `Its process exits with code ${exitCode} ${when}.`
+        : `Its task fails ${when}: ${reasonText(err || "no reason given")}`,
     next: readLogs(scene, "Read its log."),
   };
 }

@@ -1,7 +1,7 @@
 /** Notices a pull that starts over again and again. Its status keeps changing, but it gets nowhere. */
 
 import type { Task } from "../../../shared/domain/objects.ts";
-import { PULLING } from "../../../shared/domain/tasks/successor.ts";
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 
@@ -9,7 +9,7 @@ import type { TaskId } from "../../../shared/util/ids.ts";
 const MAX_RESTARTS = 2;
 
 interface Pull {
-  /** In megabytes. */
+  /** In bytes. */
   last: number;
   most: number;
   /** Since the pull last got further than ever. */
@@ -20,12 +20,12 @@ export class PullRestarts {
   readonly #pulls = new Map<TaskId, Pull>();
 
   /** Call it whenever the task's status may have changed. */
-  startsOver({ id, status: { state, err = "" } }: Task): boolean {
-    if (state !== "preparing") return false;
+  startsOver({ id, status }: Task): boolean {
+    if (status.state !== "preparing") return false;
     const pull = cached(this.#pulls, id, () => ({ last: 0, most: 0, restarts: 0 }));
-    const amount = err.startsWith(PULLING) ? Number.parseFloat(err.slice(PULLING.length)) : 0;
-    // Unpacking has no amount.
-    if (Number.isNaN(amount)) return pull.restarts > MAX_RESTARTS;
+    const reason = reasonOf(status);
+    if (reason?.kind === "unpacking") return pull.restarts > MAX_RESTARTS;
+    const amount = reason?.kind === "pulling" ? reason.bytes : 0;
     if (amount > pull.most) [pull.most, pull.restarts] = [amount, 0];
     else if (amount < pull.last) pull.restarts += 1;
     pull.last = amount;

@@ -146,7 +146,7 @@ describe("a start that does not advance", () => {
     await cluster.add("web", on("d"));
     await cluster.createAfter("app", "web");
     for (let done = 1; done < 5; done++) {
-      tell(`pulling image: ${done}/9 MB`);
+      tell(`pulling image: ${done} of 9 MB`);
       await cluster.run(100);
     }
     expect(cluster.news).toEqual([]);
@@ -166,7 +166,7 @@ describe("a start that does not advance", () => {
     await cluster.add("web", on("d"));
     const attempt = async () => {
       for (const done of [1, 2, 3]) {
-        tell(`pulling image: ${done}/9 MB`);
+        tell(`pulling image: ${done} of 9 MB`);
         await cluster.run(50);
       }
     };

@@ -1,16 +1,16 @@
 /** Finds every start that does not advance, whatever its cause. */
 
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
-import { START_TIMEOUT_LABEL, startPeriodIn } from "../../../shared/domain/labels/start-timeout.ts";
+import { START_TIMEOUT_LABEL } from "../../../shared/domain/labels/start-timeout.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../../shared/domain/spec.ts";
+import { awaitsEnd, isPull } from "../../../shared/domain/task-reasons/reason.ts";
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import { INTERRUPTED, KILLED } from "../../../shared/domain/tasks/interrupted.ts";
-import { PULLING, UNPACKING } from "../../../shared/domain/tasks/successor.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { describeGap, type Gap } from "../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";
-import { isNotListening } from "../../../shared/features/sites/listening.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { awaitedOf } from "../../orchestrator/hold.ts";
@@ -22,7 +22,7 @@ import { readLogs } from "./failure-cause.ts";
 import { specOfTask } from "./service-tasks.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 import { nodesIn } from "./verdicts.ts";
-import { AWAITS_DECISION, awaitsStop, lostNodeOf, moveOf } from "./waiting-tasks.ts";
+import { awaitsStop, lostNodeOf, moveOf } from "./waiting-tasks.ts";
 import { gistOf, sentence } from "./wording.ts";
 
 const STALL_MS = 120_000;
@@ -77,7 +77,7 @@ function isExplained(scene: ServiceScene, task: Task): boolean {
   return (
     scene.tally.backlogOf(scene.service.id).lostNodes.has(task.nodeId) ||
     lostNodeOf(scene, task) !== undefined ||
-    task.status.err?.startsWith(AWAITS_DECISION) === true
+    reasonOf(task.status)?.kind === "disputed"
   );
 }
 
@@ -92,7 +92,7 @@ function repeatsStart({ tx }: ServiceScene, { kind, task, before = task }: Gap):
 function progressOf(scene: ServiceScene, task: Task, isStarting: boolean): string {
   const { err } = task.status;
   if (scene.tasks.pulls.startsOver(task)) return "starts over";
-  if (err?.startsWith(PULLING)) return err;
+  if (err !== undefined && isPull(reasonOf(task.status))) return err;
   const progress = task.nodeId === "" ? moveOf(scene, task)?.progress : undefined;
   if (progress !== undefined) return `${progress.versionIndex} ${progress.bytesDone}`;
   // The tasks of a large service queue behind each other.
@@ -102,8 +102,7 @@ function progressOf(scene: ServiceScene, task: Task, isStarting: boolean): strin
 
 /** True while the task waits for another one to stop. The end of that one is progress. */
 function follows(scene: ServiceScene, { kind, before }: Gap, task: Task): boolean {
-  const { state, err = "" } = task.status;
-  if (state === "starting" && !err.startsWith("waits for the end of")) return false;
+  if (task.status.state === "starting" && !awaitsEnd(reasonOf(task.status))) return false;
   return (kind === "starting" && before !== undefined) || awaitsStop(scene, task);
 }
 
@@ -114,8 +113,8 @@ function declaredMs(
   followsStop: boolean,
   isStarting: boolean,
 ): number {
-  const { err = "" } = task.status;
-  if (err === UNPACKING) return UNPACKING_MS;
+  const reason = reasonOf(task.status);
+  if (reason?.kind === "unpacking") return UNPACKING_MS;
   const spec = specOfTask(tx, task);
   const { Healthcheck, StopGracePeriod = DEFAULTS.container.StopGracePeriod } =
     spec.TaskTemplate?.ContainerSpec ?? {};
@@ -123,7 +122,8 @@ function declaredMs(
   if (!isStarting) return 0;
   const { StartPeriod = 0, Interval = 0 } = Healthcheck ?? {};
   const timeoutMs = labelOf(spec, START_TIMEOUT_LABEL) ?? 0;
-  return Math.max((StartPeriod + Interval) / NANOS_PER_MS, startPeriodIn(err), timeoutMs);
+  const imageMs = reason?.kind === "start-period" ? reason.ms : 0;
+  return Math.max((StartPeriod + Interval) / NANOS_PER_MS, imageMs, timeoutMs);
 }
 
 function troubleOf(scene: ServiceScene, gap: Gap, task: Task): Trouble {
@@ -134,7 +134,8 @@ function troubleOf(scene: ServiceScene, gap: Gap, task: Task): Trouble {
     ? `the pull of its image starts over again and again on ${nodeOf(task.nodeId)?.name}`
     : describeGap(gap, nodeOf);
   const reason = service.waitsFor === undefined ? own : `it ${service.waitsFor}`;
-  const hasProcess = state === "starting" && (err === undefined || isNotListening(err));
+  const hasProcess =
+    state === "starting" && (err === undefined || reasonOf(task.status)?.kind === "not-listening");
   return {
     kind: "missing-replicas",
     ...(!hasProcess && { sharedKey: `stalled ${gistOf(reason)}` }),

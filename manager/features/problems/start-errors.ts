@@ -1,7 +1,6 @@
 /** Explains the errors of tasks that never began to run. */
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
-import { foundPortTaken } from "../../../shared/domain/tasks/taken-port.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { Failure } from "./streak.ts";
@@ -10,26 +9,24 @@ import { gistOf, namesOf, printedIn, reasonText } from "./wording.ts";
 
 type Advice = Pick<Trouble, "cause" | "next">;
 
-/** The agent adds the engine's own words in brackets. */
-const NO_IMAGE = /^No such image: ([^\s@]+)\S*(?: \((.*)\))?$/s;
+/** These are the words of engines and registries. */
 const REFUSED = /denied|unauthorized|authentication required|forbidden|no basic auth/i;
 const UNKNOWN = /manifest unknown|not found|name unknown/i;
 const UNREACHABLE = /dial tcp|timeout|timed out|deadline exceeded|no such host|connection re/i;
-const PORT = /(?:[\d\]]:|port |\s:)(\d{1,5})(?![\d.])/;
 const MAX_IMAGE = 200;
 
 export function cannotStart(scene: ServiceScene, failure: Failure): Omit<Trouble, "sinceMs"> {
-  const { err, nodeId, taskId } = failure;
+  const { err, reason, nodeId, taskId } = failure;
   const node = scene.tx.get("node", nodeId);
   const where = node === undefined ? "its node" : hostnameOf(node);
   const base = { kind: "rejected-tasks", says: ["cannot start", "cannot start"] } as const;
   const withError = { task: taskId, logLines: [plainLine(err)] };
-  const [, image, words = ""] = NO_IMAGE.exec(err) ?? [];
-  if (image !== undefined) {
-    const advice = noImage(scene, plainLine(image, MAX_IMAGE), words);
+  if (reason?.kind === "no-image") {
+    const image = reason.image.replace(/@.*/, "");
+    const advice = noImage(scene, plainLine(image, MAX_IMAGE), reason.detail ?? "");
     return { ...base, ...advice, sharedKey: `image ${image}`, evidence: withError };
   }
-  const port = foundPortTaken({ err }) ? PORT.exec(err)?.[1] : undefined;
+  const port = reason?.kind === "port-taken" ? reason.port?.toString() : undefined;
   if (port !== undefined) {
     const advice = portsTaken([port], [where]);
     return { ...base, ...advice, sharedKey: "port", port, evidence: { task: taskId } };

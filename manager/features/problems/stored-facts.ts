@@ -54,6 +54,7 @@ export function taskFacts(task: Task): TaskFacts {
     sinceMs: status.timestampMs,
     createdMs: task.meta.createdMs,
     message: status.err || undefined,
+    reason: status.err ? status.reason : undefined,
     unhealthy: status.withdrawn || undefined,
   };
 }

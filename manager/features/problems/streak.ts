@@ -3,6 +3,8 @@
 import type { Task } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
+import type { TaskReason } from "../../../shared/domain/task-reasons/reason.ts";
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import type { TaskState } from "../../../shared/domain/task-state.ts";
 import { isOwnFailure } from "../../../shared/domain/tasks/interrupted.ts";
 import { SHORT_DELAY_MS } from "../../../shared/domain/verdict/facts.ts";
@@ -24,6 +26,7 @@ export interface Failure {
   readonly upMs?: number;
   readonly state: TaskState;
   readonly err: string;
+  readonly reason?: TaskReason | undefined;
   readonly exitCode?: number;
 }
 
@@ -89,6 +92,7 @@ export function failureOf(task: Task, spec: ServiceSpec): Failure {
     ...(upMs !== undefined && { upMs }),
     state,
     err: err.slice(0, MAX_ERROR),
+    reason: reasonOf(task.status),
     ...(exitCode !== undefined && { exitCode }),
   };
 }

@@ -1,15 +1,24 @@
 /** Finds services whose tasks say that they wait for something that may not come. */
 
-import { NOT_HEALTHY_YET } from "../../../shared/domain/labels/start-timeout.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
-import { silentPathIn } from "../../../shared/domain/nodes/silent-path.ts";
 import type { Task, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
+import { withoutLastResorts } from "../../../shared/domain/old-texts/task.ts";
 import { blamesContainer } from "../../../shared/domain/old-texts/volume.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
+import { refusalsText } from "../../../shared/domain/task-reasons/placement.ts";
+import {
+  awaitsEnd,
+  isHandover,
+  isKind,
+  isRefusedBy,
+  lacksRoom,
+} from "../../../shared/domain/task-reasons/reason.ts";
+import { errorOf, reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
+import { faultSentence } from "../../../shared/domain/task-reasons/volumes.ts";
+import { isPredicate, type TaskError } from "../../../shared/domain/task-reasons/words.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
-import { isFaultText } from "../../../shared/domain/volumes/volume-identity.ts";
 import type { MoveWait } from "../../../shared/features/volume-moves/move-report.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
@@ -33,23 +42,21 @@ const GONE_MS = 2_000;
 /** A node has this long to do what a move or a copy asks of it. */
 const OBSTACLE_MS = 15_000;
 const MAX_CONSTRAINTS = 200;
-/** The task before it may hold what such a task lacks. */
-const ENDS_WITH_A_STOP = /insufficient resources|port already in use|max replicas|no available IPs/;
-/** The scheduler says this of nodes that are not ready, or not active. */
-const UNAVAILABLE = "not available for new tasks";
 
 /** A move waits for these in its ordinary course, or the problem of a lost node tells them. */
 const USUAL_IN_A_MOVE: readonly MoveWait["kind"][] = ["pull", "task-end", "node-down"];
-export const AWAITS_DECISION = "waits for your decision";
-/** A node says this of a container that is not its own task's, and adds what a person can do. */
-const LEFT_BEHIND = /^waits for the end of .*, which may still write .*\. /;
 
 /** Returns the homes of the task's volumes, if the task waits for them. */
 export function awaitedHomes(scene: ServiceScene, task: Task): readonly VolumeHome[] {
   const { tx, service, tally } = scene;
   const isStranded = tally.down.has(task.nodeId);
-  const { err = "" } = task.status;
-  const isTold = task.nodeId === "" ? /^(waits for|its volumes)/.test(err) : isFaultText(err);
+  const reason = reasonOf(task.status);
+  const isTold =
+    task.nodeId === ""
+      ? awaitsEnd(reason) ||
+        isKind(reason, "home", "split-homes", "disputed", "dump-only", "not-recovered") ||
+        isKind(reason, "services", "migration")
+      : reason?.kind === "volume-fault";
   if (!isStranded && !isTold) return [];
   const spec = servedSpec(service);
   return localVolumesOf(spec, service.id, task.slot)
@@ -64,7 +71,7 @@ export function lostNodeOf(scene: ServiceScene, task: Task): NodeId | undefined 
   if (tally.down.size === 0) return undefined;
   const home = awaitedHomes(scene, task).find(({ nodeId }) => tally.down.has(nodeId));
   if (home !== undefined) return home.nodeId;
-  if (!task.status.err?.includes(UNAVAILABLE)) return undefined;
+  if (!isRefusedBy(reasonOf(task.status), "ready")) return undefined;
   for (const [id, services] of tally.down) {
     if (!services.has(service.id)) continue;
     // A task that waited before the loss has a cause of its own.
@@ -87,47 +94,54 @@ export function moveOf(
 /** True if the task may lack only what another one of its service holds while it stops. */
 export function awaitsStop({ tasks }: ServiceScene, { desiredState, status }: Task): boolean {
   const isHeld = desiredState === "ready" && status.state === "ready";
-  return tasks.stopping.size > 0 && (isHeld || ENDS_WITH_A_STOP.test(status.err ?? ""));
+  return tasks.stopping.size > 0 && (isHeld || lacksRoom(reasonOf(status)));
 }
 
 export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undefined {
-  const { state, err } = task.status;
+  const error = errorOf(task.status);
   // A service that awaits others has pending tasks on purpose.
-  if (isTerminal(state) || err === undefined || scene.service.waitsFor !== undefined)
+  if (isTerminal(task.status.state) || error === undefined || scene.service.waitsFor !== undefined)
     return undefined;
-  if (err === NOT_HEALTHY_YET) return notHealthy(scene, task);
-  if (isOnNode(task)) return heldOnNode(scene, task, err);
-  if (isHeldByMove(scene.tx, task)) return heldByMove(scene, task, err);
+  const { reason } = error;
+  if (reason.kind === "not-healthy-yet") return notHealthy(scene, task);
+  if (isOnNode(task)) return heldOnNode(scene, task, error);
+  if (isHeldByMove(scene.tx, task)) return heldByMove(scene, task, error);
   const homes = awaitedHomes(scene, task);
   const kind = homes.length > 0 ? "waiting-volume" : "waiting-tasks";
   const { returning } = scene.tally;
   const awaitsAgent =
     homes.some(({ nodeId }) => returning.has(nodeId)) ||
-    (returning.size > 0 && err.includes(UNAVAILABLE));
+    (returning.size > 0 && isRefusedBy(reason, "ready"));
   // An agent's restart is not the cause of a wait that is a problem already.
   const isOpen = (): boolean => scene.hasLasted(kind, scene.service.id, Number.POSITIVE_INFINITY);
-  const isHandover =
-    (task.desiredState === "ready" && ENDS_WITH_A_STOP.test(err)) ||
+  const mayPass =
+    (task.desiredState === "ready" && lacksRoom(reason)) ||
     awaitsStop(scene, task) ||
-    /^waits (a moment|for the end of)/.test(err) ||
+    isHandover(reason) ||
     (awaitsAgent && !isOpen());
   // The check of stalled starts finds a handover that does not end.
-  if (isHandover) return undefined;
+  if (mayPass) return undefined;
   if (!scene.hasLasted(kind, scene.service.id, NO_PLACE_MS, task.id)) return undefined;
   if (homes.length > 0) return volumeTrouble(scene, task, homes);
-  return { ...noPlace(scene, err), kind, sinceMs: task.meta.createdMs };
+  return { ...noPlace(scene, error), kind, sinceMs: task.meta.createdMs };
 }
 
 /** The task's node says why it does not go on. */
-function heldOnNode(scene: ServiceScene, task: Task, err: string): Trouble | undefined {
+function heldOnNode(
+  scene: ServiceScene,
+  task: Task,
+  { err, reason }: TaskError,
+): Trouble | undefined {
   const { id } = scene.service;
-  if (isFaultText(err)) {
+  if (reason.kind === "volume-fault") {
     const isLasting = scene.hasLasted("waiting-volume", id, GONE_MS, task.id);
     return isLasting ? volumeTrouble(scene, task, awaitedHomes(scene, task)) : undefined;
   }
-  const path = silentPathIn(err);
-  if (path !== undefined) return deadMount(scene, task, path);
-  if (!LEFT_BEHIND.test(err) || !scene.hasLasted("waiting-volume", id, OBSTACLE_MS, task.id))
+  if (reason.kind === "silent-path") return deadMount(scene, task, reason.path);
+  if (
+    reason.kind !== "leftover-writer" ||
+    !scene.hasLasted("waiting-volume", id, OBSTACLE_MS, task.id)
+  )
     return undefined;
   return { ...waitsForVolume(scene, task, `its task ${err}`), needsAction: true };
 }
@@ -145,19 +159,23 @@ function deadMount(scene: ServiceScene, task: Task, path: string): Trouble | und
 }
 
 /** A move that copies data is no trouble, but one that waits for something is. */
-function heldByMove(scene: ServiceScene, task: Task, err: string): Trouble | undefined {
-  if (err.startsWith(AWAITS_DECISION)) return undefined;
+function heldByMove(
+  scene: ServiceScene,
+  task: Task,
+  { err, reason }: TaskError,
+): Trouble | undefined {
+  if (reason.kind === "disputed") return undefined;
   const { move, progress } = moveOf(scene, task) ?? {};
   const wait = progress?.waitsFor;
   if (move !== undefined && (wait === undefined || USUAL_IN_A_MOVE.includes(wait.kind)))
     return undefined;
-  if (move === undefined && /^waits for the end of (?!a container)/.test(err)) return undefined;
+  if (move === undefined && reason.kind === "earlier-writer") return undefined;
   const obstacle = wait === undefined ? err : waitText(wait);
   const { id } = scene.service;
   if (!scene.hasLasted("waiting-volume", id, OBSTACLE_MS, obstacle)) return undefined;
   const cause =
     wait === undefined ? `its task ${err}` : `its task ${err}. That can't go on: ${obstacle}`;
-  if (!(wait === undefined ? err.includes("container") : isForContainer(wait)))
+  if (!(wait === undefined ? isKind(reason, "copy-in-use", "outdated-copy") : isForContainer(wait)))
     return waitsForVolume(scene, task, cause);
   const text = "Stop and remove the container that uses the volume.";
   const next = { text, command: sh`skep volume ls` };
@@ -181,23 +199,17 @@ function waitsForVolume({ name }: ServiceScene, task: Task, cause: string): Trou
 }
 
 function volumeTrouble(scene: ServiceScene, task: Task, homes: readonly VolumeHome[]): Trouble {
-  const { err = "" } = task.status;
-  const isGone = isFaultText(err);
-  // The rest of the reason offers to start without the data, which is no first step.
-  const [reason = err] = err.split(
-    isGone ? /(?<=\.) / : /(?<=\.) (?=To start without|The last backup)/,
-  );
-  const base = waitsForVolume(
-    scene,
-    task,
-    reason.startsWith("waits") ? `its task ${reason}` : reason,
-  );
+  const reason = reasonOf(task.status);
+  const isGone = reason?.kind === "volume-fault";
+  // The rest of the error offers to start without the data, which is no first step.
+  const told = isGone ? faultSentence(reason) : withoutLastResorts(task.status.err ?? "");
+  const base = waitsForVolume(scene, task, isPredicate(reason) ? `its task ${told}` : told);
   const advice = recoveryAdvice(scene.volumes, homes);
   const isLostForGood =
     isGone || homes.some((home) => scene.volumes.nodeOf(home.nodeId) === undefined);
   return {
     ...base,
-    ...(isGone && { cause: `The ${reasonText(reason)}` }),
+    ...(isGone && { cause: `The ${reasonText(told)}` }),
     ...(homes[0] && {
       sharedKey: `volume ${homes.map(({ id }) => id).join(" ")}`,
       nodeId: homes[0].nodeId,
@@ -245,15 +257,19 @@ function nextForVolume(
   return { text: `${first.text} ${loss}`, command: first.command };
 }
 
-function noPlace({ service, name }: ServiceScene, err: string): Omit<Trouble, "kind" | "sinceMs"> {
+function noPlace(
+  { service, name }: ServiceScene,
+  { err, reason }: TaskError,
+): Omit<Trouble, "kind" | "sinceMs"> {
   const { Placement, Resources } = servedSpec(service).TaskTemplate ?? {};
-  const constraints = err.includes("constraints") ? (Placement?.Constraints ?? []) : [];
+  const constraints = isRefusedBy(reason, "constraints") ? (Placement?.Constraints ?? []) : [];
   const demands = plainLine(constraints.join(", "), MAX_CONSTRAINTS);
-  const reasons = /^no suitable node \((.*)\)$/s.exec(err)?.[1];
   const cause =
-    reasons === undefined ? sentence(err) : `No node can take its task: ${reasonText(reasons)}`;
-  const lacksRoom = err.includes("insufficient resources") && Resources?.Reservations !== undefined;
-  const advice = lacksRoom
+    reason.kind === "no-node" && reason.refusals.length > 0
+      ? `No node can take its task: ${reasonText(refusalsText(reason.refusals))}`
+      : sentence(err);
+  const asksTooMuch = isRefusedBy(reason, "resources") && Resources?.Reservations !== undefined;
+  const advice = asksTooMuch
     ? "Lower its reservations, or add a node."
     : demands === ""
       ? "See each node's reason."

@@ -2,6 +2,7 @@
 
 import { type Run, runOf } from "../../../shared/domain/labels/run-label.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { compareTaskStates, isWanted } from "../../../shared/domain/task-state.ts";
 import { INTERRUPTED } from "../../../shared/domain/tasks/interrupted.ts";
 import type { RunStatus } from "../../../shared/features/run/api.ts";
@@ -37,9 +38,9 @@ export function mayHaveStarted({ status }: Task): boolean {
 export function statusOf({ task }: StoredRun): RunStatus {
   if (task === undefined) return { Mark: "gone", State: "orphaned", Reason: "its node is gone" };
   const { state, message, err = "", container } = task.status;
-  const hasExited =
-    state === "complete" ||
-    (state === "failed" && message !== INTERRUPTED && err.startsWith("task: non-zero exit"));
+  const reason = reasonOf(task.status);
+  const hasFailed = reason?.kind === "exit" && reason.code !== 0 && message !== INTERRUPTED;
+  const hasExited = state === "complete" || (state === "failed" && hasFailed);
   const isDrained = !isWanted(task) && !hasExited;
   const Reason = isDrained ? "its node was drained or is gone" : err;
   const fallback = state === "rejected" || state === "orphaned" ? message : "";
@@ -47,6 +48,7 @@ export function statusOf({ task }: StoredRun): RunStatus {
     Mark: `${task.meta.versionIndex}`,
     State: isDrained && !mayHaveStarted(task) ? "shutdown" : state,
     Reason: Reason || fallback,
+    ...(reason && !isDrained && { SkepReason: reason }),
     ...(hasExited && { ExitCode: container?.exitCode ?? 0 }),
   };
 }

@@ -7,6 +7,8 @@
 import { ownerOfStep, stepName } from "../../../shared/domain/labels/step-label.ts";
 import type { Hold, Service, Task } from "../../../shared/domain/objects.ts";
 import { isHeld, servedSpec } from "../../../shared/domain/specs/served-spec.ts";
+import { awaitsEnd } from "../../../shared/domain/task-reasons/reason.ts";
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import {
   compareTaskStates,
   isOnNode,
@@ -44,10 +46,10 @@ function hasItsTurn(tx: ReadTx, step: Service): boolean {
 
 /** True if the step's task has its container, or gets no further before the last writer's end. */
 function needsVolume(task: Task): boolean {
-  const { state, err = "" } = task.status;
+  const { state } = task.status;
   if (isTerminal(state)) return false;
   if (isOnNode(task) && compareTaskStates(state, "ready") >= 0) return true;
-  return isWanted(task) && err.startsWith("waits for the end of");
+  return isWanted(task) && awaitsEnd(reasonOf(task.status));
 }
 
 /** A step that has not begun when its update is taken back must not run on the old version's data. */

@@ -1,9 +1,9 @@
 /** Decides the steps that follow when a move has changed the homes, or has been given up. */
 
 import type { MoveStep, Task, VolumeMove } from "../../../shared/domain/objects.ts";
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
-import { SWARM_RUNS_IT } from "../../../shared/features/migration/swarm-volumes.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -79,7 +79,12 @@ export function lateTaskOf(view: VolumeView, move: VolumeMove): Task | undefined
     .filter(({ serviceId }) =>
       [undefined, "out"].includes(view.service(serviceId)?.migration?.heading),
     )
-    .find((task) => !lacksAnother(task) && !task.status.err?.includes(SWARM_RUNS_IT));
+    .find((task) => !lacksAnother(task) && !awaitsSwarm(task));
+}
+
+function awaitsSwarm({ status }: Task): boolean {
+  const reason = reasonOf(status);
+  return reason?.kind === "leftover-writer" && reason.swarmService !== undefined;
 }
 
 function starting(facts: MoveFacts): Verdict {

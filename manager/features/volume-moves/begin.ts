@@ -8,10 +8,11 @@ import type {
   VolumeHome,
   VolumeMove,
 } from "../../../shared/domain/objects.ts";
+import { faultText } from "../../../shared/domain/task-reasons/volumes.ts";
 import { isVolumeName } from "../../../shared/domain/volumes/copy-names.ts";
 import { meansFolder } from "../../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
-import { EXTERNAL, faultText } from "../../../shared/domain/volumes/volume-identity.ts";
+import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
 import {
   awaitsNewHome,
   migrationObstacle,

@@ -1,7 +1,8 @@
 /** Says in words what a move waits for. */
 
+import { putAwayReason } from "../../../shared/domain/task-reasons/volumes.ts";
+import { waitsForEndOf } from "../../../shared/domain/task-reasons/words-table.ts";
 import type { MoveWait } from "../../../shared/features/volume-moves/move-report.ts";
-import { putAwayReason } from "../../volumes/advice.ts";
 
 export function waitText(wait: MoveWait): string {
   switch (wait.kind) {
@@ -12,11 +13,11 @@ export function waitText(wait: MoveWait): string {
     case "backup":
       return `waits for the backup of ${wait.volume}; \`skep volume backup --cancel ${wait.volume}\` ends it`;
     case "task-end":
-      return `waits for the end of ${wait.slot}${wait.runsOnce ? ", which runs only once" : ""}`;
+      return `${waitsForEndOf(wait.slot)}${wait.runsOnce ? ", which runs only once" : ""}`;
     case "task-start":
       return `${wait.slot}: ${wait.detail}`;
     case "container-end":
-      return `waits for the end of a container on ${wait.node}`;
+      return waitsForEndOf(`a container on ${wait.node}`);
     case "outdated-copy":
       return putAwayReason(wait.node, wait.volume);
     case "order":

@@ -23,6 +23,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Service.owner","level":4,"path":["owner"]},
   ],
   task: [
+    {"name":"the field TaskStatus.reasonJson","level":5,"path":["status","reason"]},
     {"name":"the field TaskStatus.volumes","level":3,"path":["status","volumes"]},
     {"name":"the field FoundVolume.isBound","level":4,"path":["status","volumes","isBound"]},
     {"name":"the field Task.volumes","level":3,"path":["volumes"]},

@@ -6,6 +6,8 @@ import type { NodeSpec, ServiceSpec, TaskSpec, NetworkSpec, SwarmSpec, SecretSpe
 import type { DesiredState, TaskState } from "../task-state.ts";
 import type { Severity, ProblemKind } from "../verdict/problem.ts";
 import type { MessageFormat, News } from "../../features/notify/message.ts";
+import type { VolumeFault } from "../volumes/volume-identity.ts";
+import type { TaskReason } from "../task-reasons/reason.ts";
 import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, CopyRole, CopyFate, AccessRole, MountState, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, MigrationStage, Heading, MigrationWay, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
 import { type Draft, copyBytes, decodeList, intern, decodeDesiredState, encodeDesiredState, decodeTaskState, encodeTaskState } from "../codec.ts";
 import { jsonBytes, parseJsonBytes, utf8Bytes, utf8Text } from "../api/json-bytes.ts";
@@ -624,7 +626,7 @@ export interface VolumeHome {
   /** see shared/domain/volumes/volume-identity.ts; empty: unknown */
   readonly identity: string;
   /** why the node's agent starts no task with the volume */
-  readonly fault?: string;
+  readonly fault?: VolumeFault;
   /** about the last start on a new volume */
   readonly warning?: string;
   /** the last home that was used before this one */
@@ -669,7 +671,7 @@ export function decodeVolumeHome(wire: skep.v1.VolumeHome.$Properties): VolumeHo
     used: wire.used ?? false,
     identity: wire.identity ?? "",
   };
-  if (wire.fault) value.fault = wire.fault;
+  if (wire.fault) value.fault = (wire.fault) as VolumeFault;
   if (wire.warning) value.warning = wire.warning;
   if (wire.former) value.former = decodeVolumePlace(wire.former);
   if (wire.staysBecause) value.staysBecause = wire.staysBecause;
@@ -2054,6 +2056,8 @@ export interface TaskStatus {
   readonly ports?: readonly Port[];
   /** runs, but its agent is about to stop it: no new connections */
   readonly withdrawn?: boolean;
+  /** what err says, as a value; read it with reasonOf */
+  readonly reason?: TaskReason;
   /** from agents to managers only, never stored */
   readonly volumes?: readonly FoundVolume[];
 }
@@ -2068,6 +2072,7 @@ export function encodeTaskStatus(value: TaskStatus): skep.v1.TaskStatus.$Propert
   if (value.container !== undefined) wire.container = encodeContainerStatus(value.container);
   if (value.ports !== undefined) wire.ports = value.ports.map(encodePort);
   if (value.withdrawn !== undefined) wire.withdrawn = value.withdrawn;
+  if (value.reason !== undefined) wire.reasonJson = jsonBytes(value.reason);
   if (value.volumes !== undefined) wire.volumes = value.volumes.map(encodeFoundVolume);
   return wire;
 }
@@ -2082,6 +2087,7 @@ export function decodeTaskStatus(wire: skep.v1.TaskStatus.$Properties): TaskStat
   if (wire.container) value.container = decodeContainerStatus(wire.container);
   if (wire.ports?.length) value.ports = decodeList(wire.ports, decodePort);
   if (wire.withdrawn) value.withdrawn = wire.withdrawn;
+  if (wire.reasonJson?.length) value.reason = parseJsonBytes<TaskReason>(wire.reasonJson, "reason");
   if (wire.volumes?.length) value.volumes = decodeList(wire.volumes, decodeFoundVolume);
   return value;
 }

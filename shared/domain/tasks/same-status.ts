@@ -1,7 +1,10 @@
 /** Compares task statuses as the leader does before it stores one. */
 import type { TaskStatus } from "../objects.ts";
 
-/** Ignores the time and the ports, which the leader may have corrected. */
+/**
+ * Ignores the time and the ports, which the leader may have corrected. The error stands for the
+ * reason, which the leader may not have stored.
+ */
 export function isSameStatus(a: TaskStatus, b: TaskStatus): boolean {
   return (
     a.state === b.state &&

@@ -5,10 +5,6 @@
 import type { Task } from "../objects.ts";
 import { isWanted } from "../task-state.ts";
 
-/** Begins the status of a task whose node is getting its image. */
-export const PULLING = "pulling image: ";
-export const UNPACKING: string = `${PULLING}unpacking`;
-
 /** Returns the task that a held task is to follow. A rebalance's new task is never held. */
 export function predecessorIdOf({ desiredState, replaces }: Task): Task["replaces"] {
   return desiredState === "ready" ? replaces : undefined;

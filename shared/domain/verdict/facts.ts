@@ -10,6 +10,8 @@ import type { NodeState, UpdateState } from "../objects.ts";
 import { DEFAULTS, type ServiceSpec } from "../spec.ts";
 import type { ConstrainedNode } from "../specs/constraint.ts";
 import type { UpdateReason } from "../specs/update-reason.ts";
+import type { TaskReason } from "../task-reasons/reason.ts";
+import { reasonOf } from "../task-reasons/reason-of.ts";
 import type { DesiredState, TaskState } from "../task-state.ts";
 
 /**
@@ -71,8 +73,14 @@ export interface TaskFacts {
   readonly createdMs: Instant;
   /** What it waits for, or why it failed. */
   readonly message?: string | undefined;
+  /** The same as a value. Read it with `reasonIn`, because an older manager sends none. */
+  readonly reason?: TaskReason | undefined;
   /** Its node is about to stop it. */
   readonly unhealthy?: true | undefined;
+}
+
+export function reasonIn(task: Pick<TaskFacts, "message" | "reason">): TaskReason | undefined {
+  return reasonOf({ err: task.message, reason: task.reason });
 }
 
 export interface NodeFacts {

@@ -3,9 +3,11 @@
 import type { Instant } from "../../util/clock.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { nodeMeets } from "../specs/constraint.ts";
+import { awaitsMove, isHandover, isPull } from "../task-reasons/reason.ts";
+import { isPredicate } from "../task-reasons/words.ts";
 import { isTerminal } from "../task-state.ts";
-import { PULLING } from "../tasks/successor.ts";
 import type { NodeFacts, ServiceFacts, TaskFacts } from "./facts.ts";
+import { reasonIn } from "./facts.ts";
 import { describeEnd, describeWait } from "./task-words.ts";
 
 /**
@@ -56,9 +58,6 @@ export interface Replicas {
 }
 
 export type NodeOf = (id: string) => NodeFacts | undefined;
-
-/** These waits of a task that has not started end without a person. */
-const PASSES = /^waits (a moment|while volume|until|for the end of)/;
 
 /** @param tasks the service's own, in any order */
 export function replicasOf(
@@ -171,10 +170,13 @@ function gapOf(
   return isRetry && !isWanted(before) ? gap("failed", before) : gap(kind);
 }
 
-function waitOf({ waitsFor, heldBy }: ServiceFacts, { state, message = "" }: TaskFacts): GapKind {
+function waitOf({ waitsFor, heldBy }: ServiceFacts, task: TaskFacts): GapKind {
+  const { state } = task;
   if (isTerminal(state)) return "failed";
   const isAwaiting = (waitsFor ?? heldBy) !== undefined && state === "pending";
-  const passes = message === "" || message.startsWith(PULLING) || PASSES.test(message);
+  const reason = reasonIn(task);
+  // These waits of a task that has not started end without a person.
+  const passes = reason === undefined || isPull(reason) || isHandover(reason) || awaitsMove(reason);
   return passes || isAwaiting || state === "starting" ? "starting" : "blocked";
 }
 
@@ -192,11 +194,10 @@ export function describeGap({ kind, task, before }: Gap, nodeOf: NodeOf): string
   if (task.node !== "" && (node?.state ?? "down") === "down") return `its node ${hostname} is down`;
   if (kind === "failed" && before !== undefined)
     return `its task ${describeEnd(before)}, and starts again`;
-  if (before !== undefined && task.desired === "ready" && !task.message?.startsWith(PULLING))
+  if (before !== undefined && task.desired === "ready" && !isPull(reasonIn(task)))
     return `its last task still stops on ${nodeOf(before.node)?.name ?? before.node}`;
   const text = describeWait(task, hostname);
-  // Most errors of the scheduler and of the engine are no predicates.
-  return task.message === undefined || /^(waits|does|is) /.test(text) ? `its task ${text}` : text;
+  return task.message === undefined || isPredicate(reasonIn(task)) ? `its task ${text}` : text;
 }
 
 /** A task that is being removed says nothing of its service. */

@@ -1,18 +1,20 @@
 /** Says in a few words what a task waits for, or how it ended. */
 
-import { NOT_HEALTHY_YET } from "../labels/start-timeout.ts";
+import { exitCauseText } from "../task-reasons/container.ts";
+import { wasUnhealthy } from "../task-reasons/reason.ts";
+import { followedBy } from "../task-reasons/words-table.ts";
 import { isTerminal } from "../task-state.ts";
-import { NO_CONTAINER } from "../tasks/interrupted.ts";
 import type { TaskFacts } from "./facts.ts";
+import { reasonIn } from "./facts.ts";
 
-type Told = Pick<TaskFacts, "state" | "desired" | "message">;
+type Told = Pick<TaskFacts, "state" | "desired" | "message" | "reason">;
 
 /** The result continues a task's name. */
 export function describeWait(task: Told, hostname: string): string {
   const { state, desired, message = "" } = task;
   if (isTerminal(state)) return describeEnd(task);
   if (state === "new" || state === "pending") return message || "waits for a node";
-  if (message === NOT_HEALTHY_YET) return `is not healthy yet on ${hostname}`;
+  if (reasonIn(task)?.kind === "not-healthy-yet") return `is not healthy yet on ${hostname}`;
   if (message !== "") return message.includes(hostname) ? message : `${message} (${hostname})`;
   if (state === "running") return `runs on ${hostname}`;
   if (state === "starting") return `starts on ${hostname}`;
@@ -23,17 +25,20 @@ export function describeWait(task: Told, hostname: string): string {
     : `gets its image and container on ${hostname}`;
 }
 
-export function isUnhealthy({ message = "" }: Pick<Told, "message">): boolean {
-  return message === NOT_HEALTHY_YET || message.includes("unhealthy container");
+export function isUnhealthy(task: Pick<Told, "message" | "reason">): boolean {
+  const reason = reasonIn(task);
+  return reason?.kind === "not-healthy-yet" || wasUnhealthy(reason);
 }
 
 /** The result continues a task's name. */
-export function describeEnd({ state, message = "" }: Omit<Told, "desired">): string {
+export function describeEnd(task: Omit<Told, "desired">): string {
+  const { state, message = "" } = task;
+  const reason = reasonIn(task);
   if (state === "complete") return "exited with code 0";
-  if (isUnhealthy({ message })) return "failed its health check";
-  if (message === NO_CONTAINER) return "lost its container before its exit code was seen";
-  const [, code, cause = ""] = /^task: non-zero exit \((-?\d+)\)(.*)$/s.exec(message) ?? [];
-  if (code !== undefined) return `exited with code ${code}${cause}`;
+  if (isUnhealthy(task)) return "failed its health check";
+  if (reason?.kind === "no-container") return "lost its container before its exit code was seen";
+  if (reason?.kind === "exit")
+    return followedBy(`exited with code ${reason.code}`, ": ", exitCauseText(reason));
   if (message === "") return state === "failed" ? "failed" : "was stopped";
   return `${state === "rejected" ? "was rejected" : "ended"}: ${message}`;
 }

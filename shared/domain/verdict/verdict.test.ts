@@ -98,9 +98,9 @@ test.each([
   ["starting", "its task starts on host-a", {}, ["1 starting"]],
   [
     "starting",
-    "pulling image: 1/9 MB (host-a)",
+    "pulling image: 1 of 9 MB (host-a)",
     {},
-    [["1 preparing", { message: "pulling image: 1/9 MB" }]],
+    [["1 preparing", { message: "pulling image: 1 of 9 MB" }]],
   ],
   [
     "starting",

@@ -116,5 +116,5 @@ export function shownName(name: string): string {
 
 /** Returns `volume data` or `folder /srv/pg`. */
 export function titleOf(name: string): string {
-  return `${parseFolderName(name) === undefined ? "volume" : "folder"} ${shownName(name)}`;
+  return `${meansFolder(name) ? "folder" : "volume"} ${shownName(name)}`;
 }

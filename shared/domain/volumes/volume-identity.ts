@@ -14,7 +14,6 @@
  */
 
 import type { VolumeCheck } from "../objects.ts";
-import { shownName, titleOf } from "./folders.ts";
 import type { PathReport } from "./path-report.ts";
 
 export const MISSING = "";
@@ -69,32 +68,4 @@ export type VolumeFault = "missing" | "replaced";
 export function faultOf(check: VolumeCheck, found: string): VolumeFault | undefined {
   if (!check.mustExist || isSameVolume(check.identity, found)) return undefined;
   return found === MISSING ? "missing" : "replaced";
-}
-
-/**
- * Why a task does not start, and the ways out.
- *
- * @param advice whole sentences about other copies and backups, which come before an empty start
- * @param others the task's other volumes that have a fault
- */
-export function faultText(
-  name: string,
-  fault: string,
-  hostname: string,
-  advice?: string,
-  others: readonly string[] = [],
-): string {
-  const forget = `\`skep volume forget ${[name, ...others].map(shownName).join(" ")}\``;
-  const [what, last] =
-    fault === "missing"
-      ? [`is gone from ${hostname}`, "Bring it back, or start on an empty one"]
-      : [
-          `on ${hostname} is not the one that had the data`,
-          "Bring that one back, or start on this one",
-        ];
-  return [`${titleOf(name)} ${what}.`, advice, `${last} with ${forget}`].filter(Boolean).join(" ");
-}
-
-export function isFaultText(text: string): boolean {
-  return /^(volume|folder) .+? (is gone from|on \S+ is not the one that had the data)/.test(text);
 }

@@ -4,6 +4,7 @@
  */
 
 import type { NodeRole, NodeState, UpdateState } from "../../domain/objects.ts";
+import type { TaskReason } from "../../domain/task-reasons/reason.ts";
 import type { DesiredState, TaskState } from "../../domain/task-state.ts";
 import type { ServiceRole } from "../../domain/verdict/facts.ts";
 import type { Problem, ProblemList } from "../../domain/verdict/problem.ts";
@@ -98,6 +99,8 @@ export interface LiveTask {
   readonly createdMs: Instant;
   /** What it waits for, or why it failed. */
   readonly message?: string;
+  /** The same as a value. A manager of 0.4.0 sends none. */
+  readonly reason?: TaskReason;
   readonly exitCode?: number;
   readonly unhealthy?: true;
   /** The task may still run on a node that is down. Not sent: the page derives it. */

@@ -5,9 +5,6 @@ import { mountsOf } from "../../domain/volumes/kept-mounts.ts";
 import { localVolumesOf } from "../../domain/volumes/local-volumes.ts";
 import type { NodeId } from "../../util/ids.ts";
 
-/** Part of the error of a task that waits for the end of a Swarm's container. */
-export const SWARM_RUNS_IT = "A Docker Swarm runs it.";
-
 /** False once the service has arrived in Skep, and until it begins to go back. */
 function mayRunInSwarm({ migration }: Service): boolean {
   if (migration === undefined || migration.heading === "out") return false;

@@ -3,6 +3,7 @@
 import type { StackDeploy, StackResult } from "../../domain/api/stack.ts";
 import type { RunEnd } from "../../domain/labels/run-label.ts";
 import type { Labels, Mount } from "../../domain/spec.ts";
+import type { TaskReason } from "../../domain/task-reasons/reason.ts";
 import type { TaskState } from "../../domain/task-state.ts";
 
 export const RUNS_PATH = "/skep/v1/runs";
@@ -57,6 +58,8 @@ export interface RunStatus {
   readonly State: TaskState;
   /** What the task waits for, or why it has failed. May be empty. */
   readonly Reason: string;
+  /** The same as a value, like a task's. */
+  readonly SkepReason?: TaskReason;
   /** Set once the command has exited, unless the cluster has stopped it. */
   readonly ExitCode?: number;
 }

@@ -1,9 +1,10 @@
 /** A dead mount, commands that hang and killed programs, beside a service that must notice nothing. */
+
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { childrenOf } from "../../../agent/runtime/process/task-folder-driver.ts";
-import { silentPathIn } from "../../../shared/domain/nodes/silent-path.ts";
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import type { Problem, ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import { BUSYBOX_IMAGE } from "../../lib/engine.ts";
 import { type Host, type Hosts, startHosts } from "../../lib/hosts.ts";
@@ -56,7 +57,7 @@ function backupProblem(volume: string, waitMs: number): Promise<Problem> {
 function namesTheMount(): Promise<void> {
   return eventually("six tasks name the mount", WAIT_MS, async () => {
     const errors = await tasksOf("stuck", "{{.Error}}");
-    const paths = errors.map((text) => silentPathIn(text.slice(1, -1))).sort();
+    const paths = errors.map((text) => reasonOf({ err: text.slice(1, -1) })?.path).sort();
     expect(paths).toEqual([1, 2, 3, 4, 5, 6].map((slot) => `${DEAD}/${slot}`));
     return true;
   });

@@ -1,13 +1,13 @@
 /** The three promises of "all is well". Times are the world's, so no manager's clock can bend them. */
+
 import {
   dependenciesOf,
   updateDependenciesOf,
 } from "../../../shared/domain/labels/after-labels.ts";
-import { startPeriodIn } from "../../../shared/domain/labels/start-timeout.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { DEFAULTS } from "../../../shared/domain/spec.ts";
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
-import { PULLING } from "../../../shared/domain/tasks/successor.ts";
 import type { ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import { headlineOf, type Verdict } from "../../../shared/domain/verdict/verdict.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
@@ -19,6 +19,7 @@ export const WELL_IS_TRUE = "what is well has its ready tasks";
 export const SHORTFALL_IS_TOLD = "a lasting shortfall is a problem";
 export const NO_FALSE_ALARM = "a healthy cluster has no problem";
 
+const PULLING = "pulling image: ";
 const STOPS = "stops";
 const STALL_MS = 120_000;
 /** For a pass, the wait for a task's output, a follower's copy, and a process that stands still. */
@@ -208,7 +209,8 @@ function stepsOf(tx: Tx, service: Service, { tasks, ready }: Shortfall): Map<str
     if (isTerminal(state)) return [state === "shutdown" ? `${place} ${STOPS} no more` : "", 0];
     if (!isWanted(task)) return [`${place} ${STOPS}`, StopGracePeriod / 1e6];
     if (err.startsWith(PULLING)) return [`${task.id} ${err}`, 0];
-    if (startPeriodIn(err) > 0) return [`${place} ${err}`, startPeriodIn(err)];
+    const reason = reasonOf(task.status);
+    if (reason?.kind === "start-period") return [`${place} ${err}`, reason.ms];
     const { StartPeriod = 0, Interval = 0 } = (state === "starting" && Healthcheck) || {};
     return [`${place} ${state}`, (StartPeriod + Interval) / 1e6];
   });

@@ -1,5 +1,7 @@
 /** Says in ordinary words what a task does, and why it failed. */
+import { exitCauseText } from "../../../shared/domain/task-reasons/container.ts";
 import type { TaskState } from "../../../shared/domain/task-state.ts";
+import { reasonIn } from "../../../shared/domain/verdict/facts.ts";
 import type { LiveTask } from "../../../shared/features/live/protocol.ts";
 import { shortDigests } from "../../format.ts";
 import type { Tone } from "../../service-state.ts";
@@ -43,8 +45,10 @@ export function taskWord(task: LiveTask, isShaky = false): readonly [word: strin
 }
 
 /** Names the exit code once, although Swarm's message may have it too: "exit code 137, out of memory". */
-export function failureText({ message = "", exitCode }: LiveTask): string {
-  const rest = message.replace(/^task: non-zero exit \(\d+\)[:,]? ?/, "");
+export function failureText(task: LiveTask): string {
+  const { message = "", exitCode } = task;
+  const reason = reasonIn(task);
+  const rest = reason?.kind === "exit" ? exitCauseText(reason) : message;
   const hasCode = exitCode !== undefined && exitCode !== 0;
   if (!hasCode || message.includes(`exit code ${exitCode}`)) return shortDigests(message);
   return shortDigests([`exit code ${exitCode}`, rest].filter(Boolean).join(", "));

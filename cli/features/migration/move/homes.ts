@@ -3,6 +3,7 @@
 import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isPerNode } from "../../../../shared/domain/specs/service-mode.ts";
+import { faultText } from "../../../../shared/domain/task-reasons/volumes.ts";
 import {
   folderName,
   parseFolderName,
@@ -14,7 +15,6 @@ import {
   CREATOR_LABEL,
   createdIdentity,
   faultOf,
-  faultText,
   MISSING,
   markedIdentity,
   UNMARKED,

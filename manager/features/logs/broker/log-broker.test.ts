@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { NOT_HEALTHY_YET } from "../../../../shared/domain/labels/start-timeout.ts";
+import { taskError } from "../../../../shared/domain/task-reasons/words.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../../shared/util/ids.ts";
 import { ItemQueue } from "../../../../shared/util/item-queue.ts";
 import { task } from "../../../../test/lib/objects.ts";
@@ -47,7 +47,7 @@ test.each([
     tx.create("task", {
       ...starts,
       id: "slow",
-      status: { ...starts.status, err: NOT_HEALTHY_YET },
+      status: { ...starts.status, ...taskError({ kind: "not-healthy-yet" }) },
     });
   });
   const asked = { serviceIds: ["web"], taskIds: [], options: { follow } };

@@ -3,10 +3,10 @@
  * in Swarm.
  */
 
-import { NOT_HEALTHY_YET } from "../../../../shared/domain/labels/start-timeout.ts";
 import type { Task } from "../../../../shared/domain/objects.ts";
+import { isKind } from "../../../../shared/domain/task-reasons/reason.ts";
+import { reasonOf } from "../../../../shared/domain/task-reasons/reason-of.ts";
 import { compareTaskStates } from "../../../../shared/domain/task-state.ts";
-import { isNotListening } from "../../../../shared/features/sites/listening.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../../shared/util/ids.ts";
 import type { LogLine, ReadLogs } from "../../../api/log-types.ts";
@@ -37,9 +37,9 @@ export function asksFor(request: ReadLogs, task: Task): boolean {
  * gets it only once its container surely runs: the engine ends the log of a created one at once.
  */
 function hasLog(task: Task, { options }: ReadLogs): boolean {
-  const { state, err } = task.status;
+  const { state } = task.status;
   if (state === "starting")
-    return !options.follow || err === NOT_HEALTHY_YET || isNotListening(err);
+    return !options.follow || isKind(reasonOf(task.status), "not-healthy-yet", "not-listening");
   return task.nodeId !== "" && compareTaskStates(state, "running") >= 0 && state !== "rejected";
 }
 

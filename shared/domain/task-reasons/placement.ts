@@ -1,0 +1,74 @@
+/** Why the managers give a task no address or no node. */
+
+import { describeDependencies } from "../labels/after-labels.ts";
+import type { Dependency } from "../labels/start-condition.ts";
+import { HELD_REASON } from "../specs/migration-stage.ts";
+import { followedBy, type WordsTable } from "./words-table.ts";
+
+/** By the scheduler's filter. `#` stands for "1 node" or "3 nodes". Up to `volumes` they are Swarm's. */
+const REFUSALS = {
+  ready: "# not available for new tasks",
+  resources: "insufficient resources on #",
+  plugins: "missing plugin on #",
+  constraints: "scheduling constraints not satisfied on #",
+  platform: "unsupported platform on #",
+  hostPort: "host-mode port already in use on #",
+  maxReplicas: "max replicas per node limit exceed",
+  volumes: "cannot fulfill requested CSI volume mounts on #",
+  runtime: "runtime cannot run this image on #",
+  networks: "cluster networks are unavailable on #",
+  address: "no address for the cluster's networks on #",
+  encryption: "encrypted networks need WireGuard, missing on #",
+  level: "Skep is too old for this task on #",
+  container: "devices and engine options need a container engine, missing on #",
+  devices: "missing device, GPU or runtime on #",
+} as const;
+
+export type FilterName = keyof typeof REFUSALS;
+
+export interface NodeRefusal {
+  readonly filter: FilterName;
+  /** How many nodes the filter refuses. Swarm's words for `maxReplicas` do not tell that. */
+  readonly nodes?: number;
+}
+
+export type PlacementReason =
+  /** The most frequent refusal is first. */
+  | { readonly kind: "no-node"; readonly refusals: readonly NodeRefusal[] }
+  /** The task was made for one node, as a global service's is. */
+  | { readonly kind: "node-refuses"; readonly refusals: readonly NodeRefusal[] }
+  | { readonly kind: "no-address"; readonly network: string; readonly networkName: string }
+  | {
+      readonly kind: "address-in-use";
+      readonly address: string;
+      readonly networkName: string;
+      /** The id and the full name of the task that has the address. */
+      readonly task?: string;
+      readonly taskName?: string;
+    }
+  /** Empty if the caller may see none of them. */
+  | { readonly kind: "services"; readonly dependencies: readonly Dependency[] }
+  | { readonly kind: "migration" };
+
+export function refusalsText(refusals: readonly NodeRefusal[]): string {
+  return refusals
+    .map(({ filter, nodes }) =>
+      REFUSALS[filter].replace("#", nodes === 1 ? "1 node" : `${nodes} nodes`),
+    )
+    .join("; ");
+}
+
+export const PLACEMENT_WORDS: WordsTable<PlacementReason> = {
+  "no-node": ({ refusals }) =>
+    `no suitable node${refusals.length === 0 ? "" : ` (${refusalsText(refusals)})`}`,
+  "node-refuses": ({ refusals }) => refusalsText(refusals),
+  "no-address": ({ network, networkName }) =>
+    `no available IPs on network ${networkName} (${network})`,
+  "address-in-use": ({ address, networkName, taskName }) =>
+    followedBy(`address ${address} is in use on network ${networkName}`, " by task ", taskName),
+  services: ({ dependencies }, remarks) =>
+    dependencies.length === 0
+      ? "waits for a service of another stack"
+      : followedBy(describeDependencies(dependencies), "; ", remarks),
+  migration: () => HELD_REASON,
+};

@@ -1,0 +1,71 @@
+/** Makes a task's error from its reason, and keeps the two together. */
+
+import type { TaskStatus } from "../objects.ts";
+import { CONTAINER_WORDS } from "./container.ts";
+import { LISTENING_WORDS } from "./listening.ts";
+import { PLACEMENT_WORDS } from "./placement.ts";
+import type { Rejection, TaskReason } from "./reason.ts";
+import { awaitsMove, isHandover, isKind } from "./reason.ts";
+import { VOLUME_WORDS } from "./volumes.ts";
+import type { WordsTable } from "./words-table.ts";
+
+/** A reason with its words. They are a task's error, because `docker service ps` shows no other text. */
+export interface TaskError {
+  readonly err: string;
+  readonly reason: TaskReason;
+}
+
+/** A rejected task's message. */
+export const REJECTIONS: Readonly<Record<Rejection["kind"], string>> = {
+  "no-longer-fits": "assigned node no longer meets constraints",
+  "cannot-take-over": "cannot take over from the running task",
+};
+
+const obstacleText = ({ obstacle }: Rejection, rest: string): string =>
+  obstacle === undefined ? rest : wordsOf(obstacle, rest);
+
+const WORDS: WordsTable<TaskReason> = {
+  ...CONTAINER_WORDS,
+  ...LISTENING_WORDS,
+  ...VOLUME_WORDS,
+  ...PLACEMENT_WORDS,
+  "no-longer-fits": obstacleText,
+  "cannot-take-over": obstacleText,
+  "update-held": ({ obstacle }, rest) => `update ${wordsOf(obstacle, rest)}`,
+  "node-down": (_, text) => text,
+  other: (_, text) => text,
+};
+
+/** False for a kind of a later release. */
+export function isKnown({ kind }: TaskReason): boolean {
+  return Object.hasOwn(WORDS, kind);
+}
+
+/** @param rest advice or remarks, or the whole text of a reason that has no words of its own */
+export function wordsOf(reason: TaskReason, rest = ""): string {
+  return (WORDS[reason.kind] as (reason: TaskReason, rest: string) => string)(reason, rest);
+}
+
+/** True if the words continue "its task". Most errors of the scheduler and the engine do not. */
+export function isPredicate(reason: TaskReason | undefined): boolean {
+  return (
+    isHandover(reason) ||
+    awaitsMove(reason) ||
+    isKind(reason, "home", "disputed", "dump-only", "not-recovered", "services", "migration") ||
+    isKind(reason, "silent-path", "slow-engine", "start-period", "not-healthy-yet", "not-listening")
+  );
+}
+
+export function taskError(reason: TaskReason, rest = ""): TaskError {
+  return { err: wordsOf(reason, rest), reason };
+}
+
+export function otherError(text: string): TaskError {
+  return taskError({ kind: "other" }, text);
+}
+
+/** Replaces a status's error and reason. An empty error is none. */
+export function withError(status: TaskStatus, error: TaskError | undefined): TaskStatus {
+  const { err: _err, reason: _reason, ...rest } = status;
+  return error?.err ? { ...rest, ...error } : rest;
+}
