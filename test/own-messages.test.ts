@@ -44,6 +44,12 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
   ssh: ["cli/features/setup/machines/login-failures.ts"],
   Redis: ["manager/telemetry/adapters/redis-link.ts", "manager/telemetry/redis-write.ts"],
   "a user's template": ["manager/store/volume-patterns.ts"],
+  "the name of a column, a field, a caller or a service, which is no sentence": [
+    "cli/base/colour.ts",
+    "shared/domain/api/api-caller.ts",
+    "web/views/service/service-table.tsx",
+    "web/views/timeline/changes.ts",
+  ],
   "a PEM file": ["shared/node/pki.ts"],
 };
 

@@ -19,8 +19,16 @@ export interface Choice {
   readonly endpoint: DockerEndpoint;
   /** The docker context that the endpoint is from. */
   readonly context?: string;
-  /** What has decided, like "DOCKER_HOST". */
-  readonly source: string;
+  /** What has decided. */
+  readonly source:
+    | "--context"
+    | "DOCKER_CONTEXT"
+    | "-H"
+    | "SKEP_HOST"
+    | "DOCKER_HOST"
+    | "this machine's skepd"
+    | "skep's default"
+    | "docker's current context";
 }
 
 export const SKEPS_DEFAULT = "skep's default";
@@ -34,14 +42,14 @@ export function chooseEndpoint(
   env: NodeJS.ProcessEnv,
   hasLocalSkepd: boolean = existsSync(SKEPD_SOCKET),
 ): Choice {
-  const ofContext = (name: string, source: string): Choice => ({
+  const ofContext = (name: string, source: Choice["source"]): Choice => ({
     endpoint: atSkepd({ ...readContext(name, env), ...flags }),
     ...(name !== DOCKERS_DEFAULT && flags.host === undefined && { context: name }),
     source,
   });
   if (context !== undefined) return ofContext(context, "--context");
-  const hosts = { "-H": flags.host, SKEP_HOST: env["SKEP_HOST"], DOCKER_HOST: env["DOCKER_HOST"] };
-  for (const [source, host] of Object.entries(hosts)) {
+  for (const source of ["-H", "SKEP_HOST", "DOCKER_HOST"] as const) {
+    const host = source === "-H" ? flags.host : env[source];
     if (host !== undefined) return { endpoint: atSkepd({ ...flags, host }), source };
   }
   if (env["DOCKER_CONTEXT"]) return ofContext(env["DOCKER_CONTEXT"], "DOCKER_CONTEXT");

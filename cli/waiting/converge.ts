@@ -104,8 +104,8 @@ class ProgressLine {
   }
 
   /** This line stays. A warning is no progress, so it is shown with --quiet too. */
-  say(line: string): void {
-    if (this.#isQuiet && !line.startsWith("warning: ")) return;
+  say(line: string, isWarning = false): void {
+    if (this.#isQuiet && !isWarning) return;
     this.end();
     this.#context.note(`${line}\n`);
   }
@@ -127,7 +127,9 @@ export async function waitUntilConverged(
   try {
     const service = await follow(context, id, wait, deadline, line);
     if (service === undefined) return;
-    await outlastProblems(context, [service], deadline, (text) => line.say(text));
+    await outlastProblems(context, [service], deadline, (text, isWarning) =>
+      line.say(text, isWarning),
+    );
     line.show("verify: Service converged");
   } catch (error) {
     if (context.signal.aborted) {
@@ -183,9 +185,9 @@ async function follow(
     deadline,
     look,
     meanwhile: ({ notices }) => {
-      for (const { id, text } of notices.filter((one) => !told.has(one.id))) {
+      for (const { id, text, isWarning } of notices.filter((one) => !told.has(one.id))) {
         told.add(id);
-        line.say(text);
+        line.say(text, isWarning);
       }
     },
   });

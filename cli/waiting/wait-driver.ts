@@ -35,6 +35,7 @@ interface Outlook {
 interface Notice {
   readonly id: string;
   readonly text: string;
+  readonly isWarning?: true;
 }
 
 interface Reading {
@@ -98,7 +99,8 @@ class WaitProblems {
   #outlook(services: readonly Awaited[]): Outlook {
     const { failure } = this.#listed;
     const problems = hindering(this.#listed.problems, services);
-    if (failure !== undefined) return { problems, notices: [{ id: "", text: warningOf(failure) }] };
+    if (failure !== undefined)
+      return { problems, notices: [{ id: "", text: warningOf(failure), isWarning: true }] };
     return { problems, notices: problems.map((one) => ({ id: one.id, text: noticeOf(one) })) };
   }
 }
@@ -114,7 +116,7 @@ export async function outlastProblems(
   context: CliContext,
   services: readonly Deployed[],
   deadline: Instant,
-  say: (line: string) => void,
+  say: (line: string, isWarning?: true) => void,
 ): Promise<void> {
   const began = context.now();
   const said = new Set<string>();
@@ -143,9 +145,10 @@ export async function outlastProblems(
       }
     },
   });
-  if (last.failure !== undefined) say(`${warningOf(last.failure)}. Check with \`skep status\``);
+  if (last.failure !== undefined)
+    say(`${warningOf(last.failure)}. Check with \`skep status\``, true);
   for (const { problem } of last.left) {
-    say(`warning: \`skep status\` still lists a problem: ${plainLine(problem.title)}`);
+    say(`warning: \`skep status\` still lists a problem: ${plainLine(problem.title)}`, true);
   }
 }
 

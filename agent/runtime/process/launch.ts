@@ -98,6 +98,8 @@ export interface ExitRecord {
   readonly exitCode: number;
   readonly oomKilled: boolean;
   readonly error: string;
+  /** The machine or the shim went down, so the exit code is a guess. */
+  readonly wentDown?: true;
   readonly finishedMs: number;
 }
 

@@ -1,4 +1,6 @@
 /** Says what a process task's documents mean to the agent. */
+
+import { wentDownIn } from "../../../shared/domain/old-texts/command.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import type { HealthStatus, Observed } from "../runtime.ts";
 import type { ExitRecord, Launch, StartedRecord } from "./launch.ts";
@@ -9,9 +11,6 @@ export interface TaskRecords {
   readonly started: StartedRecord | null;
   readonly exit: ExitRecord | null;
 }
-
-export const WENT_DOWN =
-  "the machine or the shim of the process went down; its exit code is unknown";
 
 export function observedFrom(
   taskId: TaskId,
@@ -28,7 +27,7 @@ export function observedFrom(
     exitCode: exit?.exitCode ?? 0,
     oomKilled: exit?.oomKilled ?? false,
     error: exit === null ? "" : errorOf(launch, exit),
-    ...(exit?.error === WENT_DOWN && { engineEndedSince: true }),
+    ...(exit !== null && (exit.wentDown ?? wentDownIn(exit.error)) && { engineEndedSince: true }),
     startedMs: started?.startedMs ?? null,
     finishedMs: exit?.finishedMs ?? null,
     ports:

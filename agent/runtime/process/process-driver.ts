@@ -44,7 +44,7 @@ import { ProcessHealth } from "./health-driver.ts";
 import type { ExitRecord, Launch, StartedRecord } from "./launch.ts";
 import { readLog } from "./log-reader-driver.ts";
 import { describeMachine } from "./machine-driver.ts";
-import { observedFrom, type TaskRecords, WENT_DOWN } from "./observed.ts";
+import { observedFrom, type TaskRecords } from "./observed.ts";
 import { PortRelay } from "./port-relay-driver.ts";
 import { bindablePorts } from "./ports-driver.ts";
 import { prepareLaunch } from "./prepare-driver.ts";
@@ -197,10 +197,11 @@ export class ProcessRuntime implements Runtime {
     if (recorded !== null) return recorded;
     if (isAlive(started)) killTask(launch, started.pid);
     else killCgroup(launch.taskId);
-    const record = {
+    const record: ExitRecord = {
       exitCode: KILLED,
       oomKilled: false,
-      error: WENT_DOWN,
+      error: "the machine or the shim of the process went down; its exit code is unknown",
+      wentDown: true,
       finishedMs: this.#options.clock.now(),
     };
     writeDocument(folder, "exit.json", record);

@@ -1,5 +1,6 @@
 /** Builds the parts of sentences and commands that all kinds of problems share. */
 
+import { commandErrorIn } from "../../../shared/domain/old-texts/command.ts";
 import type { Evidence } from "../../../shared/domain/verdict/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { abridgedLine, plainLine } from "../../../shared/util/plain-text.ts";
@@ -22,13 +23,11 @@ export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-/** The errors of a post_start hook and of skep.backup.command end in what the command printed. */
-const PRINTED = /(?<=exited with -?\d+): (.*)$/s;
 const MAX_PRINTED_LINES = 10;
 
 /** Returns what a user's command printed, as evidence. */
 export function printedIn(error: string): Pick<Evidence, "logLines"> {
-  const lines = PRINTED.exec(error)?.[1]?.split("\n").slice(-MAX_PRINTED_LINES);
+  const lines = commandErrorIn(error).output?.split("\n").slice(-MAX_PRINTED_LINES);
   return lines === undefined
     ? {}
     : { logLines: lines.map((line) => abridgedLine(line, MAX_REASON)) };
@@ -36,7 +35,7 @@ export function printedIn(error: string): Pick<Evidence, "logLines"> {
 
 /** Makes the end of a sentence from an error, without what a user's command printed. */
 export function reasonText(text: string): string {
-  const line = abridgedLine(text.replace(PRINTED, "").trim(), MAX_REASON);
+  const line = abridgedLine(commandErrorIn(text).summary.trim(), MAX_REASON);
   return /[.!?…]$/.test(line) ? line : `${line}.`;
 }
 
@@ -62,10 +61,7 @@ const VARYING = new RegExp(
 
 /** Errors that differ only in a port, an id, an address or a count of nodes have one gist. */
 export function gistOf(error: string): string {
-  return error
-    .slice(0, 2 * MAX_REASON)
-    .replace(PRINTED, "")
-    .replace(VARYING, "#");
+  return commandErrorIn(error.slice(0, 2 * MAX_REASON)).summary.replace(VARYING, "#");
 }
 
 /** FNV-1a. It makes short keys and ids of long texts, and protects nothing. */

@@ -71,7 +71,7 @@ export async function writeIdentity(disk: Disk, dir: string, identity: Identity)
   await replaceFile(disk, dir, IDENTITY_FILE, new TextEncoder().encode(text));
 }
 
-const LEVEL_NOTE = / \(which uses feature level .*\)$/;
+const LEVEL_NOTE = / \(.*\)$/;
 
 /**
  * 0.2.0 knows no levels. But it compares the cluster's id before it opens the log, and prints both

@@ -10,7 +10,6 @@ import {
   type TraceLevel,
 } from "raft-ts";
 import { expect, test } from "vitest";
-import { logLevelOf } from "./raft-config.ts";
 
 /** Returns the log levels of what `act` traces, on a node with an unapplied membership change. */
 function levelsDuring(act: (node: RawNode) => void): readonly TraceLevel[] {
@@ -27,7 +26,7 @@ function levelsDuring(act: (node: RawNode) => void): readonly TraceLevel[] {
     heartbeatTick: 1,
     storage,
     random: () => 0,
-    trace: (level, text) => levels.push(logLevelOf(level, text)),
+    trace: (level) => levels.push(level),
   });
   levels.length = 0;
   act(node);
@@ -50,7 +49,7 @@ test("logs a campaign that waits for the log's replay at the level debug", () =>
   expect(levelsDuring((node) => node.campaign())).toEqual(["debug"]);
 });
 
-test("logs a new term at the level that raft-ts gives it", () => {
+test("logs a new term at the level info", () => {
   const heartbeat = newMessage({ type: MessageType.Heartbeat, from: 2, to: 1, term: 2 });
   expect(levelsDuring((node) => node.step(heartbeat))).toEqual(["info", "info"]);
 });

@@ -1,5 +1,5 @@
 /** Configures raft-ts for this project. */
-import { RawNode, type TraceLevel } from "raft-ts";
+import { RawNode } from "raft-ts";
 import type { LoopOptions } from "./loop-context.ts";
 
 const MAX_MESSAGE_BYTES = 512 << 10;
@@ -7,13 +7,6 @@ const MAX_INFLIGHT_BYTES = 32 << 20;
 /** Back-pressure for entries that the main thread has not applied. */
 const MAX_UNAPPLIED_BYTES = 8 << 20;
 const MAX_UNCOMMITTED_BYTES = 64 << 20;
-/** Overlapping writes cause the first trace, and the log's replay at each start the second. */
-const ROUTINE = /^the write of entry .* changes nothing|a membership change is not applied yet$/;
-
-/** Returns the level at which the manager logs a trace of raft-ts. */
-export function logLevelOf(level: TraceLevel, text: string): TraceLevel {
-  return ROUTINE.test(text) ? "debug" : level;
-}
 
 export function newNode(options: LoopOptions): RawNode {
   const { rng, logger, storage, identity, timing, snapshot } = options;
@@ -37,6 +30,6 @@ export function newNode(options: LoopOptions): RawNode {
     stepDownOnRemoval: true,
     checkLostEntries: true,
     lostEntry: options.lostMark.entry,
-    trace: (level, text) => logger[logLevelOf(level, text)]({}, text),
+    trace: (level, text) => logger[level]({}, text),
   });
 }

@@ -31,7 +31,8 @@ export function maybeCampaign(raft: Raft, campaign: Campaign): void {
     raft.trace?.("warn", `${name} does not campaign: it is no voter, or still writes a snapshot`);
   } else if (hasUnappliedConfChange(raft)) {
     // With old memberships, two leaders could win majorities that do not overlap.
-    raft.trace?.("warn", `${name} does not campaign: a membership change is not applied yet`);
+    // This is routine while the log is replayed at a start.
+    raft.trace?.("debug", `${name} does not campaign: a membership change is not applied yet`);
   } else {
     raft.trace?.("info", `${name} campaigns to lead the term after ${raft.term}`);
     startCampaign(raft, campaign);

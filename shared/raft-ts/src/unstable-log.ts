@@ -70,8 +70,9 @@ export class UnstableLog {
   stableTo(id: EntryId): void {
     const reason = this.whyOutdated(id);
     if (reason !== undefined) {
+      // This is routine where writes overlap.
       this.trace?.(
-        "info",
+        "debug",
         `the write of entry ${id.index} of term ${id.term} changes nothing: ${reason}`,
       );
       return;

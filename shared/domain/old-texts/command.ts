@@ -1,0 +1,20 @@
+/** Reads how a user's command has ended, from the errors that managers and nodes have stored. */
+
+const PRINTED = /^(.*?exited with -?\d+): (.*)$/s;
+
+export interface CommandError {
+  readonly summary: string;
+  /** What the command printed last. */
+  readonly output?: string;
+}
+
+/** The errors of a post_start hook, of skep.backup.command and of a drill's check end in output. */
+export function commandErrorIn(error: string): CommandError {
+  const [, summary = error, output] = PRINTED.exec(error) ?? [];
+  return { summary, ...(output !== undefined && { output }) };
+}
+
+/** Reads the error in the record of a process's exit, which had no other mark until 0.4.0. */
+export function wentDownIn(error: string): boolean {
+  return error === "the machine or the shim of the process went down; its exit code is unknown";
+}
