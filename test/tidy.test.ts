@@ -290,6 +290,15 @@ test("the CLI pauses only in poll(), which knows deadlines and Ctrl-C", () => {
   ]);
 });
 
+test("the units of time and the objects of Docker's API are declared once", () => {
+  const declaring = (pattern: RegExp) => product.filter((file) => pattern.test(read(file)));
+  const unit = /\bconst ((SECOND|MINUTE|HOUR|DAY)_(MS|SECONDS)|SECOND_NS|N(ANO)?S_(PER|A)_MS)\b/;
+  expect(declaring(unit)).toEqual(["shared/util/time-units.ts"]);
+  const object =
+    /^(export )?(interface|type) Api(Node|Service|Task|File|Network|Volume|Swarm|Info)\b/m;
+  expect(declaring(object)).toEqual(["shared/domain/api/api-types.ts"]);
+});
+
 test("cores read no clock and no random source", () => {
   const wrong = product
     .filter((file) => !isShell(file))

@@ -2,6 +2,8 @@
  * A capability is what a node in a cluster does beyond its core, such as serving names. Each has a
  * folder of its own and a line in ../daemon/capabilities.ts.
  */
+
+import type { Finding } from "../../shared/domain/api/node-reports.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
@@ -11,7 +13,6 @@ import type { SkepdConfig } from "../config/config-schema.ts";
 import type { JoinedNode, StopReason } from "../membership/lifecycle.ts";
 import type { Beside } from "../network/beside.ts";
 import type { KernelAccess } from "../network/choose-network-driver.ts";
-import type { Finding } from "../network/doctor/finding.ts";
 import type { DoctorFacts } from "../network/doctor/findings.ts";
 import type { NetworkChange, NetworkModel } from "../network/model.ts";
 import type { NodeNetwork } from "../network/network.ts";

@@ -1,10 +1,12 @@
 /** Starts a list of capabilities, passes each call on to all of them, and stops them in reverse. */
+
+import type { Finding } from "../../shared/domain/api/node-reports.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { MetricFamily } from "../../shared/util/metrics.ts";
 import type { StopReason } from "../membership/lifecycle.ts";
-import { type Finding, problem } from "../network/doctor/finding.ts";
+import { problem } from "../network/doctor/finding.ts";
 import type { DoctorFacts } from "../network/doctor/findings.ts";
 import type { NetworkChange } from "../network/model.ts";
 import { combineTaskHooks, type TaskHooks } from "../task/task-hooks.ts";

@@ -1,10 +1,11 @@
 /** Answers `skep network doctor` with the findings of the networks and of all capabilities. */
+
+import type { Finding } from "../../shared/domain/api/node-reports.ts";
 import { engineOptions } from "../beside-swarm/docker-swarm-driver.ts";
 import type { CapabilityRunner } from "../capability/runner.ts";
 import type { SkepdConfig } from "../config/config-schema.ts";
 import type { NodeInCluster } from "../membership/lifecycle.ts";
 import { doctorFacts } from "../network/doctor/facts-driver.ts";
-import type { Finding } from "../network/doctor/finding.ts";
 import { findingsOf } from "../network/doctor/findings.ts";
 import type { NetworkModel } from "../network/model.ts";
 import type { NodeNetwork } from "../network/network.ts";

@@ -6,6 +6,7 @@
 
 import type { HealthConfig } from "../../shared/domain/spec.ts";
 import type { Instant } from "../../shared/util/clock.ts";
+import { NS_PER_MS } from "../../shared/util/time-units.ts";
 
 export interface HealthPlan {
   /** `CMD-SHELL` is already wrapped in `/bin/sh -c`. */
@@ -31,7 +32,6 @@ export interface ProbeResult {
   readonly exitCode: number;
 }
 
-const NANOS_PER_MS = 1_000_000;
 const DEFAULT_INTERVAL_MS = 30_000;
 const DEFAULT_TIMEOUT_MS = 30_000;
 export const DEFAULT_RETRIES = 3;
@@ -48,13 +48,13 @@ export function planHealth(config: HealthConfig | undefined): HealthPlan | null 
     intervalMs: orDefault(config.Interval, DEFAULT_INTERVAL_MS),
     timeoutMs: orDefault(config.Timeout, DEFAULT_TIMEOUT_MS),
     retries: config.Retries === undefined || config.Retries <= 0 ? DEFAULT_RETRIES : config.Retries,
-    startPeriodMs: (config.StartPeriod ?? 0) / NANOS_PER_MS,
+    startPeriodMs: (config.StartPeriod ?? 0) / NS_PER_MS,
     startIntervalMs: orDefault(config.StartInterval, DEFAULT_START_INTERVAL_MS),
   };
 }
 
 function orDefault(nanos: number | undefined, defaultMs: number): number {
-  return nanos === undefined || nanos <= 0 ? defaultMs : nanos / NANOS_PER_MS;
+  return nanos === undefined || nanos <= 0 ? defaultMs : nanos / NS_PER_MS;
 }
 
 export function startHealth(plan: HealthPlan, startedMs: Instant): HealthState {

@@ -1,6 +1,7 @@
 /** The part of a manager's node in the cluster's images: keeps what services use, and no more. */
 
 import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
+import type { ListedImage, PrunedNode } from "../../shared/domain/api/node-reports.ts";
 import { parseDigest } from "../../shared/domain/images/image-manifest.ts";
 import type { ImageProgress } from "../../shared/domain/images/image-progress.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
@@ -13,7 +14,7 @@ import type { Logger } from "../../shared/util/logger.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";
 import type { Images, KeptImage } from "./images-driver.ts";
-import { type ApiNode, hostOf, Nodes } from "./nodes-driver.ts";
+import { type ClusterNode, hostOf, Nodes } from "./nodes-driver.ts";
 import { Resolver } from "./resolve-driver.ts";
 import { ServiceImages } from "./service-images-driver.ts";
 import { ServiceVolumes } from "./service-volumes-driver.ts";
@@ -27,22 +28,6 @@ export interface ClusterImagesOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly signal: AbortSignal;
-}
-
-export interface ListedImage {
-  readonly Name: string;
-  readonly Digest: string;
-  readonly Size: number;
-  readonly BuiltOn: string;
-  readonly KeptAt: string;
-  /** By a service, or by a version that it can go back to. */
-  readonly InUse: boolean;
-}
-
-export interface PrunedNode {
-  readonly Node: string;
-  readonly FreedBytes?: number;
-  readonly Error?: string;
 }
 
 const LOOK_MS = 30_000;
@@ -92,7 +77,7 @@ export class ClusterImages {
     const { clock, signal } = this.#options;
     const listedMs = clock.now();
     const inUse = JSON.stringify([...(await this.#inUse()).keys()]);
-    for (const node of await this.#nodes.api<readonly ApiNode[]>("/nodes", AS_SKEPD)) {
+    for (const node of await this.#nodes.api<readonly ClusterNode[]>("/nodes", AS_SKEPD)) {
       const { ID, Status } = node;
       const Node = hostOf(node);
       try {

@@ -6,7 +6,7 @@ import type { Clock } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { KeptImage } from "./images-driver.ts";
-import { type ApiNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
+import { type ClusterNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
 
 export interface CopiesOptions {
   readonly nodes: Pick<Nodes, "ask">;
@@ -21,18 +21,18 @@ export const WORK_TIMEOUT_MS: number = 30 * 60_000;
 /** The copies of one image. */
 export class Copies {
   readonly #options: CopiesOptions;
-  readonly #managers: readonly ApiNode[];
-  readonly #waiting: Set<ApiNode>;
+  readonly #managers: readonly ClusterNode[];
+  readonly #waiting: Set<ClusterNode>;
 
   /** @param managers all but this one */
-  constructor(options: CopiesOptions, managers: readonly ApiNode[]) {
+  constructor(options: CopiesOptions, managers: readonly ClusterNode[]) {
     this.#options = options;
     this.#managers = managers;
     this.#waiting = new Set(managers.filter(isReady));
   }
 
   /** The managers that have neither finished nor failed. */
-  get waiting(): readonly ApiNode[] {
+  get waiting(): readonly ClusterNode[] {
     return [...this.#waiting];
   }
 
@@ -42,7 +42,7 @@ export class Copies {
    */
   forward(name: string, layer: Pick<Upload, "follow">): void {
     const { nodes, signal, logger } = this.#options;
-    const send = async (node: ApiNode): Promise<void> => {
+    const send = async (node: ClusterNode): Promise<void> => {
       const body = Readable.from(layer.follow(), { objectMode: false });
       const target = `/layer?${new URLSearchParams({ name })}`;
       try {
@@ -90,7 +90,7 @@ export class Copies {
   }
 
   /** @returns why that failed, if it did */
-  async #keepOn(node: ApiNode, image: KeptImage): Promise<string | undefined> {
+  async #keepOn(node: ClusterNode, image: KeptImage): Promise<string | undefined> {
     const { nodes, clock, signal, logger } = this.#options;
     const { digest, name, source, namedMs } = image;
     const atMs = namedMs?.[name];

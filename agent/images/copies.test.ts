@@ -16,7 +16,7 @@ import { ClusterContent } from "./cluster-content-driver.ts";
 import { Copies } from "./copies-driver.ts";
 import { Images, type KeptImage } from "./images-driver.ts";
 import { serveNodeImages } from "./node-images-server.ts";
-import type { ApiNode } from "./nodes-driver.ts";
+import type { ClusterNode } from "./nodes-driver.ts";
 
 const MIB = 1 << 20;
 const NAME = "shop:7";
@@ -75,7 +75,9 @@ async function ask(
 }
 
 function copiesTo(...names: readonly string[]): Copies {
-  const nodes = names.map((ID) => ({ ID, Description: {}, Status: { State: "ready" } }) as ApiNode);
+  const nodes = names.map(
+    (ID) => ({ ID, Description: {}, Status: { State: "ready" } }) as ClusterNode,
+  );
   return new Copies({ nodes: { ask }, clock, logger, signal }, nodes);
 }
 

@@ -1,6 +1,7 @@
 /** A manager's calls to its own API, and to the `node-images-server.ts` of other nodes. */
 import type { Readable } from "node:stream";
 import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
+import type { ApiNode } from "../../shared/domain/api/api-types.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import type { Content } from "../../shared/node/images/content-store.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
@@ -16,12 +17,8 @@ export interface NodesOptions {
   readonly signal: AbortSignal;
 }
 
-export interface ApiNode {
+export interface ClusterNode extends ApiNode {
   readonly ID: NodeId;
-  readonly Spec: { readonly Role: string; readonly Labels: Readonly<Record<string, string>> };
-  readonly Description: { readonly Hostname?: string };
-  readonly Status: { readonly State: string };
-  readonly ManagerStatus?: { readonly Leader?: boolean };
 }
 
 const API_TIMEOUT_MS = 20_000;
@@ -31,11 +28,11 @@ const CODES: Readonly<Record<number, ErrorCode>> = {
   404: "NOT_FOUND",
 };
 
-export function hostOf({ ID, Description }: ApiNode): string {
-  return Description.Hostname ?? ID;
+export function hostOf({ ID, Description }: ClusterNode): string {
+  return Description?.Hostname ?? ID;
 }
 
-export function isReady({ Status }: ApiNode): boolean {
+export function isReady({ Status }: ClusterNode): boolean {
   return Status.State === "ready";
 }
 
@@ -47,10 +44,12 @@ export class Nodes {
   }
 
   /** @param filters as `docker node ls` takes them */
-  async others(filters: Readonly<Record<string, readonly string[]>>): Promise<readonly ApiNode[]> {
+  async others(
+    filters: Readonly<Record<string, readonly string[]>>,
+  ): Promise<readonly ClusterNode[]> {
     const own = this.#options.life.status().nodeId;
     const query = new URLSearchParams({ filters: JSON.stringify(filters) });
-    const all = await this.api<readonly ApiNode[]>(`/nodes?${query}`, AS_SKEPD);
+    const all = await this.api<readonly ClusterNode[]>(`/nodes?${query}`, AS_SKEPD);
     return all.filter(({ ID }) => ID !== own);
   }
 

@@ -23,7 +23,7 @@ import {
 import { Copies, WORK_TIMEOUT_MS } from "./copies-driver.ts";
 import type { Images, KeptImage } from "./images-driver.ts";
 import { type NameReport, parseReport, reportOfAges } from "./name-report.ts";
-import { type ApiNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
+import { type ClusterNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
 import { applySighting, isLocal } from "./origin.ts";
 import { type DistributionAnswer, type Resolution, wordOf } from "./resolution.ts";
 
@@ -46,7 +46,7 @@ interface Reports {
   /** This node's comes first. */
   readonly reports: readonly NameReport[];
   /** The node of each report; undefined for this one. */
-  readonly authors: readonly (ApiNode | undefined)[];
+  readonly authors: readonly (ClusterNode | undefined)[];
   readonly silent: readonly string[];
 }
 
@@ -56,7 +56,7 @@ interface Sharing {
   readonly ownHost: string;
   step: ImageProgress["Step"];
   /** Returns the nodes that are at work; undefined for this one. */
-  nodes: () => readonly (ApiNode | undefined)[];
+  nodes: () => readonly (ClusterNode | undefined)[];
 }
 
 const MOST_UNTRUSTED = 100;
@@ -112,7 +112,7 @@ export class Resolver {
   }
 
   async #progressOn(
-    node: ApiNode | undefined,
+    node: ClusterNode | undefined,
     { name, step, ownHost }: Sharing,
   ): Promise<ImageProgress> {
     const { images, nodes, signal } = this.#options;
@@ -147,7 +147,7 @@ export class Resolver {
     };
   }
 
-  async #reportOf(node: ApiNode, name: string): Promise<NameReport | undefined> {
+  async #reportOf(node: ClusterNode, name: string): Promise<NameReport | undefined> {
     const { nodes, clock, signal } = this.#options;
     if (!isReady(node)) return undefined;
     const bounded = withTimeout(signal, ASK_TIMEOUT_MS);
@@ -262,7 +262,7 @@ export class Resolver {
   /** Looks on a part of the workers for an image that was found nowhere else. */
   async #warnOfUntrusted(name: string): Promise<readonly string[]> {
     const workers = (await this.#options.nodes.others({ role: ["worker"] })).filter(
-      (node) => isReady(node) && node.Spec.Labels[BUILDER_LABEL] !== "on",
+      (node) => isReady(node) && node.Spec.Labels?.[BUILDER_LABEL] !== "on",
     );
     const asked = workers.slice(0, MOST_UNTRUSTED).map((node) => this.#reportOf(node, name));
     const reports = (await Promise.all(asked)).filter((report) => report !== undefined);

@@ -8,7 +8,7 @@ import type { Digest, NodeId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import type { KeptImage } from "./images-driver.ts";
 import type { NameReport } from "./name-report.ts";
-import type { ApiNode } from "./nodes-driver.ts";
+import type { ClusterNode } from "./nodes-driver.ts";
 import { applySighting, type NameRecord, type Origin, type Sighting } from "./origin.ts";
 import { wordOf } from "./resolution.ts";
 import { Resolver } from "./resolve-driver.ts";
@@ -24,7 +24,7 @@ const [V1, V2, V3] = ["1", "2", "3"].map((digit) => `sha256:${digit.repeat(64)}`
 const LOGIN = Buffer.from('{"username":"ci"}').toString("base64");
 const CLI = "Docker-Client/28.5.2 (linux)";
 const AMD64 = [{ Architecture: "amd64", OS: "linux" }];
-const M2: ApiNode = {
+const M2: ClusterNode = {
   ID: "m2" as NodeId,
   Spec: { Role: "manager", Labels: {} },
   Description: { Hostname: "m2" },
@@ -107,7 +107,7 @@ class World {
     };
   }
 
-  async others({ role }: Readonly<Record<string, readonly string[]>>): Promise<ApiNode[]> {
+  async others({ role }: Readonly<Record<string, readonly string[]>>): Promise<ClusterNode[]> {
     if (!this.hasLeader) throw new ClusterError("UNAVAILABLE", "the swarm has no leader");
     return role?.[0] === "manager" && this.oldManagersBuild !== undefined ? [M2] : [];
   }

@@ -1,11 +1,12 @@
 /** Finds out where a service's image has a `VOLUME`, and which volumes its container has there. */
 
 import { type ApiCaller, AS_SKEPD, callerHeaders } from "../../shared/domain/api/api-caller.ts";
+import type { ApiTask } from "../../shared/domain/api/api-types.ts";
 import type { SeenContainer, SeenVolumes } from "../../shared/domain/api/stack.ts";
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
 import type { ImageProgress } from "../../shared/domain/images/image-progress.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { type DescribedNode, nodeFrom } from "../../shared/domain/specs/api-node.ts";
+import { nodeFrom } from "../../shared/domain/specs/api-node.ts";
 import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
 import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
 import { isEngineName, parseVolumePaths } from "../../shared/domain/volumes/image-volumes.ts";
@@ -14,7 +15,7 @@ import type { Clock, Instant } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { type DeclaredVolumes, type Pull, volumesIn } from "./declared-volumes-driver.ts";
-import { type ApiNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
+import { type ClusterNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
 import { nameOf } from "./service-image.ts";
 
 export interface ServiceVolumesOptions {
@@ -34,19 +35,6 @@ export interface Survey {
   readonly credentials: () => Promise<string>;
   /** `SKEPD` for an admin. */
   readonly caller: ApiCaller;
-}
-
-interface ApiTask {
-  readonly ID: string;
-  readonly NodeID?: string;
-  readonly Slot?: number;
-  readonly CreatedAt: string;
-  readonly DesiredState: string;
-  readonly Spec: NonNullable<ServiceSpec["TaskTemplate"]>;
-  readonly Status: {
-    readonly State: string;
-    readonly ContainerStatus?: { readonly ContainerID?: string };
-  };
 }
 
 type Paths = readonly string[];
@@ -80,7 +68,7 @@ export class ServiceVolumes {
     const image = imageOf(spec);
     if (image === "" || isHostImage(image)) return [];
     const bounded = withTimeout(signal, LOOK_TIMEOUT_MS);
-    const answers = (node: ApiNode): boolean => !this.#isSilent(node);
+    const answers = (node: ClusterNode): boolean => !this.#isSilent(node);
     return (await this.#read(undefined, image, bounded)) ?? this.#onOthers(spec, bounded, answers);
   }
 
@@ -93,7 +81,7 @@ export class ServiceVolumes {
     const bounded = (): AbortSignal => withTimeout(signal, INSPECT_TIMEOUT_MS);
     const Paths =
       (await this.#read(undefined, image, bounded())) ??
-      (task?.Spec.ContainerSpec?.Image === image ? seen?.paths : undefined) ??
+      (task?.Spec?.ContainerSpec?.Image === image ? seen?.paths : undefined) ??
       (survey.root === "" ? await this.#pull(survey, task, signal) : undefined) ??
       (await this.#onOthers(survey.spec, bounded()));
     signal.throwIfAborted();
@@ -110,7 +98,7 @@ export class ServiceVolumes {
     );
     const tasks = all
       .filter(({ Status }) => Status.ContainerStatus?.ContainerID && Status.State !== "ready")
-      .sort((a, b) => Date.parse(a.CreatedAt) - Date.parse(b.CreatedAt));
+      .sort((a, b) => Date.parse(a.CreatedAt ?? "") - Date.parse(b.CreatedAt ?? ""));
     const running = tasks
       .filter(
         ({ DesiredState, Status }) => DesiredState === "running" && Status.State === "running",
@@ -163,7 +151,7 @@ export class ServiceVolumes {
   async #onOthers(
     spec: ServiceSpec,
     signal: AbortSignal,
-    isAsked: (node: ApiNode) => boolean = () => true,
+    isAsked: (node: ClusterNode) => boolean = () => true,
   ): Promise<Paths | undefined> {
     const able = await this.#orNone(
       "the nodes",
@@ -181,7 +169,7 @@ export class ServiceVolumes {
     return undefined;
   }
 
-  #isSilent({ ID }: ApiNode): boolean {
+  #isSilent({ ID }: ClusterNode): boolean {
     const sinceMs = this.#silentMs.get(ID) ?? Number.NEGATIVE_INFINITY;
     if (this.#options.clock.now() - sinceMs >= SILENCE_MEMORY_MS) this.#silentMs.delete(ID);
     return this.#silentMs.has(ID);
@@ -189,11 +177,11 @@ export class ServiceVolumes {
 
   async #nodesFor(
     spec: ServiceSpec,
-    nodes: Promise<readonly ApiNode[]>,
-  ): Promise<readonly ApiNode[]> {
+    nodes: Promise<readonly ClusterNode[]>,
+  ): Promise<readonly ClusterNode[]> {
     const constraints = spec.TaskTemplate?.Placement?.Constraints;
     return (await nodes).filter((node) => {
-      const described = nodeFrom(node as DescribedNode);
+      const described = nodeFrom(node);
       const isActive = (described.spec.Availability ?? "active") === "active";
       return isReady(node) && isActive && nodeMeets(constraints, described);
     });
@@ -201,7 +189,7 @@ export class ServiceVolumes {
 
   /** @param node undefined for this one */
   async #read(
-    node: ApiNode | undefined,
+    node: ClusterNode | undefined,
     image: string,
     signal: AbortSignal,
     pull?: Pull,

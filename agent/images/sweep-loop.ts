@@ -9,7 +9,7 @@ import type { Logger } from "../../shared/util/logger.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";
 import { neededKeys } from "./brought.ts";
 import type { Images } from "./images-driver.ts";
-import { type ApiNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
+import { type ClusterNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
 
 export interface SweepsOptions {
   readonly images: Pick<Images, "kept" | "unusedLifeMs">;
@@ -44,10 +44,12 @@ export function sweepNodes(options: SweepsOptions): void {
 
 async function sweepAll(options: SweepsOptions): Promise<void> {
   const { nodes, life, clock, logger, signal } = options;
-  const own = await nodes.api<ApiNode>(`/nodes/${life.status().nodeId}`, AS_SKEPD);
+  const own = await nodes.api<ClusterNode>(`/nodes/${life.status().nodeId}`, AS_SKEPD);
   if (own.ManagerStatus?.Leader !== true) return;
   let list = { atMs: Number.NEGATIVE_INFINITY, body: "" };
-  for (const node of (await nodes.api<readonly ApiNode[]>("/nodes", AS_SKEPD)).filter(isReady)) {
+  for (const node of (await nodes.api<readonly ClusterNode[]>("/nodes", AS_SKEPD)).filter(
+    isReady,
+  )) {
     if (Math.abs(clock.now() - list.atMs) > LIST_LIFE_MS) {
       list = { atMs: clock.now(), body: JSON.stringify(await readNeeded(options)) };
     }

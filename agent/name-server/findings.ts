@@ -1,5 +1,7 @@
 /** Builds the findings of `skep network doctor` about the name server's process. */
-import { type Finding, ok, problem } from "../network/doctor/finding.ts";
+
+import type { Finding } from "../../shared/domain/api/node-reports.ts";
+import { ok, problem } from "../network/doctor/finding.ts";
 
 export interface NameServerStatus {
   readonly running: boolean;

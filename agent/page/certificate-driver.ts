@@ -8,9 +8,9 @@ import { createServerCertificate } from "../../shared/node/pki.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import { DAY_MS } from "../../shared/util/time-units.ts";
 import { pemOf } from "../config/saved-text.ts";
 
-const DAY_MS = 86_400_000;
 const RENEW_BEFORE_MS = 30 * DAY_MS;
 
 export interface CertificateSource {

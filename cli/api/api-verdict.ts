@@ -1,5 +1,6 @@
 /** Turns the objects of Docker's API into what a verdict needs to know. A Swarm's do as well. */
 
+import type { ApiNode, ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
 import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { LABELS } from "../../shared/domain/gen/labels.ts";
 import type { NodeReason, Sickness } from "../../shared/domain/nodes/node-reason.ts";
@@ -22,7 +23,6 @@ import { type NodeOf, replicasOf } from "../../shared/domain/verdict/replicas.ts
 import { type Verdict, verdictOf } from "../../shared/domain/verdict/verdict.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
-import type { ApiNode, ApiService, ApiTask } from "./api-types.ts";
 
 export function apiReason({ Status }: Pick<ApiTask, "Status">): TaskReason | undefined {
   return reasonOf({ err: Status.Err, message: Status.Message, reason: Status.SkepReason });

@@ -3,11 +3,11 @@
  * warning, and `--careful` refuses before any change.
  */
 import { type Command, Option } from "commander";
+import type { ApiNode } from "../../shared/domain/api/api-types.ts";
 import { doubtsIn, GUARD_LEVEL, type Guard, guardRefusal } from "../../shared/domain/api/guard.ts";
 import { CliError, EXIT, RefusalError } from "../base/exit.ts";
 import { confirm } from "../context/confirm-driver.ts";
 import { type CliContext, warn } from "../context/context.ts";
-import type { ApiNode } from "./api-types.ts";
 import { managersLevel } from "./api-verdict.ts";
 
 export interface GuardOptions {

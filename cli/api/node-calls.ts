@@ -1,10 +1,10 @@
 /** Reads and changes one node. */
 
+import type { ApiInfo, ApiNode } from "../../shared/domain/api/api-types.ts";
 import type { CliContext } from "../context/context.ts";
-import type { ApiNode } from "./api-types.ts";
 
 export async function selfId(context: CliContext): Promise<string> {
-  const info = await context.api().call<{ Swarm: { NodeID: string } }>("/info");
+  const info = await context.api().call<ApiInfo>("/info");
   return info.Swarm.NodeID;
 }
 

@@ -2,11 +2,12 @@
  * The CLI only warns of a cluster that is too old. These are for the few commands that such a
  * cluster would misunderstand without a word.
  */
+
+import type { ApiNode } from "../../shared/domain/api/api-types.ts";
 import { isTooOld, tooOldText } from "../../shared/domain/live-peers.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import type { CliContext } from "../context/context.ts";
-import type { ApiNode } from "./api-types.ts";
 
 /** One text for each node that is too old. A node that has never been ready has no version yet. */
 export function tooOldAmong(nodes: readonly ApiNode[]): readonly string[] {

@@ -1,7 +1,8 @@
 /** Finds a stack's one-off runs. They lack the stack's label, so that no deploy counts or prunes them. */
+
+import type { ApiService } from "../../shared/domain/api/api-types.ts";
 import { RUN_LABEL, runOf } from "../../shared/domain/labels/run-label.ts";
 import { type CliContext, filtersQuery } from "../context/context.ts";
-import type { ApiService } from "./api-types.ts";
 
 export async function runsOfStack(
   context: CliContext,

@@ -1,6 +1,7 @@
 /** Lists tasks as docker does. */
 
 import type { Command } from "commander";
+import type { ApiNode, ApiPort, ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
 import type { VolumeReport } from "../../shared/domain/api/volume-report.ts";
 import { servicePortTexts } from "../../shared/domain/network/port-bindings.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -11,7 +12,6 @@ import { capital, type OutputRow, renderRows } from "../base/output.ts";
 import { formatAgo } from "../base/units.ts";
 import type { CliContext, ListOptions } from "../context/context.ts";
 import { filtersQuery, withFilter, withOutput } from "../context/context.ts";
-import type { ApiNode, ApiPort, ApiService, ApiTask } from "./api-types.ts";
 
 const COLUMNS = {
   ID: "ID",

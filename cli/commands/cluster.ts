@@ -1,6 +1,7 @@
 /** Commands for a machine's membership in a cluster. */
 import { text as readText } from "node:stream/consumers";
 import type { Command } from "commander";
+import type { ApiInfo, ApiSwarm } from "../../shared/domain/api/api-types.ts";
 import { advisedListenAddr } from "../../shared/domain/network/beside-swarm.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { messageOf } from "../../shared/util/errors.ts";
@@ -10,30 +11,6 @@ import { type Fact, factLines, renderObject } from "../base/output.ts";
 import { parseInteger } from "../base/units.ts";
 import type { CliContext } from "../context/context.ts";
 import { gather, parsed, withOutput } from "../context/context.ts";
-
-interface Swarm {
-  readonly ID: string;
-  readonly Version: { readonly Index: number };
-  readonly Spec: object;
-  readonly JoinTokens: { readonly Worker: string; readonly Manager: string };
-}
-
-interface Info {
-  readonly Name: string;
-  readonly ServerVersion: string;
-  readonly Swarm: {
-    readonly NodeID: string;
-    readonly NodeAddr: string;
-    readonly LocalNodeState: string;
-    readonly ControlAvailable: boolean;
-    readonly Error: string;
-    readonly Nodes?: number;
-    readonly Managers?: number;
-    readonly FeatureLevel?: number;
-    readonly RemoteManagers?: readonly { readonly NodeID: string; readonly Addr: string }[] | null;
-    readonly Cluster?: { readonly ID: string } | null;
-  };
-}
 
 interface Version {
   readonly ApiVersion: string;
@@ -176,7 +153,7 @@ function registerJoin(program: Command, context: CliContext): void {
         context.note(`A Docker Swarm has the usual port, so this node uses ${ListenAddr}.\n`);
         return join({ ListenAddr });
       });
-      const info = await context.api().call<Info>("/info");
+      const info = await context.api().call<ApiInfo>("/info");
       const role = info.Swarm.ControlAvailable ? "manager" : "worker";
       context.write(`This node joined a swarm as a ${role}.\n`);
     });
@@ -200,7 +177,7 @@ function registerReconnect(program: Command, context: CliContext): void {
           RemoteAddrs: managers,
         },
       });
-      const { Swarm } = await context.api().call<Info>("/info");
+      const { Swarm } = await context.api().call<ApiInfo>("/info");
       context.write(`This node reconnects to its swarm from ${Swarm.NodeAddr}.\n`);
     });
 }
@@ -241,8 +218,8 @@ function registerTokens(program: Command, context: CliContext): void {
     });
 }
 
-function swarm(context: CliContext): Promise<Swarm> {
-  return context.api().call<Swarm>("/swarm");
+function swarm(context: CliContext): Promise<ApiSwarm> {
+  return context.api().call<ApiSwarm>("/swarm");
 }
 
 async function updateSwarm(context: CliContext, flags: Record<string, boolean>): Promise<void> {
@@ -254,13 +231,13 @@ async function updateSwarm(context: CliContext, flags: Record<string, boolean>):
   });
 }
 
-function tokenOf(present: Swarm, role: "worker" | "manager"): string {
+function tokenOf(present: ApiSwarm, role: "worker" | "manager"): string {
   return role === "worker" ? present.JoinTokens.Worker : present.JoinTokens.Manager;
 }
 
 async function printJoinCommand(context: CliContext, role: "worker" | "manager"): Promise<void> {
   const token = tokenOf(await swarm(context), role);
-  const info = await context.api().call<Info>("/info");
+  const info = await context.api().call<ApiInfo>("/info");
   const self = info.Swarm.RemoteManagers?.find((peer) => peer.NodeID === info.Swarm.NodeID);
   const address = self?.Addr ?? `${info.Swarm.NodeAddr}:2377`;
   context.write(
@@ -284,11 +261,11 @@ export async function printUnlockKey(context: CliContext, quiet: boolean): Promi
 }
 
 async function showInfo(context: CliContext, options: OutputOptions): Promise<void> {
-  const info = await context.api().call<Info>("/info");
+  const info = await context.api().call<ApiInfo>("/info");
   context.write(renderObject(info, options, () => infoText(info)));
 }
 
-function infoText({ Name, ServerVersion, Swarm: local }: Info): string {
+function infoText({ Name, ServerVersion, Swarm: local }: ApiInfo): string {
   const member = local.NodeID !== "";
   const manager = local.ControlAvailable;
   const answer = manager ? "yes" : "no";

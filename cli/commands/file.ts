@@ -1,20 +1,13 @@
 /** `skep secret` and `skep config` share their subcommands. */
 import { readFileSync } from "node:fs";
 import type { Command } from "commander";
+import type { ApiFile } from "../../shared/domain/api/api-types.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type OutputOptions, renderRows } from "../base/output.ts";
 import { reasonOf } from "../base/system-errors.ts";
 import { formatAgo, parsePairs } from "../base/units.ts";
 import { type CliContext, gather, withOutput } from "../context/context.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
-
-interface ApiFile {
-  readonly ID: string;
-  readonly Version: { readonly Index: number };
-  readonly CreatedAt: string;
-  readonly UpdatedAt: string;
-  readonly Spec: { readonly Name: string; readonly Labels?: Readonly<Record<string, string>> };
-}
 
 interface FileVersion {
   readonly ID: string;

@@ -1,6 +1,7 @@
 /** `skep image`: images that the nodes get from each other. */
 import { createInterface } from "node:readline";
 import type { Command } from "commander";
+import type { ListedImage, PrunedNode } from "../../shared/domain/api/node-reports.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { formatBytes } from "../../shared/util/size.ts";
 import { CliError, EXIT } from "../base/exit.ts";
@@ -8,21 +9,6 @@ import { type OutputOptions, renderRows } from "../base/output.ts";
 import { formatAgo } from "../base/units.ts";
 import { type CliContext, withOutput } from "../context/context.ts";
 import { registerUploads } from "../features/access/images/command.ts";
-
-interface ApiImage {
-  readonly Name: string;
-  readonly Digest: string;
-  readonly Size: number;
-  readonly BuiltOn: string;
-  readonly KeptAt: string;
-  readonly InUse: boolean;
-}
-
-interface PrunedNode {
-  readonly Node: string;
-  readonly FreedBytes?: number;
-  readonly Error?: string;
-}
 
 const COLUMNS = {
   Name: "IMAGE",
@@ -41,7 +27,7 @@ export function registerImages(program: Command, context: CliContext): void {
   withOutput(
     image.command("ls").description("List the images that this manager keeps for the nodes"),
   ).action(async (options: OutputOptions) => {
-    const images = await context.api().call<readonly ApiImage[]>("/skep/v1/images");
+    const images = await context.api().call<readonly ListedImage[]>("/skep/v1/images");
     const rows = images.map(({ Name, Digest, Size, BuiltOn, KeptAt, InUse }) => ({
       Name,
       Digest: Digest.slice(0, SHORT_DIGEST),

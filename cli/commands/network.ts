@@ -1,6 +1,6 @@
 /** `skep network`: commands that the docker CLI lacks. */
 import type { Command } from "commander";
-import type { Finding } from "../api/api-types.ts";
+import type { Finding } from "../../shared/domain/api/node-reports.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type OutputOptions, renderRows } from "../base/output.ts";
 import { type CliContext, withOutput } from "../context/context.ts";

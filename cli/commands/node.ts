@@ -1,9 +1,9 @@
 /** `skep node` manages the cluster's machines. */
 
 import type { Command } from "commander";
+import type { ApiNode } from "../../shared/domain/api/api-types.ts";
 import { EDGE_LABEL, edgeLabelWarning } from "../../shared/domain/nodes/edge-nodes.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
-import type { ApiNode } from "../api/api-types.ts";
 import { nodeTroubleOf } from "../api/api-verdict.ts";
 import { getNode, selfId, updateNode } from "../api/node-calls.ts";
 import { addTasks } from "../api/task-rows.ts";

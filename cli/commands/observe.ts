@@ -1,6 +1,7 @@
 /** `skep top` and `skep events`. */
 
 import type { Command } from "commander";
+import type { TopEntry } from "../../shared/domain/api/node-reports.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { formatBytes } from "../../shared/util/size.ts";
 import type { OutputOptions, OutputRow } from "../base/output.ts";
@@ -9,22 +10,6 @@ import { poll } from "../base/poll.ts";
 import { parseCount, usageError } from "../base/units.ts";
 import type { CliContext, ListOptions } from "../context/context.ts";
 import { filtersQuery, parsed, withFilter, withOutput } from "../context/context.ts";
-
-export interface TopEntry {
-  readonly Name: string;
-  readonly Service?: string;
-  readonly Node?: string;
-  readonly Tasks?: number;
-  /** Cores in use. */
-  readonly Cpu: number;
-  readonly MemoryBytes: number;
-  readonly MemoryLimitBytes?: number;
-  readonly NetworkRxBytes: number;
-  readonly NetworkTxBytes: number;
-  readonly IoReadBytes: number;
-  readonly IoWriteBytes: number;
-  readonly Pids: number;
-}
 
 const COLUMNS = {
   Name: "NAME",

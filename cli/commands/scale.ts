@@ -1,7 +1,7 @@
 /** `skep scale` takes the names of this folder's Compose file, and `skep service scale` Docker's. */
 import type { Command } from "commander";
+import type { ApiService } from "../../shared/domain/api/api-types.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
-import type { ApiService } from "../api/api-types.ts";
 import { requireGuards, withGuards } from "../api/guard-driver.ts";
 import { parseCount, usageError } from "../base/units.ts";
 import { ApiClient, targetFrom } from "../connection/api-client.ts";

@@ -1,8 +1,8 @@
 /** `skep service` manages services. */
 
 import { type Command, Option } from "commander";
+import type { ApiService } from "../../shared/domain/api/api-types.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { ApiService } from "../api/api-types.ts";
 import { withGuards } from "../api/guard-driver.ts";
 import { addTasks, imageText, portsText } from "../api/task-rows.ts";
 import { CliError, EXIT } from "../base/exit.ts";

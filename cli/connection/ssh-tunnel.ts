@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { startProgram } from "../../shared/node/programs/start.ts";
+import { HOUR_MS } from "../../shared/util/time-units.ts";
 
 export interface SshAddress {
   /** HOST or USER@HOST, or a name in ssh's configuration. */
@@ -25,7 +26,6 @@ const OPTIONS = [
   "ServerAliveInterval=15",
   "RemoteCommand=none",
 ];
-const HOUR_MS = 3_600_000;
 
 /** Returns the local socket that leads to skepd. After an `early` call, the process may still end. */
 export type Tunnel = (when?: "early") => Promise<string>;

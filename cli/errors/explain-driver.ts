@@ -1,5 +1,6 @@
 /** Rewords a refusal of the API for a person, with what the cluster can add. */
 import type { Command } from "commander";
+import type { ApiInfo } from "../../shared/domain/api/api-types.ts";
 import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { nearestTo } from "../../shared/util/spelling.ts";
 import { askBriefly, namedObjects } from "../completion/names-driver.ts";
@@ -9,10 +10,6 @@ import { inTypedWords, type TypedCommand } from "./field-names.ts";
 import { type Hints, missingIn, withNextStep } from "./next-steps.ts";
 
 const OBJECT_ID = /\b(node|service) ([0-9a-z]{25})\b/;
-
-interface Info {
-  readonly Swarm: { readonly RemoteManagers?: readonly { readonly Addr: string }[] | null };
-}
 
 export async function explainRefusal(
   context: CliContext,
@@ -43,7 +40,7 @@ async function withName(context: CliContext, message: string): Promise<string> {
 
 async function hintsFor(context: CliContext, message: string): Promise<Hints> {
   if (message === SWARM_TEXTS.notManager) {
-    const info = await askBriefly<Info>(context, "/info");
+    const info = await askBriefly<ApiInfo>(context, "/info");
     const peers = info?.Swarm.RemoteManagers ?? [];
     return { managers: peers.map(({ Addr }) => Addr.replace(/:\d+$/, "")).sort() };
   }

@@ -1,5 +1,6 @@
 /** Fetches what flags only name: variables, files, networks, secrets and configs. */
 import { readFileSync } from "node:fs";
+import type { ApiFile } from "../../shared/domain/api/api-types.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { CliError, EXIT, RefusalError } from "../base/exit.ts";
@@ -71,14 +72,9 @@ export async function withFileIds(context: CliContext, given: ServiceSpec): Prom
   return spec as ServiceSpec;
 }
 
-interface ListedFile {
-  readonly ID: string;
-  readonly Spec: { readonly Name: string };
-}
-
 async function idOf(context: CliContext, kind: string, name: string): Promise<string> {
   const query = { filters: JSON.stringify({ name: [name] }) };
-  const files = await context.api().call<readonly ListedFile[]>(`/${kind}s`, { query });
+  const files = await context.api().call<readonly ApiFile[]>(`/${kind}s`, { query });
   // The filter also matches longer names.
   const file = files.find(({ Spec }) => Spec.Name === name);
   if (file === undefined)

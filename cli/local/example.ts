@@ -1,8 +1,9 @@
 /** Deploys the example service and waits until every replica answers. */
+
+import type { ApiNode, ApiTask } from "../../shared/domain/api/api-types.ts";
 import { RESOLVE_IMAGE } from "../../shared/domain/api/docker-api.ts";
 import { packageFile } from "../../shared/node/package-file.ts";
 import { messageOf } from "../../shared/util/errors.ts";
-import type { ApiNode, ApiTask } from "../api/api-types.ts";
 import { EXIT } from "../base/exit.ts";
 import { framesOf } from "../base/frames.ts";
 import type { ApiClient } from "../connection/api-client.ts";

@@ -2,9 +2,9 @@
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { connect, type Socket } from "node:net";
+import type { ApiNode, ApiSwarm } from "../../shared/domain/api/api-types.ts";
 import { CONTROL_PORT, METRICS_PORT } from "../../shared/domain/nodes/default-ports.ts";
 import { findOwnFolder, makeOwnFolder } from "../../shared/node/own-folder.ts";
-import type { ApiNode } from "../api/api-types.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { poll, UNINTERRUPTED } from "../base/poll.ts";
 import { ApiClient, type ApiTarget, targetFrom } from "../connection/api-client.ts";
@@ -147,7 +147,7 @@ async function startCluster(
     signal: context.signal,
   });
   context.note(`  ${leader.name.padEnd(10)} ${leader.address}  started the cluster\n`);
-  const swarm = await api.call<{ JoinTokens: { Worker: string; Manager: string } }>("/swarm");
+  const swarm = await api.call<ApiSwarm>("/swarm");
   const join = async (node: LocalNode): Promise<void> => {
     const token = node.role === "manager" ? swarm.JoinTokens.Manager : swarm.JoinTokens.Worker;
     const remote = { RemoteAddrs: [`${leader.address}:${CONTROL_PORT}`], JoinToken: token };

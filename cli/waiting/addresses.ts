@@ -1,5 +1,6 @@
 /** Lists the addresses at which a stack's services answer. */
 
+import type { ApiPort } from "../../shared/domain/api/api-types.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { isWildcard } from "../../shared/domain/network/bind-address.ts";
 import { ADDRESS_LABEL } from "../../shared/domain/network/labels.ts";
@@ -9,9 +10,9 @@ import { placeOf } from "../../shared/features/sites/route-text.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import { isLoopback, parseIpAddress } from "../../shared/util/ip.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
-import type { ApiPort } from "../api/api-types.ts";
 import type { Reach } from "./reach.ts";
-import { hostnameOf, runs, type Snapshot, type StackService, type StackTask } from "./snapshot.ts";
+import type { MarkedTask } from "./rollout.ts";
+import { hostnameOf, runs, type Snapshot, type StackService } from "./snapshot.ts";
 
 interface Place {
   readonly text: string;
@@ -19,7 +20,7 @@ interface Place {
   /** Absent unless the place is one TCP port. Only a node itself reaches one that `isLocal`. */
   readonly endpoint?: { readonly host: string; readonly port: number; readonly isLocal: boolean };
   /** A task that gets the connections, and its own port. */
-  readonly behind?: { readonly task: StackTask; readonly port: number; readonly isMesh: boolean };
+  readonly behind?: { readonly task: MarkedTask; readonly port: number; readonly isMesh: boolean };
 }
 
 export interface Address extends Place {
@@ -36,7 +37,7 @@ interface Opening {
   readonly protocol: string;
   readonly remark: string;
   readonly isLocal: boolean;
-  readonly task: StackTask;
+  readonly task: MarkedTask;
   readonly isMesh: boolean;
 }
 
@@ -83,7 +84,7 @@ function addressesOf(service: StackService, snapshot: Snapshot, clusterHost: str
   const tasks = service.tasks.filter((task) => runs(task, snapshot));
   const newest = tasks.at(-1);
   if (newest === undefined) return [];
-  const addressOf = ({ NodeID = "" }: StackTask): string =>
+  const addressOf = ({ NodeID = "" }: MarkedTask): string =>
     snapshot.nodes.get(NodeID)?.Status.Addr ?? clusterHost;
   const isOnHost = (spec.TaskTemplate?.Networks ?? []).some(({ Target }) => Target === "host");
   // The endpoint lists the spec's ports in their order, with the numbers that the cluster chose.
@@ -114,7 +115,7 @@ function boundHosts(
 }
 
 /** The engine chooses the number of a host-mode port that has none. */
-function chosenPort(port: ApiPort, task: StackTask): ApiPort {
+function chosenPort(port: ApiPort, task: MarkedTask): ApiPort {
   const isSame = ({ TargetPort, Protocol }: ApiPort): boolean =>
     TargetPort === port.TargetPort && Protocol === port.Protocol;
   return port.PublishedPort ? port : (task.Status.PortStatus?.Ports?.find(isSame) ?? port);
@@ -123,7 +124,7 @@ function chosenPort(port: ApiPort, task: StackTask): ApiPort {
 /** @param node the one node that has the port; undefined for a port of the routing mesh */
 function openingsOf(
   { PublishedPort: first, TargetPort: target = 0, Protocol: protocol = "tcp" }: ApiPort,
-  task: StackTask,
+  task: MarkedTask,
   bound: readonly string[] | undefined,
   usualHost: string,
   node: string | undefined,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ApiNode, ApiService } from "../api/api-types.ts";
+import type { ApiNode, ApiService } from "../../shared/domain/api/api-types.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { progressOf, waitUntilConverged } from "./converge.ts";
 import type { MarkedTask } from "./rollout.ts";

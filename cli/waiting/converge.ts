@@ -1,10 +1,10 @@
 /** Waits until a service has converged. */
 
+import type { ApiNode, ApiService } from "../../shared/domain/api/api-types.ts";
 import { isUpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
 import { verdictOf } from "../../shared/domain/verdict/verdict.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
-import type { ApiNode, ApiService } from "../api/api-types.ts";
 import { isJob, nodesAmong, serviceFacts } from "../api/api-verdict.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import type { CliContext } from "../context/context.ts";

@@ -1,5 +1,6 @@
 /** Reads a stack's state, and a failed task's last words, through skepd's API. */
 
+import type { ApiInfo, ApiNode, ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
 import type { WhyReport } from "../../shared/domain/api/plan-report.ts";
 import type { StackChange } from "../../shared/domain/api/stack.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
@@ -11,7 +12,6 @@ import { bounded } from "../../shared/node/with-timeout.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
-import type { ApiNode, ApiService, ApiTask } from "../api/api-types.ts";
 import { taskFacts } from "../api/api-verdict.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { framesOf, isMultiplexed } from "../base/frames.ts";
@@ -119,7 +119,7 @@ export async function readClusterHost(context: CliContext, { nodes }: Snapshot):
   const isAlias = url?.protocol === "ssh:" && !/[.:]/.test(host);
   if (host !== "" && !isAlias && !/^(localhost$|127\.|::1$)/.test(host)) return host;
   // Any node answers as well as the one that skep talks to, so the deploy must not fail here.
-  const info = await get<{ Swarm?: { NodeID?: string } }>(context, "/info").catch(() => undefined);
+  const info = await get<Partial<ApiInfo>>(context, "/info").catch(() => undefined);
   const ready = [...nodes.values()].find(({ Status }) => Status.State === "ready");
   return (nodes.get(info?.Swarm?.NodeID ?? "") ?? ready)?.Status.Addr ?? "localhost";
 }

@@ -1,6 +1,6 @@
 /** Reads the tasks of the services that a command waits for. */
 
-import type { ApiTask } from "../api/api-types.ts";
+import type { ApiTask } from "../../shared/domain/api/api-types.ts";
 import { type CliContext, filtersQuery } from "../context/context.ts";
 import type { MarkedTask } from "./rollout.ts";
 

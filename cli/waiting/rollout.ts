@@ -1,5 +1,6 @@
 /** Says how far a service is with its present spec. A wait counts no task of an earlier spec. */
 
+import type { ApiTask } from "../../shared/domain/api/api-types.ts";
 import { isPull } from "../../shared/domain/task-reasons/reason.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import type { ServiceFacts } from "../../shared/domain/verdict/facts.ts";
@@ -11,7 +12,6 @@ import {
   replicasOf,
 } from "../../shared/domain/verdict/replicas.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
-import type { ApiTask } from "../api/api-types.ts";
 import { taskFacts } from "../api/api-verdict.ts";
 
 export interface MarkedTask extends ApiTask {

@@ -1,6 +1,6 @@
 /** What the commands that change one service share: their flags, the request and the wait. */
 import type { Command } from "commander";
-import type { ApiService } from "../api/api-types.ts";
+import type { ApiService } from "../../shared/domain/api/api-types.ts";
 import { type GuardOptions, guarded, requireGuards } from "../api/guard-driver.ts";
 import { type CliContext, parsed, warn } from "../context/context.ts";
 import { waitUntilConverged } from "./converge.ts";

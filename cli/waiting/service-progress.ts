@@ -11,6 +11,7 @@ import { describeEnd, describeWait } from "../../shared/domain/verdict/task-word
 import type { Instant } from "../../shared/util/clock.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import { serviceFacts, taskFacts, wasStopped } from "../api/api-verdict.ts";
+import type { MarkedTask } from "./rollout.ts";
 import { countArrived, type Obstacle, obstacleOf, type Rollout, rolloutOf } from "./rollout.ts";
 import {
   hasCrashed,
@@ -23,7 +24,6 @@ import {
   runs,
   type Snapshot,
   type StackService,
-  type StackTask,
   slotOf,
 } from "./snapshot.ts";
 import type { Crash, Watch } from "./watch.ts";
@@ -38,7 +38,7 @@ interface Judgement {
   readonly state: "done" | "settling" | "waiting" | "held" | "blocked" | "canary" | "failed";
   readonly text: string;
   /** The task that the text is about. */
-  readonly task?: StackTask | undefined;
+  readonly task?: MarkedTask | undefined;
   /** Set while all tasks run and are only watched: when that ends here. The managers may watch longer. */
   readonly watchedUntil?: Instant;
 }
@@ -123,11 +123,11 @@ function factsOf(service: StackService, isAwaited: boolean): ServiceFacts {
   return mayEnd && !wasStopped(service.tasks) ? { ...facts, role: "command" } : facts;
 }
 
-function endOf(task: StackTask): string {
+function endOf(task: MarkedTask): string {
   return describeEnd(taskFacts(task));
 }
 
-function taskOf({ service }: Input, id: string | undefined): StackTask | undefined {
+function taskOf({ service }: Input, id: string | undefined): MarkedTask | undefined {
   return service.tasks.find(({ ID }) => ID === id);
 }
 
@@ -135,7 +135,7 @@ function isTooEarly({ watch, now }: Input): boolean {
   return now - (watch.steadySince ?? now) < REACTION_MS;
 }
 
-function lastCrash({ crashes, service }: Input): StackTask | undefined {
+function lastCrash({ crashes, service }: Input): MarkedTask | undefined {
   return crashes.at(-1)?.task ?? service.tasks.findLast((task) => hasCrashed(task, service.Spec));
 }
 

@@ -1,25 +1,18 @@
 /** One reading of a stack through Docker's API, and what it says about single tasks and services. */
 
+import type { ApiNode, ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
 import { awaitsCompletion, dependenciesOf } from "../../shared/domain/labels/after-labels.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import { isTerminal, type TaskState } from "../../shared/domain/task-state.ts";
 import { isOwnFailure } from "../../shared/domain/tasks/interrupted.ts";
 import { roleOf } from "../../shared/domain/verdict/facts.ts";
-import type { ApiNode, ApiService, ApiTask } from "../api/api-types.ts";
 import { apiReason, isJob } from "../api/api-verdict.ts";
 import { isWanted, type MarkedTask } from "./rollout.ts";
 
-export interface StackTask extends MarkedTask {
-  readonly NetworksAttachments?: readonly {
-    readonly Network: { readonly Spec?: { readonly Ingress?: boolean } };
-    readonly Addresses?: readonly string[];
-  }[];
-}
-
 export interface StackService extends ApiService {
   /** Oldest first. */
-  readonly tasks: readonly StackTask[];
+  readonly tasks: readonly MarkedTask[];
 }
 
 /** Both maps have ids as keys. */

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { NOT_RUN_AGAIN } from "../../shared/domain/labels/start-condition.ts";
 import { wordsOf } from "../../shared/domain/task-reasons/words.ts";
-import type { StackTask } from "./snapshot.ts";
+import type { MarkedTask } from "./rollout.ts";
 import { pauseAfter } from "./stack-progress.ts";
 import { crashed, node, play, type Story, service, snapshotOf, task } from "./testing.ts";
 
@@ -17,14 +17,14 @@ const HOLD = "waits for shop_migrate: completed";
 const AFTER_MIGRATE = { Labels: { "skep.after": "migrate:completed" } };
 const running = (name: string) => service(name, [task(`${name}1`, "running")]);
 const held = (name: string, Err: string) => service(name, [task("h", "pending", { Err })]);
-const scaled = (Replicas: number, tasks: StackTask[]) =>
+const scaled = (Replicas: number, tasks: MarkedTask[]) =>
   service("web", tasks, {
     Labels: { "skep.scale": "0..2", "skep.scale.redis": "jobs" },
     Mode: { Replicated: { Replicas } },
   });
 
 /** Every 6 s a task runs for a second and ends. From second `until` on, one stays. Keeps two tasks. */
-function loop(second: number, until = Number.POSITIVE_INFINITY, end = crashed): StackTask[] {
+function loop(second: number, until = Number.POSITIVE_INFINITY, end = crashed): MarkedTask[] {
   const round = Math.floor(Math.min(second, until) / 6);
   if (second >= until || second % 6 === 0) {
     return [...(round > 0 ? [end(`c${round - 1}`)] : []), task(`c${round}`, "running")];
@@ -122,7 +122,7 @@ test("ends when a canary waits for a person, and others only wait for it", () =>
 
 /** The leader's clock is an hour behind this machine's. */
 const DEPLOYED_AT = "2026-01-01T11:00:00Z";
-function aged(seconds: number, fields = {}): StackTask {
+function aged(seconds: number, fields = {}): MarkedTask {
   const UpdatedAt = new Date(Date.parse(DEPLOYED_AT) - seconds * 1_000).toISOString();
   return task("t", "running", { UpdatedAt, Timestamp: UpdatedAt, ...fields });
 }

@@ -1,18 +1,19 @@
 /** Builds snapshots of a stack named `shop`, and plays them to the pure decision. */
 
+import type { ApiNode } from "../../shared/domain/api/api-types.ts";
 import type { StackChange, StackResult } from "../../shared/domain/api/stack.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { ApiNode } from "../api/api-types.ts";
-import type { Snapshot, StackService, StackTask } from "./snapshot.ts";
+import type { MarkedTask } from "./rollout.ts";
+import type { Snapshot, StackService } from "./snapshot.ts";
 import { judgeStack, type StackProgress } from "./stack-progress.ts";
 import { afterOutage, applySnapshot, newWatch } from "./watch.ts";
 
 const START = Date.parse("2026-01-01T12:00:00Z");
 
-type TaskFields = Partial<Omit<StackTask, "Status">> & Partial<StackTask["Status"]>;
+type TaskFields = Partial<Omit<MarkedTask, "Status">> & Partial<MarkedTask["Status"]>;
 
-export function task(ID: string, State: string, fields: TaskFields = {}): StackTask {
+export function task(ID: string, State: string, fields: TaskFields = {}): MarkedTask {
   const { Err, Message, Timestamp, PortStatus, ContainerStatus, ...rest } = fields;
   const hasEnded = ["complete", "failed", "rejected", "shutdown"].includes(State);
   return {
@@ -27,13 +28,13 @@ export function task(ID: string, State: string, fields: TaskFields = {}): StackT
   };
 }
 
-export function crashed(ID: string, fields: TaskFields = {}): StackTask {
+export function crashed(ID: string, fields: TaskFields = {}): MarkedTask {
   return task(ID, "failed", { Err: "task: non-zero exit (3)", ...fields });
 }
 
 export function service(
   name: string,
-  tasks: readonly StackTask[],
+  tasks: readonly MarkedTask[],
   spec: ServiceSpec = {},
   more: Partial<StackService> = {},
 ): StackService {

@@ -1,10 +1,10 @@
 /** Decides what the cluster's problems mean for a command that waits for services. */
 
+import type { ApiService } from "../../shared/domain/api/api-types.ts";
 import { LABELS } from "../../shared/domain/gen/labels.ts";
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
 import { PROBLEMS_OF_TASKS } from "../../shared/domain/verdict/verdict.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import type { ApiService } from "../api/api-types.ts";
 import { type CliError, EXIT } from "../base/exit.ts";
 import type { Obstacle } from "./rollout.ts";
 

@@ -6,6 +6,7 @@
 import type { StackChange, StackResult } from "../../shared/domain/api/stack.ts";
 import { dependenciesOf } from "../../shared/domain/labels/after-labels.ts";
 import type { Instant } from "../../shared/util/clock.ts";
+import type { MarkedTask } from "./rollout.ts";
 import { isWanted } from "./rollout.ts";
 import {
   hasCrashed,
@@ -15,12 +16,11 @@ import {
   runs,
   type Snapshot,
   type StackService,
-  type StackTask,
   slotOf,
 } from "./snapshot.ts";
 
 export interface Crash {
-  readonly task: StackTask;
+  readonly task: MarkedTask;
   readonly seenAt: Instant;
   /** True if the task may have missed a service that was still starting. */
   readonly isExcused: boolean;
@@ -40,7 +40,7 @@ export interface Watch {
   /** By service, oldest first. The cluster itself keeps only a slot's last few tasks. */
   readonly crashes: ReadonlyMap<string, readonly Crash[]>;
   /** By service, the last task that it wanted while none ran. Scaling to zero removes the task. */
-  readonly notRunning: ReadonlyMap<string, StackTask>;
+  readonly notRunning: ReadonlyMap<string, MarkedTask>;
 }
 
 /** A task that is this much older than the wait needs no watching, even after a crash or on another clock. */
@@ -98,7 +98,7 @@ export function applySnapshot(watch: Watch, snapshot: Snapshot, now: Instant): W
  * Returns how much of a running task's time before the wait counts as watched. The task has not
  * changed since `UpdatedAt`. A task that follows a crash may be in a loop, and gets no such credit.
  */
-function ranBefore(task: StackTask, own: StackService, watch: Watch, now: Instant): number {
+function ranBefore(task: MarkedTask, own: StackService, watch: Watch, now: Instant): number {
   const { deployedAt } = watch;
   const ranMs =
     deployedAt === undefined
@@ -116,14 +116,14 @@ function ranBefore(task: StackTask, own: StackService, watch: Watch, now: Instan
  * Any service may need any other, since many files have no `depends_on`. A job that names what it
  * needs is taken at its word, so that a slow bystander does not hide a failing migration.
  */
-function isExcused(task: StackTask, own: StackService, watch: Watch, snapshot: Snapshot): boolean {
+function isExcused(task: MarkedTask, own: StackService, watch: Watch, snapshot: Snapshot): boolean {
   if (task.Status.State === "rejected") return false;
   const isJob = mustComplete(own, snapshot);
   const named = isJob ? dependenciesOf(own.Spec).map(({ service }) => service) : [];
   return [...snapshot.services.values()].some((other) => {
     if (other === own || (watch.crashes.get(other.ID)?.length ?? 0) > 0) return false;
     if (named.length > 0 && !named.includes(other.Spec.Name ?? "")) return false;
-    const isUnderWay = ({ Status: { State } }: StackTask): boolean =>
+    const isUnderWay = ({ Status: { State } }: MarkedTask): boolean =>
       STARTING.includes(State) || (State === "running" && !isJob && mustComplete(other, snapshot));
     return other.tasks.some((one) => isWanted(one) && isUnderWay(one));
   });

@@ -2,9 +2,9 @@
 
 import type { Meta } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
+import { DAY_MS } from "../../shared/util/time-units.ts";
 
 const NEVER = "0001-01-01T00:00:00Z";
-const DAY_MS = 86_400_000;
 
 /** Formatting a date is slow, and most times in a long list fall on few days. */
 const DATES = Array.from({ length: 128 }, () => ({ day: -1, text: "" }));

@@ -17,6 +17,7 @@ import { ClusterError } from "../../shared/util/errors.ts";
 import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
 import { newId } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
+import { NS_PER_MS } from "../../shared/util/time-units.ts";
 import type { WriteTx } from "../store/types.ts";
 import { certificateLifeMs, newNode, parseAvailability } from "./issuance.ts";
 import { type NextTokens, signingRoot, trustedRoots } from "./root-rotation.ts";
@@ -38,8 +39,6 @@ export interface FirstCluster {
   readonly pair: KeyPair;
   readonly rootPem: string;
 }
-
-const NS_PER_MS = 1_000_000;
 
 /** Generates a new cluster's secrets. `writeFirstCluster` stores them once Raft runs. */
 export async function createFirstCluster(

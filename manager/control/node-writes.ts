@@ -10,6 +10,7 @@ import { lifeOf } from "../../shared/node/pki.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { checkLabels, conform, refuse } from "../../shared/util/document.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
+import { DAY_MS } from "../../shared/util/time-units.ts";
 import { parseSwitch } from "../../shared/util/typed-text.ts";
 import type { RaftMember } from "../raft/consensus.ts";
 import { checkMayManage } from "../store/managers-level.ts";
@@ -19,7 +20,6 @@ import { decidedOn } from "./decided-on.ts";
 import { find } from "./find.ts";
 import { orphanSomeTasks } from "./removed-nodes.ts";
 
-const DAY_MS = 24 * 60 * 60 * 1000;
 const DEFAULT_CERTIFICATE_MS = 90 * DAY_MS;
 /** A removed node is remembered for this long after its certificate has expired. */
 const REMOVED_NODE_GRACE_MS = 7 * DAY_MS;

@@ -7,12 +7,12 @@ import {
 import { instantOf } from "../../shared/node/docker-query.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import { HOUR_MS } from "../../shared/util/time-units.ts";
 import { type Handler, json, type Route, read, write } from "../api/route.ts";
 import type { UsageHistory } from "../telemetry/telemetry-store.ts";
 import { TOP_KINDS, topOf } from "../telemetry/top.ts";
 
 const READY_WITHIN_MS = 2_000;
-const HOUR_MS = 3_600_000;
 
 const ping: Handler = async () => ({ kind: "text", status: 200, text: "OK" });
 

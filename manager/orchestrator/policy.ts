@@ -9,11 +9,11 @@ import { orderOf } from "../../shared/domain/specs/update-order.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import { hasUnseenExit, isOwnFailure } from "../../shared/domain/tasks/interrupted.ts";
 import { isConnectedTo, roleOf } from "../../shared/domain/verdict/facts.ts";
+import { NS_PER_MS } from "../../shared/util/time-units.ts";
 import { isScheduled } from "../features/cron/labels.ts";
 import { hasOneWriter } from "../volumes/policy.ts";
 import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
 
-const NANOS_A_MS = 1e6;
 const DEFAULT_HISTORY_LIMIT = 5;
 /** Of a scheduled run. Without an end it would keep out all later ones. */
 const DEFAULT_RUN_RESTARTS = 3;
@@ -70,9 +70,9 @@ export function restartRulesOf(spec: ServiceSpec, isAwaited = false): RestartRul
   const isAJob = isJob(modeOf(spec));
   return {
     condition: condition === "any" && isAJob ? "on-failure" : condition,
-    delayMs: (policy?.Delay ?? DEFAULTS.restart.Delay) / NANOS_A_MS,
+    delayMs: (policy?.Delay ?? DEFAULTS.restart.Delay) / NS_PER_MS,
     maxAttempts: policy?.MaxAttempts ?? (isScheduled(spec) ? DEFAULT_RUN_RESTARTS : 0),
-    windowMs: (policy?.Window ?? 0) / NANOS_A_MS,
+    windowMs: (policy?.Window ?? 0) / NS_PER_MS,
     mayBeCommand: isAJob || (condition !== "any" && (isAwaited || !isConnectedTo(spec))),
   };
 }
@@ -126,9 +126,9 @@ export function updateRulesOf(service: Service, waitsForVolumes = false): Update
   const config = service.spec[field] ?? DEFAULTS.service[field];
   return {
     parallelism: config.Parallelism ?? DEFAULTS.update.Parallelism,
-    delayMs: (config.Delay ?? 0) / NANOS_A_MS,
+    delayMs: (config.Delay ?? 0) / NS_PER_MS,
     failureAction: config.FailureAction ?? DEFAULTS.update.FailureAction,
-    monitorMs: (config.Monitor || DEFAULTS.update.Monitor) / NANOS_A_MS,
+    monitorMs: (config.Monitor || DEFAULTS.update.Monitor) / NS_PER_MS,
     maxFailureRatio: config.MaxFailureRatio ?? DEFAULTS.update.MaxFailureRatio,
     startFirst:
       orderOf(service.spec, field) === "start-first" &&

@@ -1,27 +1,12 @@
 /** Sums current usage by service, task or node, for `skep top`. */
 
+import type { TopEntry } from "../../shared/domain/api/node-reports.ts";
 import type { TaskUsageSample } from "../api/usage.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { UsageHistory } from "./telemetry-store.ts";
 
 export const TOP_KINDS = ["service", "task", "node"] as const;
 export type TopKind = (typeof TOP_KINDS)[number];
-
-export interface TopEntry {
-  readonly Name: string;
-  readonly Service?: string;
-  readonly Node?: string;
-  readonly Tasks: number;
-  /** Cores in use. */
-  readonly Cpu: number;
-  readonly MemoryBytes: number;
-  readonly MemoryLimitBytes: number;
-  readonly NetworkRxBytes: number;
-  readonly NetworkTxBytes: number;
-  readonly IoReadBytes: number;
-  readonly IoWriteBytes: number;
-  readonly Pids: number;
-}
 
 function newest(samples: readonly TaskUsageSample[]): readonly TaskUsageSample[] {
   const byTask = new Map<string, TaskUsageSample>();

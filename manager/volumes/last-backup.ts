@@ -15,12 +15,11 @@ import { dropText } from "../../shared/features/volume-backups/size-drop.ts";
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
 import { type CommandLine, sh } from "../../shared/util/command-line.ts";
 import { formatAge, nextAge } from "../../shared/util/duration.ts";
+import { MINUTE_MS } from "../../shared/util/time-units.ts";
 import type { WriteTx } from "../store/types.ts";
 import { binds } from "./home.ts";
 import { isLost, type VolumeRecords } from "./records.ts";
 import { isUnderWay } from "./under-way.ts";
-
-const MINUTE_MS = 60_000;
 
 /** A backup of an earlier volume of the name does not count, nor does one in a drop in size. */
 export function lastBackupOf(

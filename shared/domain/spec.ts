@@ -25,8 +25,7 @@ import {
   uint64,
   withDefault,
 } from "../util/document.ts";
-
-const SECOND = 1_000_000_000;
+import { SECOND_NS } from "../util/time-units.ts";
 
 /** The data of a secret or a config must be smaller. */
 export const MAX_FILE_BYTES = { secret: 512_000, config: 1_024_000 } as const;
@@ -137,7 +136,7 @@ const CONTAINER = object({
   OpenStdin: boolean,
   ReadOnly: boolean,
   Mounts: list(MOUNT),
-  StopGracePeriod: withDefault(int64, 10 * SECOND),
+  StopGracePeriod: withDefault(int64, 10 * SECOND_NS),
   Healthcheck: HEALTH,
   Hosts: list(string),
   DNSConfig: object({ Nameservers: list(string), Search: list(string), Options: list(string) }),
@@ -172,7 +171,7 @@ const RESOURCES = object({
 
 const RESTART = object({
   Condition: withDefault(choice("none", "on-failure", "any"), "any"),
-  Delay: withDefault(int64, 5 * SECOND),
+  Delay: withDefault(int64, 5 * SECOND_NS),
   MaxAttempts: uint64,
   Window: int64,
 });
@@ -209,7 +208,7 @@ const UPDATE = object({
   Parallelism: withDefault(uint64, 0),
   Delay: int64,
   FailureAction: withDefault(choice("pause", "continue", "rollback"), "pause"),
-  Monitor: withDefault(int64, 5 * SECOND),
+  Monitor: withDefault(int64, 5 * SECOND_NS),
   MaxFailureRatio: withDefault(number, 0),
   Order: withDefault(choice("stop-first", "start-first"), "stop-first"),
 });

@@ -19,6 +19,7 @@ import type { Instant } from "../util/clock.ts";
 import { refuse } from "../util/document.ts";
 import { messageOf } from "../util/errors.ts";
 import type { ClusterId, NodeId } from "../util/ids.ts";
+import { DAY_MS, HOUR_MS } from "../util/time-units.ts";
 import { splitPem } from "./split-pem.ts";
 import type { KeyPair } from "./tls.ts";
 import {
@@ -36,8 +37,6 @@ import {
   writeSigningRequest,
 } from "./x509.ts";
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const ROOT_LIFE_MS = 20 * 365 * DAY_MS;
 /** Browsers accept no longer life. */
 const SERVER_CERT_LIFE_MS = 825 * DAY_MS;

@@ -1,8 +1,8 @@
 /** Logs each subject at most once a period, with the number of repetitions. */
 import type { Instant } from "./clock.ts";
 import type { Logger } from "./logger.ts";
+import { MINUTE_MS } from "./time-units.ts";
 
-const MINUTE_MS = 60_000;
 /** Further subjects share one entry. */
 const MAX_SUBJECTS = 200;
 const OTHERS = "others";

@@ -1,6 +1,6 @@
 /** Updates with a canary, a timeout and a history, driven by the stock CLI while a leader dies. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ApiService, ApiTask } from "../../cli/api/api-types.ts";
+import type { ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
 import { TestCluster, type TestNode } from "../lib/cluster.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";

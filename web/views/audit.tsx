@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { AUDIT_PATH, type AuditEntry, type AuditReport } from "../../shared/features/audit/api.ts";
 import { detailsOf, headlineOf } from "../../shared/features/audit/words.ts";
+import { DAY_SECONDS } from "../../shared/util/time-units.ts";
 import { moment } from "../address-client.ts";
 import { formatCount } from "../format.ts";
 import { Badge } from "../parts/badge.tsx";
@@ -15,7 +16,6 @@ import { Ago, isFound, Unanswered, useFirst } from "./lists.tsx";
 
 const MAX_RECORDS = 1_000;
 const REFRESH_MS = 5_000;
-const DAY_SECONDS = 86_400;
 
 export function AuditView(): JSX.Element {
   const until = moment.value === undefined ? "" : `&until=${(moment.value / 1_000).toFixed(3)}`;

@@ -12,6 +12,7 @@ import {
   MAX_API_VERSION,
   type VersionedPath,
 } from "../../../shared/domain/api/docker-api.ts";
+import type { Finding } from "../../../shared/domain/api/node-reports.ts";
 import type { RouteFacts } from "../../../shared/domain/routes/route-facts.ts";
 import type { ProxyAddress } from "../../../shared/node/docker-client/connections.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
@@ -22,7 +23,6 @@ import { endToEnd, forward } from "../../http/forward-driver.ts";
 import type { EnginePing, Upstream } from "../../http/upstream-driver.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
 import { type NodeLife, swarmHeader } from "../../membership/lifecycle.ts";
-import type { Finding } from "../../network/doctor/finding.ts";
 import type { NodePage } from "../../page/node-page-driver.ts";
 import { buildPruneQuery, loweredTarget } from "../lowering.ts";
 import type { HostInfo } from "../swarm-info.ts";

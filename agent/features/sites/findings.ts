@@ -1,6 +1,8 @@
 /** Builds the findings of `skep network doctor` about an edge. */
+
+import type { Finding } from "../../../shared/domain/api/node-reports.ts";
 import type { EdgeReport } from "../../../shared/features/sites/sites-topic.ts";
-import { type Finding, foundBy, ok, problem, warning } from "../../network/doctor/finding.ts";
+import { foundBy, ok, problem, warning } from "../../network/doctor/finding.ts";
 
 export interface EdgeFacts {
   readonly report: EdgeReport;

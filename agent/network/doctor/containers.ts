@@ -1,10 +1,12 @@
 /** Plans what the doctor asks from inside a container, and judges the answers. */
+
+import type { Finding } from "../../../shared/domain/api/node-reports.ts";
 import { isWithin } from "../../../shared/domain/network/segments.ts";
 import { ENGINE_RESOLVER } from "../kernel/container/plan-resolver.ts";
 import { isIpv6 } from "../kernel/topology.ts";
 import type { NetworkModel } from "../model.ts";
 import type { TaskProcess } from "../network.ts";
-import { type Finding, foundBy, ok, problem } from "./finding.ts";
+import { foundBy, ok, problem } from "./finding.ts";
 
 export interface Question {
   readonly network: string;

@@ -1,4 +1,6 @@
 /** Tells what this node shares with a Docker Swarm that its engine is in. */
+
+import type { Finding } from "../../../shared/domain/api/node-reports.ts";
 import {
   type BesideSwarm,
   type DataPath,
@@ -6,7 +8,7 @@ import {
   flagsOf,
   listOf,
 } from "../../../shared/domain/network/beside-swarm.ts";
-import { type Finding, ok, warning } from "./finding.ts";
+import { ok, warning } from "./finding.ts";
 
 export interface SwarmFacts {
   readonly node: BesideSwarm;

@@ -1,7 +1,9 @@
 /** Reports whether packets of encrypted networks get through, and why not. */
+
+import type { Finding } from "../../../shared/domain/api/node-reports.ts";
 import type { EncryptionStatus } from "../network.ts";
 import { SESSION_MS } from "../tunnel/wireguard-keys.ts";
-import { type Finding, ok, problem, warning } from "./finding.ts";
+import { ok, problem, warning } from "./finding.ts";
 
 export interface EncryptionFacts extends EncryptionStatus {
   readonly networks: readonly string[];

@@ -1,17 +1,11 @@
-/** One result of `skep network doctor`. */
-export type FindingLevel = "ok" | "warning" | "problem";
+import type { Finding } from "../../../shared/domain/api/node-reports.ts";
 
-export interface Finding {
-  readonly level: FindingLevel;
-  /** Such as "kernel" or "peer host-2". */
-  readonly subject: string;
-  readonly message: string;
-}
+/** Makes the results of `skep network doctor`. */
 
 type Maker = (subject: string, message: string) => Finding;
 
 const of =
-  (level: FindingLevel): Maker =>
+  (level: Finding["level"]): Maker =>
   (subject, message) => ({ level, subject, message });
 
 export const ok: Maker = of("ok");

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import type { Finding } from "../../../shared/domain/api/node-reports.ts";
 import type { EncryptionFacts } from "./encryption.ts";
-import type { Finding } from "./finding.ts";
 import { type DoctorFacts, findingsOf, type KernelFacts } from "./findings.ts";
 import { droppingChains } from "./firewall.ts";
 

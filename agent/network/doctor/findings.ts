@@ -1,9 +1,11 @@
 /** Turns facts about this node's networks into findings in words. */
+
+import type { Finding } from "../../../shared/domain/api/node-reports.ts";
 import type { NetworkDiagnosis } from "../network.ts";
 import { type AskedFact, containerFindings } from "./containers.ts";
 import { type SwarmFacts, swarmFinding } from "./docker-swarm.ts";
 import { type EncryptionFacts, encryptionFindings } from "./encryption.ts";
-import { type Finding, foundBy, ok, problem, warning } from "./finding.ts";
+import { foundBy, ok, problem, warning } from "./finding.ts";
 
 export interface ProbeFact {
   readonly network: string;

@@ -7,6 +7,7 @@ import {
 } from "../../../shared/features/audit/api.ts";
 import { detailsOf, headlineOf } from "../../../shared/features/audit/words.ts";
 import { formatDuration, parseDurationWithDays } from "../../../shared/util/duration.ts";
+import { DAY_MS } from "../../../shared/util/time-units.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, type OutputRow, renderRows } from "../../base/output.ts";
 import { parseCount, parseInstant, usageError } from "../../base/units.ts";
@@ -22,7 +23,6 @@ interface AuditOptions extends OutputOptions {
   readonly keep?: string;
 }
 
-const DAY_MS = 86_400_000;
 const COLUMNS = { Time: "TIME", Who: "WHO", From: "FROM", What: "WHAT" };
 const FILTERS = ["stack", "who", "since", "until", "refused", "last"];
 

@@ -2,9 +2,9 @@
 import type { IncomingMessage } from "node:http";
 import { StringDecoder } from "node:string_decoder";
 import { type Command, Option } from "commander";
+import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import type { ApiService } from "../../api/api-types.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { framesOf, isMultiplexed } from "../../base/frames.ts";
 import { type CliContext, parsed, warn } from "../../context/context.ts";

@@ -1,6 +1,7 @@
 /** Searches the logs of running and ended tasks, and prints what the nodes find. */
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
+import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import {
   EntryParser,
   type FoundLine,
@@ -9,7 +10,6 @@ import {
   type PlacedTask,
   SHORT_ID_LENGTH,
 } from "../../../shared/features/logs/search.ts";
-import type { ApiService } from "../../api/api-types.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, warn } from "../../context/context.ts";

@@ -1,6 +1,6 @@
 /** Names the tasks in a log as `SERVICE.SLOT@HOST`, in a colour for each. */
 
-import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import { type Colour, paint } from "../../base/colour.ts";
 import { type CliContext, filtersQuery, type Screen } from "../../context/context.ts";
 import type { LogLine } from "./log-line.ts";

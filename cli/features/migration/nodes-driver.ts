@@ -1,8 +1,8 @@
 /** Reaches the engines of all nodes through skepd, and keeps two runs of `skep migrate` apart. */
 import type { IncomingMessage } from "node:http";
+import type { ApiInfo, ApiNode } from "../../../shared/domain/api/api-types.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../shared/features/migration/api.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import type { ApiNode } from "../../api/api-types.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { poll, UNINTERRUPTED } from "../../base/poll.ts";
 import type { ApiClient } from "../../connection/api-client.ts";
@@ -52,7 +52,7 @@ async function connect(skep: ApiClient, node: ApiNode): Promise<ConnectedNode> {
   if (node.Status.State === "down") return { ...unreached, trouble: "is down" };
   const engine = engineOfNode(skep, node.ID);
   try {
-    const { Swarm } = await engine.call<{ Swarm?: { NodeID?: string } }>("/info");
+    const { Swarm } = await engine.call<Partial<ApiInfo>>("/info");
     return { ...known, swarmId: Swarm?.NodeID || undefined, engine };
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode === EXIT.interrupted) throw error;

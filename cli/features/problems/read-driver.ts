@@ -1,6 +1,7 @@
 /** Asks a manager how its cluster is. */
+
+import type { ApiNode, ApiService } from "../../../shared/domain/api/api-types.ts";
 import type { ProblemList } from "../../../shared/domain/verdict/problem.ts";
-import type { ApiNode, ApiService } from "../../api/api-types.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
 import { refuseTooOld } from "../../api/node-versions.ts";
 import type { RaftStatus } from "../../api/raft-status.ts";

@@ -1,4 +1,6 @@
 /** Words a cluster's status: the headline, the services that are not well, and the problems or a summary. */
+
+import type { ApiNode, ApiService } from "../../../shared/domain/api/api-types.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { type ProblemList, SEVERITIES } from "../../../shared/domain/verdict/problem.ts";
 import {
@@ -11,7 +13,6 @@ import {
 } from "../../../shared/domain/verdict/verdict.ts";
 import { coverageText } from "../../../shared/features/cluster-backups/coverage.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import type { ApiNode, ApiService } from "../../api/api-types.ts";
 import { isJob } from "../../api/api-verdict.ts";
 import {
   labelled,

@@ -1,8 +1,8 @@
 /** Says which services a run needs, and compares its project with the cluster. */
 
+import type { ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import type { StartCondition } from "../../../shared/domain/labels/start-condition.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import type { ApiService, ApiTask } from "../../api/api-types.ts";
 import { IMAGE_LABEL } from "../../project/convert/convert.ts";
 import { conditionOf } from "../../project/convert/lifecycle.ts";
 import type { Project, Service } from "../../project/read/model.ts";

@@ -1,5 +1,6 @@
 /** Does for a run what needs its project: starts its dependencies, and takes a service from the file. */
 
+import type { ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
 import type { StackChange, StackDeploy, StackResult } from "../../../shared/domain/api/stack.ts";
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
@@ -10,7 +11,6 @@ import type {
   FileRunResult,
   RunRequest,
 } from "../../../shared/features/run/api.ts";
-import type { ApiService, ApiTask } from "../../api/api-types.ts";
 import { listMembers, NEW_IMAGE_TIMEOUT_MS, stackFilter, stackPath } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";

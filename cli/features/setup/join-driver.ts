@@ -2,15 +2,16 @@
  * Founds a cluster and joins machines to it through skepd's API, so no process list shows a token.
  */
 
+import type { ApiInfo, ApiNode, ApiSwarm } from "../../../shared/domain/api/api-types.ts";
+import type { Finding } from "../../../shared/domain/api/node-reports.ts";
 import { CONTROL_PORT } from "../../../shared/domain/nodes/default-ports.ts";
-import type { ApiNode, Finding } from "../../api/api-types.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { poll } from "../../base/poll.ts";
 import type { ApiClient } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
 import { type Machine, MachineError } from "./machines/machine.ts";
 import type { MachinePlan, Plan } from "./plan/plan.ts";
-import { type ApiSwarm, clusterNode, managerAddressesOf } from "./survey/facts-driver.ts";
+import { clusterNode, managerAddressesOf } from "./survey/facts-driver.ts";
 import type { ClusterNode } from "./survey/survey.ts";
 
 const READY_TIMEOUT_MS = 120_000;
@@ -18,10 +19,6 @@ const READY_TIMEOUT_MS = 120_000;
 const DOCTOR_TIMEOUT_MS = 45_000;
 const DOCTOR_ANSWER_MS = 120_000;
 const POLL_MS = 500;
-
-interface Info {
-  readonly Swarm: { readonly NodeID: string; readonly Error: string };
-}
 
 function addressesOf({ ip }: MachinePlan): object {
   const any = ip.includes(":") ? "[::]" : "0.0.0.0";
@@ -79,7 +76,7 @@ export async function awaitNode(
       try {
         if (id === "") {
           ({ NodeID: id, Error: cause } = (
-            await machine.api.call<Info>("/info", { signal })
+            await machine.api.call<ApiInfo>("/info", { signal })
           ).Swarm);
         }
         const nodes = await manager.call<readonly ApiNode[]>("/nodes", { signal });

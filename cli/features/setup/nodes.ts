@@ -1,5 +1,5 @@
 /** Reads the nodes of Docker's API. */
-import type { ApiNode } from "../../api/api-types.ts";
+import type { ApiNode } from "../../../shared/domain/api/api-types.ts";
 
 export function nameOf({ ID, Description }: ApiNode): string {
   return Description?.Hostname ?? ID;

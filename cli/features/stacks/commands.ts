@@ -1,5 +1,6 @@
 /** `skep stack ls`, `ps`, `history`, `rollback` and `rm`, for stacks of any client. */
 import type { Command } from "commander";
+import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import type {
   StackRollback,
   StackSummary,
@@ -8,7 +9,6 @@ import type {
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import type { ApiService } from "../../api/api-types.ts";
 import { type GuardOptions, guarded, requireGuards, withGuards } from "../../api/guard-driver.ts";
 import { listMembers, postToStack, stackFilter, stackPath } from "../../api/stack-api.ts";
 import { addTasks } from "../../api/task-rows.ts";

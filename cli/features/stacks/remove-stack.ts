@@ -1,8 +1,8 @@
 /** Removes a stack, and waits until its names are free for the next deploy. Volumes stay. */
 
+import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { runsOfStack } from "../../api/stack-runs.ts";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";

@@ -3,6 +3,7 @@
  * a volume a name, so a service of `docker stack deploy` or of an earlier release may still have one.
  */
 import { Option } from "commander";
+import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import type { SeenContainer } from "../../../shared/domain/api/stack.ts";
 import { isHostImage } from "../../../shared/domain/images/host-image.ts";
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
@@ -20,7 +21,6 @@ import {
 } from "../../../shared/domain/volumes/image-volumes.ts";
 import { isUnnamed, mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
 import { isJob, managersLevel, nodesAmong } from "../../api/api-verdict.ts";
 import { type GuardOptions, guard } from "../../api/guard-driver.ts";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";

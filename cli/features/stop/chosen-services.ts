@@ -1,7 +1,8 @@
 /** Finds the services that the arguments of `skep stop`, `start`, `restart` and `scale` mean. */
+
+import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { isInStack } from "../../../shared/domain/labels/service-labels.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import type { ApiService } from "../../api/api-types.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";

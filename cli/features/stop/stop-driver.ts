@@ -1,5 +1,6 @@
 /** Asks the managers to stop, start or restart services, and waits until they have. */
 
+import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import type {
   ChangedService,
   StopRequest,
@@ -7,7 +8,6 @@ import type {
 } from "../../../shared/domain/specs/stopped.ts";
 import { isOnNode, isTerminal, type TaskState } from "../../../shared/domain/task-state.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
 import { nodesAmong } from "../../api/api-verdict.ts";
 import { runsOfStack } from "../../api/stack-runs.ts";
 import { CliError, EXIT } from "../../base/exit.ts";

@@ -1,5 +1,6 @@
 /** `skep volume snapshots`, `restore` and `extract`. */
 import type { Command } from "commander";
+import type { ApiNode } from "../../../shared/domain/api/api-types.ts";
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import { releasesWith } from "../../../shared/domain/feature-level.ts";
 import type { BackupSecrets } from "../../../shared/domain/objects.ts";
@@ -23,7 +24,6 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import type { ApiNode } from "../../api/api-types.ts";
 import { managersLevel } from "../../api/api-verdict.ts";
 import { carefulOption, type GuardOptions, guard } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";

@@ -1,5 +1,6 @@
 /** Finds the volumes that `--stack` means to `skep volume backup` and `restore`. */
 import { Option } from "commander";
+import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { Mount } from "../../../shared/domain/spec.ts";
 import { isSystemPath, shownName } from "../../../shared/domain/volumes/folders.ts";
@@ -9,7 +10,6 @@ import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts"
 import { BACKUP_LABEL_NAME } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { ownSourceText } from "../../../shared/features/volume-backups/backup-words.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import type { ApiService } from "../../api/api-types.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, warn } from "../../context/context.ts";

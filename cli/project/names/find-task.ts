@@ -1,6 +1,7 @@
 /** Chooses the task that a command reaches when it gets a service's name. */
+
+import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import { stoppedText } from "../../../shared/domain/specs/stopped.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
 import { type CliContext, filtersQuery } from "../../context/context.ts";

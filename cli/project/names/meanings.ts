@@ -1,6 +1,7 @@
 /** Finds what a name means to the commands that refuse a name with two meanings. */
+
+import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import type { ApiService } from "../../api/api-types.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
 import type { Project } from "../read/model.ts";

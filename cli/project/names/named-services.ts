@@ -1,7 +1,7 @@
 /** Finds the services that a command's arguments name. */
 
+import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import type { ApiService } from "../../api/api-types.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";

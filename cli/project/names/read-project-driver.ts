@@ -1,7 +1,7 @@
 /** Has `docker compose` read the project of this folder, for its names alone. */
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
-import type { ApiService } from "../../api/api-types.ts";
+import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { usageError } from "../../base/units.ts";

@@ -1,8 +1,8 @@
 /** Reads the facts about tasks from the API's answers. */
 
+import type { ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import { isBind } from "../../../shared/domain/labels/api-access.ts";
 import type { TaskSpec } from "../../../shared/domain/spec.ts";
-import type { ApiService, ApiTask } from "../../api/api-types.ts";
 import type { PastTask } from "./facts.ts";
 
 /** Returns the newest task first. */

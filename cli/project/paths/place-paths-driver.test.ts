@@ -3,11 +3,12 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import type { ApiTask } from "../../../shared/domain/api/api-types.ts";
 import { lookAtPath } from "../../../shared/node/look-at-path.ts";
 import { listenOnSocket } from "../../../shared/node/unix-socket.ts";
 import { ApiClient, targetFrom } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
-import { type DescribedTask, tasksFrom } from "./cluster-facts.ts";
+import { tasksFrom } from "./cluster-facts.ts";
 import { placePaths } from "./place-paths-driver.ts";
 import { bind, service } from "./testing.ts";
 
@@ -63,7 +64,7 @@ test("does not take a unix socket for proof that skepd has the project", async (
 });
 
 test("tells a slot's current task from its history, and a rejected one from one that ran", () => {
-  const task = (day: number, Slot: number, State: string, DesiredState: string): DescribedTask => ({
+  const task = (day: number, Slot: number, State: string, DesiredState: string): ApiTask => ({
     ID: "",
     ServiceID: "s",
     Slot,

@@ -3,6 +3,12 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import type {
+  ApiInfo,
+  ApiNode,
+  ApiService,
+  ApiTask,
+} from "../../../shared/domain/api/api-types.ts";
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import { isBind, isInFolder, plainPath } from "../../../shared/domain/labels/api-access.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
@@ -10,7 +16,6 @@ import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
 import { nodeFrom } from "../../../shared/domain/specs/api-node.ts";
 import type { PathReport } from "../../../shared/domain/volumes/path-report.ts";
 import { lookAtPath, UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../api/api-types.ts";
 import { requirePeers } from "../../api/node-versions.ts";
 import { type CliContext, filtersQuery } from "../../context/context.ts";
 import { type Bind, bindsOf, mountsOf } from "./binds.ts";
@@ -110,7 +115,7 @@ async function askCluster(
     return running.length === 0 ? [] : await api.call<Item[]>(path, { query, signal });
   };
   const [info, nodes, homes, services, tasks] = await Promise.all([
-    api.call<{ readonly Swarm: { readonly NodeID: string } }>("/info", { signal }),
+    api.call<ApiInfo>("/info", { signal }),
     api.call<ApiNode[]>("/nodes", { signal }),
     api.call<VolumeReport[]>("/skep/v1/volumes", { signal }),
     ofStack<ApiService>("/services"),

@@ -4,6 +4,7 @@ import type { AuditRecord } from "../../../shared/domain/objects.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { conform, integer, object, refuse } from "../../../shared/util/document.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
+import { DAY_SECONDS } from "../../../shared/util/time-units.ts";
 import type { ClusterAction } from "../../api/action.ts";
 import type { ClientWrite } from "../../api/feature.ts";
 import { newMeta } from "../../store/new-meta.ts";
@@ -14,7 +15,6 @@ import { describeChanges, nameOfChange } from "./describe.ts";
 
 export type NewRecord = Omit<AuditRecord, "meta">;
 
-const DAY_SECONDS = 86_400;
 const MAX_TEXT = 200;
 
 /** Undefined while the audit is off. */

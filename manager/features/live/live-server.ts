@@ -15,6 +15,7 @@ import type { Slots } from "../../../shared/node/slots.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { ClusterError, refusalOf } from "../../../shared/util/errors.ts";
+import { DAY_MS, HOUR_MS } from "../../../shared/util/time-units.ts";
 import { OwnLines } from "../access/reads/own-lines.ts";
 import type { LiveLoop } from "./live-loop.ts";
 import type { ChartOf } from "./usage-loop.ts";
@@ -30,8 +31,6 @@ export interface LivePorts {
   readonly requiresCaller: boolean;
 }
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const MAX_BUCKETS = 2_000;
 const MAX_POINTS = 500;
 const MAX_WAIT_MS = 20_000;

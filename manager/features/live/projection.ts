@@ -25,11 +25,11 @@ import type {
   Patch,
 } from "../../../shared/features/live/protocol.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
+import { SECOND_NS } from "../../../shared/util/time-units.ts";
 import { bareAddress } from "../../api/json.ts";
 import type { Change, FrozenTx } from "../../store/types.ts";
 import { serviceFacts } from "../problems/stored-facts.ts";
 
-const NANOS = 1_000_000_000;
 const NO_LABELS: Labels = {};
 
 /** Without the managers' reachability, which is no part of the store. */
@@ -47,7 +47,7 @@ export function liveNode({ id, spec, role, status, description }: Node): LiveNod
     addr: bareAddress(status.addr),
     ...(status.message !== "" && { message: status.message }),
     labels: spec.Labels ?? NO_LABELS,
-    cpus: nanoCpus / NANOS,
+    cpus: nanoCpus / SECOND_NS,
     engine: engineOf(description),
     skep: description?.skepVersion ?? "",
     description: {
@@ -93,9 +93,9 @@ function liveService(service: Service, known: readonly Label[]): LiveService {
     ...(schedule?.nextMs !== undefined &&
       !schedule.paused &&
       role !== "stopped" && { nextRunMs: schedule.nextMs }),
-    reservedCpus: (reserved?.NanoCPUs ?? 0) / NANOS,
+    reservedCpus: (reserved?.NanoCPUs ?? 0) / SECOND_NS,
     reservedBytes: reserved?.MemoryBytes ?? 0,
-    limitCpus: (limits?.NanoCPUs ?? 0) / NANOS,
+    limitCpus: (limits?.NanoCPUs ?? 0) / SECOND_NS,
     limitBytes: limits?.MemoryBytes ?? 0,
     createdMs: meta.createdMs,
   };

@@ -7,6 +7,7 @@ import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
+import { DAY_MS } from "../../../shared/util/time-units.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import { renewAdvice } from "../sites/certificates/status.ts";
 import { type Finding, keyFor, nodeSubject, ownedBy, type Scene } from "./finding.ts";
@@ -20,7 +21,6 @@ export interface Validity {
 /** Returns undefined for a certificate that is not read yet. */
 export type ValidityOf = (certPem: string) => Validity | undefined;
 
-const DAY_MS = 86_400_000;
 /** Nobody renews a user's own certificate, or the cluster's root. */
 const OWN_MS = 14 * DAY_MS;
 const ROOT_MS = 30 * DAY_MS;

@@ -13,6 +13,7 @@ import { describeGap, type Gap } from "../../../shared/domain/verdict/replicas.t
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
+import { NS_PER_MS } from "../../../shared/util/time-units.ts";
 import { awaitedOf } from "../../orchestrator/hold.ts";
 import { restartRulesOf } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
@@ -30,7 +31,6 @@ const NO_TASKS_MS = 60_000;
 /** Some engines don't say how far they are with this. */
 const UNPACKING_MS = 600_000;
 const MAX_WATCHED = 100;
-const NANOS_PER_MS = 1e6;
 
 export function stalledTrouble(scene: ServiceScene): Trouble | undefined {
   const { tx, service, tasks, replicas } = scene;
@@ -118,12 +118,12 @@ function declaredMs(
   const spec = specOfTask(tx, task);
   const { Healthcheck, StopGracePeriod = DEFAULTS.container.StopGracePeriod } =
     spec.TaskTemplate?.ContainerSpec ?? {};
-  if (followsStop) return StopGracePeriod / NANOS_PER_MS;
+  if (followsStop) return StopGracePeriod / NS_PER_MS;
   if (!isStarting) return 0;
   const { StartPeriod = 0, Interval = 0 } = Healthcheck ?? {};
   const timeoutMs = labelOf(spec, START_TIMEOUT_LABEL) ?? 0;
   const imageMs = reason?.kind === "start-period" ? reason.ms : 0;
-  return Math.max((StartPeriod + Interval) / NANOS_PER_MS, imageMs, timeoutMs);
+  return Math.max((StartPeriod + Interval) / NS_PER_MS, imageMs, timeoutMs);
 }
 
 function troubleOf(scene: ServiceScene, gap: Gap, task: Task): Trouble {

@@ -7,6 +7,7 @@ import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import type { MoveWait } from "../../../shared/features/volume-moves/move-report.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
+import { MINUTE_MS } from "../../../shared/util/time-units.ts";
 import { isJob, modeOf, restartRulesOf } from "../../orchestrator/policy.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import { copiesOf, hasOtherData, storesCopies } from "../../volumes/copies.ts";
@@ -22,7 +23,6 @@ import { become, canGiveUp, givenUp, STALL_MS, type Verdict, wait, write } from 
 import { namesOf } from "./transfers.ts";
 import { waitText } from "./wait-text.ts";
 
-const MINUTE_MS = 60_000;
 /** While the tasks run, a node may be down for so long, which is enough for a restart of skepd. */
 const PATIENCE_MS = 30_000;
 /** After a longer pass, so much may have changed that another one shortens the stop. */

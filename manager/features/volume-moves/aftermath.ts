@@ -6,6 +6,7 @@ import { isWanted } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
+import { MINUTE_MS } from "../../../shared/util/time-units.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { needsOf } from "../../volumes/claim.ts";
 import { isDisputed, reportsCopies, storesCopies } from "../../volumes/copies.ts";
@@ -18,7 +19,6 @@ import { isActive, tasksOf } from "./group.ts";
 import { become, STALL_MS, type Verdict, wait, write } from "./steps.ts";
 import { copiesLeftBy, namesOf } from "./transfers.ts";
 
-const MINUTE_MS = 60_000;
 /** A record that has nothing left to do stays this long, for clients that follow it. */
 const LINGER_MS = 10 * MINUTE_MS;
 /** A failure stays longer, because it keeps `skep.volume=follow` from trying the same again. */

@@ -1,21 +1,14 @@
 /** Reads a node of Docker's API for the constraints of a service. */
 
-import type { Labels } from "../spec.ts";
+import type { ApiNode } from "../api/api-types.ts";
 import type { ConstrainedNode } from "./constraint.ts";
 
-export interface DescribedNode {
-  readonly ID: string;
-  readonly Spec: { readonly Role?: string };
-  readonly Status: { readonly State?: string; readonly Addr?: string };
-  readonly Description?: {
-    readonly Hostname?: string;
-    readonly Platform?: { readonly OS?: string; readonly Architecture?: string };
-    readonly Engine?: { readonly EngineVersion?: string; readonly Labels?: Labels };
-  };
-}
+type Described = Pick<ApiNode, "ID" | "Spec" | "Description"> & {
+  readonly Status: Pick<ApiNode["Status"], "Addr">;
+};
 
 /** The result has only the fields that constraints read. */
-export function nodeFrom({ ID, Spec, Status, Description }: DescribedNode): ConstrainedNode {
+export function nodeFrom({ ID, Spec, Status, Description }: Described): ConstrainedNode {
   const description = {
     hostname: Description?.Hostname ?? ID,
     os: Description?.Platform?.OS ?? "",

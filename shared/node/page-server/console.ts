@@ -2,6 +2,7 @@
 import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { WebSocket } from "ws";
+import type { ApiTask } from "../../domain/api/api-types.ts";
 import { parseJson, refuse } from "../../util/document.ts";
 import { ClusterError, messageOf } from "../../util/errors.ts";
 import { send } from "./stream.ts";
@@ -68,14 +69,6 @@ async function createExec(
     signal,
   });
   return id;
-}
-
-interface ApiTask {
-  readonly ID: string;
-  readonly NodeID?: string;
-  /** Absent for global services. */
-  readonly Slot?: number;
-  readonly Status: { readonly State: string };
 }
 
 /**

@@ -3,7 +3,7 @@ import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished } from "vitest";
-import type { ApiNode } from "../../../cli/api/api-types.ts";
+import type { ApiNode } from "../../../shared/domain/api/api-types.ts";
 import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import { type ClusterOptions, TestCluster, type TestNode } from "../../lib/cluster.ts";
 import { eventually } from "../../lib/wait.ts";

@@ -1,5 +1,6 @@
 /** The buttons that drain a node and make it active again. Each first says what it will do. */
 import type { JSX } from "preact";
+import type { ApiNode } from "../../../shared/domain/api/api-types.ts";
 import type { LiveNode } from "../../../shared/features/live/protocol.ts";
 import { api } from "../../api-client.ts";
 import { nodes, tasks } from "../../cluster.ts";
@@ -8,11 +9,6 @@ import { canAct } from "../../live-client.ts";
 import { isLimited } from "../../visitor-client.ts";
 import { ActionButton } from "../service/action-button.tsx";
 import { ActionForm } from "../service/action-form.tsx";
-
-interface ApiNode {
-  readonly Version: { readonly Index: number };
-  readonly Spec: Readonly<Record<string, unknown>>;
-}
 
 export function NodeActions({ node }: { readonly node: LiveNode }): JSX.Element | null {
   if (!canAct.value || isLimited.value) return null;

@@ -1,5 +1,7 @@
 /** Shows a node's disks and network. The live state has neither, so the page asks for them. */
 import type { JSX } from "preact";
+import type { ApiNode } from "../../../shared/domain/api/api-types.ts";
+import type { TopEntry } from "../../../shared/domain/api/node-reports.ts";
 import type { LiveNode } from "../../../shared/features/live/protocol.ts";
 import {
   type DiskList,
@@ -59,22 +61,10 @@ function Disk({ disk, name }: { readonly disk: NodeDisk; readonly name: string }
   );
 }
 
-interface ApiNode {
-  readonly Description: { readonly Hostname?: string };
-  readonly ManagerStatus?: { readonly Addr: string };
-}
-
-/** A node of `GET /skep/v1/top?by=node`. */
-interface Traffic {
-  readonly Name: string;
-  readonly NetworkRxBytes: number;
-  readonly NetworkTxBytes: number;
-}
-
 export function NetworkCard({ node }: NodeProps): JSX.Element {
   const inspected = usePresent<ApiNode>(`/nodes/${node.id}`).value;
-  const top = usePresent<readonly Traffic[]>("/skep/v1/top?by=node");
-  const traffic = top.value?.find(({ Name }) => Name === inspected?.Description.Hostname);
+  const top = usePresent<readonly TopEntry[]>("/skep/v1/top?by=node");
+  const traffic = top.value?.find(({ Name }) => Name === inspected?.Description?.Hostname);
   return (
     <Card title="Network">
       <Facts>

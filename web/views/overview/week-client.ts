@@ -3,6 +3,7 @@ import { useMemo } from "preact/hooks";
 import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import type { Timeline, TimelineEvent } from "../../../shared/features/live/protocol.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { DAY_MS } from "../../../shared/util/time-units.ts";
 import { connection, now, recentEvents } from "../../cluster.ts";
 import { formatWhen } from "../../format.ts";
 import { useAnswer } from "../answer-client.ts";
@@ -15,8 +16,6 @@ export interface Week {
   /** What an empty list says. */
   readonly none: string;
 }
-
-const DAY_MS = 86_400_000;
 
 export function useWeek(): Week {
   const today = Math.floor(now.peek() / DAY_MS) * DAY_MS;

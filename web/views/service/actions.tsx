@@ -2,6 +2,7 @@
 
 import { useSignal } from "@preact/signals";
 import type { ComponentType, JSX } from "preact";
+import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import type { Schedule, ServiceVersion } from "../../../shared/domain/api/service-report.ts";
 import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
@@ -13,7 +14,7 @@ import { ActionForm, Unready } from "./action-form.tsx";
 import { shortImage } from "./change-words.ts";
 import { NewImageProgress } from "./image-progress.tsx";
 import { followsLoad } from "./load-panel.tsx";
-import { type ApiService, actOn, changeSpec } from "./service-client.ts";
+import { actOn, changeSpec } from "./service-client.ts";
 import {
   explainReplacement,
   explainScale,

@@ -6,6 +6,7 @@ import type { ActivityChart } from "../../../shared/features/live/activity.ts";
 import type { LiveService, UsageChart } from "../../../shared/features/live/protocol.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { formatShortBytes } from "../../../shared/util/size.ts";
+import { HOUR_MS } from "../../../shared/util/time-units.ts";
 import { address, link, moment, setParams } from "../../address-client.ts";
 import { shownAt, usageOf } from "../../cluster.ts";
 import { formatCores, formatMoment, formatWhen } from "../../format.ts";
@@ -25,7 +26,6 @@ import {
   xOf,
 } from "./trend.ts";
 
-const HOUR_MS = 3_600_000;
 const SPANS: ReadonlyMap<string, number> = new Map([
   ["Hour", HOUR_MS],
   ["Day", 24 * HOUR_MS],

@@ -1,14 +1,10 @@
 /** Changes a service through the API: updates its spec, or runs an action on it. */
+
+import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { api } from "../../api-client.ts";
 import { templateOf } from "./spec-change.ts";
-
-export interface ApiService {
-  readonly ID: string;
-  readonly Version: { readonly Index: number };
-  readonly Spec: ServiceSpec;
-}
 
 /** The time limit for an update to a new image. The API answers once most managers have it. */
 const NEW_IMAGE_MS = 30 * 60_000;

@@ -6,6 +6,7 @@ import { taggedImage } from "../../../shared/domain/images/image-name.ts";
 import { DEFAULTS, type ServiceSpec } from "../../../shared/domain/spec.ts";
 import { mountsLocalVolume } from "../../../shared/domain/volumes/local-volumes.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
+import { NS_PER_MS } from "../../../shared/util/time-units.ts";
 import { formatCount } from "../../format.ts";
 
 export interface TemplateChange {
@@ -66,7 +67,6 @@ export function explainScale(from: number, to: number): string {
     : `Stops ${formatCount(from - to, "task")} of ${from}.`;
 }
 
-const NANOS_A_MS = 1e6;
 const ON_FAILURE = {
   pause: "the update pauses",
   continue: "the update goes on",
@@ -90,7 +90,7 @@ export function explainReplacement(spec: ServiceSpec, tasks: number): string {
   } = { ...DEFAULTS.update, ...rules };
   const isAll = atOnce === 0 || atOnce >= tasks;
   const steps = isAll ? "at once" : `${atOnce} at a time`;
-  const pause = delay > 0 && !isAll ? `, ${formatDuration(delay / NANOS_A_MS)} apart` : "";
+  const pause = delay > 0 && !isAll ? `, ${formatDuration(delay / NS_PER_MS)} apart` : "";
   // Only the managers know the cluster's policy for volumes.
   const exception = mountsLocalVolume(spec) ? ", unless their volume allows only one writer" : "";
   const turn =

@@ -7,11 +7,11 @@ import type {
   TimelineKind,
 } from "../../../shared/features/live/protocol.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { HOUR_MS } from "../../../shared/util/time-units.ts";
 
 export const RANGES = ["15 minutes", "hour", "day", "week"] as const;
 export type Range = (typeof RANGES)[number];
 
-const HOUR_MS = 3_600_000;
 type Size = Readonly<Record<"bucketMs" | "buckets" | "tickMs", number>>;
 const SIZES: Readonly<Record<Range, Size>> = {
   "15 minutes": { bucketMs: 10_000, buckets: 90, tickMs: 120_000 },

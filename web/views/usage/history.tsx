@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { UsageChart } from "../../../shared/features/live/protocol.ts";
 import { formatShortBytes } from "../../../shared/util/size.ts";
+import { HOUR_MS } from "../../../shared/util/time-units.ts";
 import { address, moment, setParams } from "../../address-client.ts";
 import { api } from "../../api-client.ts";
 import { nodes, services, shownAt, taskName, tasks } from "../../cluster.ts";
@@ -13,13 +14,12 @@ import { useLineChart } from "./chart-client.ts";
 import { describeLine, type PointedLine, type Quantity } from "./chart-data.ts";
 import { type ChartSubject, partName, subjectQuery } from "./chart-subject.ts";
 
-const HOUR = 3_600_000;
 const RANGES = {
-  "15 minutes": HOUR / 4,
-  "1 hour": HOUR,
-  "6 hours": 6 * HOUR,
-  "1 day": 24 * HOUR,
-  "1 week": 7 * 24 * HOUR,
+  "15 minutes": HOUR_MS / 4,
+  "1 hour": HOUR_MS,
+  "6 hours": 6 * HOUR_MS,
+  "1 day": 24 * HOUR_MS,
+  "1 week": 7 * 24 * HOUR_MS,
 };
 type Range = keyof typeof RANGES;
 const POINTS = 240;

@@ -1,4 +1,6 @@
 /** Builds the usage table's rows: the used, reserved and limit amounts, in cores and bytes. */
+
+import type { TopEntry } from "../../../shared/domain/api/node-reports.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
 import type {
   LiveNode,
@@ -70,17 +72,8 @@ export function serviceRows(
   });
 }
 
-/** A task of `GET /skep/v1/top?by=task`. */
-export interface TopTask {
-  /** The task's name: `web.1`, or `web.NODE_ID` for a global service. */
-  readonly Name: string;
-  readonly Service?: string;
-  readonly Cpu: number;
-  readonly MemoryBytes: number;
-}
-
 export function taskRows(
-  top: readonly TopTask[],
+  top: readonly TopEntry[],
   services: readonly LiveService[],
   nodes: readonly LiveNode[],
 ): readonly UsageRow[] {

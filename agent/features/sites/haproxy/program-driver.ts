@@ -17,6 +17,7 @@ import {
 } from "../../../../shared/node/x509.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../../shared/util/errors.ts";
+import { DAY_MS } from "../../../../shared/util/time-units.ts";
 import { findCommand } from "../../../network/installed-driver.ts";
 import { ensureMemory, isMemory } from "../../../runtime/files-driver.ts";
 import { isAnyPortTaken } from "../../../sockets/listening-driver.ts";
@@ -46,7 +47,6 @@ const VERSION_BOUND_MS = 10_000;
 /** Each thread costs memory for every task, and an edge shares its machine with tasks. */
 const MOST_THREADS = 8;
 const NOBODY = { uid: 65_534, gid: 65_534 };
-const DAY_MS = 86_400_000;
 /** HAProxy must not get systemd's socket, on which it would report as skepd. */
 const ENV = { PATH: process.env["PATH"] };
 

@@ -1,7 +1,7 @@
 /** `skep image push` and `skep image rm`: the images of a team's stack. */
 import type { Command } from "commander";
+import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { pinOfUpload } from "../../../../shared/features/access/uploads.ts";
-import type { ApiNode } from "../../../api/api-types.ts";
 import type { CliContext } from "../../../context/context.ts";
 import { findOwnEngine } from "./own-engine.ts";
 import { uploadImage, uploadsPath } from "./upload-driver.ts";

@@ -1,4 +1,6 @@
 /** Finds what can move, but needs a look first. */
+
+import type { ApiNetwork } from "../../../../shared/domain/api/api-types.ts";
 import { whyIdle } from "../swarm/choice.ts";
 import { subnetCaution } from "../swarm/network-spec.ts";
 import type { Remark } from "../swarm/obstacles.ts";
@@ -7,7 +9,6 @@ import {
   isJob,
   isLive,
   liveTasksOf,
-  type SwarmNetwork,
   type SwarmService,
   type SwarmSnapshot,
 } from "../swarm/snapshot.ts";
@@ -29,7 +30,7 @@ export function cautionsOf(swarm: SwarmSnapshot): readonly Remark[] {
   ];
 }
 
-function networkCautions(swarm: SwarmSnapshot, network: SwarmNetwork): readonly (string | false)[] {
+function networkCautions(swarm: SwarmSnapshot, network: ApiNetwork): readonly (string | false)[] {
   const options = Object.keys(network.Options ?? {});
   if (network.Ingress === true) {
     const own = options.filter((name) => name === "encrypted" || name.endsWith(".mtu"));

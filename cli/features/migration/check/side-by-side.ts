@@ -1,5 +1,6 @@
 /** Chooses the ports and addresses with which Skep runs beside a Swarm, and words the commands. */
 
+import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import {
   DEFAULT_DATA_PATH,
   findOverlaps,
@@ -7,7 +8,7 @@ import {
 } from "../../../../shared/domain/network/beside-swarm.ts";
 import { CONTROL_PORT, RAFT_PORT } from "../../../../shared/domain/nodes/default-ports.ts";
 import { poolsOf } from "../swarm/network-spec.ts";
-import type { SwarmNode, SwarmSnapshot } from "../swarm/snapshot.ts";
+import type { SwarmSnapshot } from "../swarm/snapshot.ts";
 
 export interface SideBySide {
   /** For /etc/skep/skepd.json on every node. */
@@ -71,7 +72,7 @@ export function sideBySide(swarm: SwarmSnapshot, hostSubnets: readonly string[])
 }
 
 /** A manager's `Status.Addr` may be 0.0.0.0 or a loopback address. */
-export function addressOf({ ManagerStatus, Status }: SwarmNode): string {
+export function addressOf({ ManagerStatus, Status }: ApiNode): string {
   return ManagerStatus?.Addr.replace(/:\d+$/, "").replace(/[[\]]/g, "") ?? Status.Addr ?? "";
 }
 

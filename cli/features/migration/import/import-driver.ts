@@ -1,19 +1,27 @@
 /** Runs an import. Each part is planned from what Skep has at that moment, so any run can continue. */
+
+import type {
+  ApiFile,
+  ApiNetwork,
+  ApiNode,
+  ApiService,
+  ApiSwarm,
+  ApiTask,
+} from "../../../../shared/domain/api/api-types.ts";
 import type { SwarmSpec } from "../../../../shared/domain/spec.ts";
 import {
   MIGRATING_PATH,
   type MigratingService,
 } from "../../../../shared/features/migration/api.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
 import { type ConnectedNode, connectNodes } from "../nodes-driver.ts";
 import type { Remark } from "../swarm/obstacles.ts";
 import { readSwarmAndFiles } from "../swarm/read-all-driver.ts";
-import { isLive, type SwarmNetwork, type SwarmSnapshot } from "../swarm/snapshot.ts";
+import { isLive, type SwarmSnapshot } from "../swarm/snapshot.ts";
 import type { Engine } from "../swarm/swarm-driver.ts";
 import { readingWarnings } from "../swarm/unread.ts";
-import type { Plan, Sides, SkepFile, SkepState, Step } from "./plan.ts";
+import type { Plan, Sides, SkepState, Step } from "./plan.ts";
 import { planFiles } from "./plan-files.ts";
 import { checkSubnets, planNetworks } from "./plan-networks.ts";
 import { planNodes } from "./plan-nodes.ts";
@@ -109,9 +117,9 @@ async function readSkep(
   const [nodes, tasks, networks, secrets, configs, services, migrating] = await Promise.all([
     skep.call<readonly ApiNode[]>("/nodes"),
     skep.call<readonly ApiTask[]>("/tasks"),
-    skep.call<readonly SwarmNetwork[]>("/networks", { query: { filters: swarmScope } }),
-    skep.call<readonly SkepFile[]>("/secrets"),
-    skep.call<readonly SkepFile[]>("/configs"),
+    skep.call<readonly ApiNetwork[]>("/networks", { query: { filters: swarmScope } }),
+    skep.call<readonly ApiFile[]>("/secrets"),
+    skep.call<readonly ApiFile[]>("/configs"),
     skep.call<readonly ApiService[]>("/services"),
     skep.call<readonly MigratingService[]>(MIGRATING_PATH),
   ]);
@@ -142,7 +150,7 @@ function requireSameMachines(swarm: SwarmSnapshot, nodes: readonly ConnectedNode
 }
 
 async function lockWarnings(skep: ApiClient, { cluster }: SwarmSnapshot): Promise<Remark[]> {
-  const { Spec } = await skep.call<{ Spec: SwarmSpec }>("/swarm");
+  const { Spec } = await skep.call<ApiSwarm>("/swarm");
   const isLocked = ({ EncryptionConfig }: SwarmSpec): boolean =>
     !!EncryptionConfig?.AutoLockManagers;
   if (!isLocked(cluster.Spec) || isLocked(Spec)) return [];

@@ -1,18 +1,10 @@
 /** Creates the Swarm's secrets and configs in Skep. */
+
+import type { ApiFile, ApiService } from "../../../../shared/domain/api/api-types.ts";
 import type { Labels } from "../../../../shared/domain/spec.ts";
-import type { ApiService } from "../../../api/api-types.ts";
 import type { Remark } from "../swarm/obstacles.ts";
-import type { SwarmSecret } from "../swarm/snapshot.ts";
 import { secretDataOf, unreadSecret } from "../swarm/unread.ts";
-import {
-  freeing,
-  isUntouched,
-  joined,
-  type Plan,
-  type Sides,
-  type SkepFile,
-  type Step,
-} from "./plan.ts";
+import { freeing, isUntouched, joined, type Plan, type Sides, type Step } from "./plan.ts";
 
 /** Holds the id of the Swarm's object. No API shows a secret's data, so only this tells its source. */
 const SOURCE_LABEL = "skep.migrate.source";
@@ -21,7 +13,7 @@ type Kind = "secret" | "config";
 
 interface Source {
   readonly kind: Kind;
-  readonly file: SwarmSecret;
+  readonly file: ApiFile;
   /** In base64. Undefined for a secret that could not be read. */
   readonly data: string | undefined;
 }
@@ -83,7 +75,7 @@ function creation(source: Source): Partial<Plan> {
   return { steps: [{ ...about(source, "created"), path: `/${kind}s/create`, request }] };
 }
 
-function labelling(source: Source, ours: SkepFile, text: string): Partial<Plan> {
+function labelling(source: Source, ours: ApiFile, text: string): Partial<Plan> {
   const Labels = labelsOf(source.file);
   const sorted = (labels: Labels = {}): string => JSON.stringify(Object.entries(labels).sort());
   if (sorted(Labels) === sorted(ours.Spec.Labels)) return {};
@@ -94,7 +86,7 @@ function labelling(source: Source, ours: SkepFile, text: string): Partial<Plan> 
   };
 }
 
-function labelsOf({ ID, Spec }: SwarmSecret): Labels {
+function labelsOf({ ID, Spec }: ApiFile): Labels {
   return { ...Spec.Labels, [SOURCE_LABEL]: ID };
 }
 

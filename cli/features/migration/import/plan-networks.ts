@@ -1,10 +1,12 @@
 /** Creates the Swarm's networks in Skep, under their names. */
+
+import type { ApiNetwork } from "../../../../shared/domain/api/api-types.ts";
 import type { NetworkSpec } from "../../../../shared/domain/spec.ts";
 import { overlap, parseCidr } from "../../../../shared/util/ip.ts";
 import { usageError } from "../../../base/units.ts";
 import { networkSpecOf, poolsOf, subnetCaution, subnetsOf } from "../swarm/network-spec.ts";
 import { networkObstacle, type Remark } from "../swarm/obstacles.ts";
-import { isPredefined, type SwarmNetwork, type SwarmSnapshot } from "../swarm/snapshot.ts";
+import { isPredefined, type SwarmSnapshot } from "../swarm/snapshot.ts";
 import { freeing, joined, type Plan, type Sides, type Step } from "./plan.ts";
 
 /** Networks with given subnets come first, so that Skep chooses none of these for another. */
@@ -20,7 +22,7 @@ export function planNetworks(sides: Sides): Plan {
   );
 }
 
-function planNetwork(sides: Sides, network: SwarmNetwork, spec: NetworkSpec): Partial<Plan> {
+function planNetwork(sides: Sides, network: ApiNetwork, spec: NetworkSpec): Partial<Plan> {
   const { swarm, skep } = sides;
   const about = (text: string): Remark => ({ kind: "network", name: network.Name, text });
   const obstacle = networkObstacle(network);
@@ -86,6 +88,6 @@ export function checkSubnets(swarm: SwarmSnapshot, subnets: Sides["subnets"]): v
   }
 }
 
-function isImported(network: SwarmNetwork): boolean {
+function isImported(network: ApiNetwork): boolean {
   return network.Ingress !== true && !isPredefined(network);
 }

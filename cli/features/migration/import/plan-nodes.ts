@@ -1,13 +1,15 @@
 /** Gives Skep's nodes the roles, labels and availability that their engines have in the Swarm. */
+
+import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { LABEL_PREFIX } from "../../../../shared/domain/labels/service-labels.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
 import { isWindows, type Remark } from "../swarm/obstacles.ts";
-import { hostnameOf, type SwarmNode } from "../swarm/snapshot.ts";
+import { hostnameOf } from "../swarm/snapshot.ts";
 import { joined, type Plan, type Sides, type SkepNode } from "./plan.ts";
 
 /** Managers come first, so that a demotion never meets the last manager. */
 export function planNodes({ swarm, skep }: Sides): Plan {
-  const rank = ({ Spec }: SwarmNode): number => (Spec.Role === "manager" ? 0 : 1);
+  const rank = ({ Spec }: ApiNode): number => (Spec.Role === "manager" ? 0 : 1);
   const nodes = swarm.nodes.filter((node) => !isWindows(node));
   return joined(
     nodes
@@ -22,7 +24,7 @@ export function planNodes({ swarm, skep }: Sides): Plan {
   );
 }
 
-function planNode(theirs: SwarmNode, ours: SkepNode): Plan {
+function planNode(theirs: ApiNode, ours: SkepNode): Plan {
   const about = (text: string): Remark => ({ kind: "node", name: hostnameOf(theirs), text });
   const own = Object.entries(ours.Spec.Labels ?? {}).filter(([key]) =>
     key.startsWith(LABEL_PREFIX),

@@ -1,11 +1,16 @@
 /** What an import knows, and what it decides. */
-import type { SecretSpec } from "../../../../shared/domain/spec.ts";
+
+import type {
+  ApiFile,
+  ApiNetwork,
+  ApiNode,
+  ApiService,
+} from "../../../../shared/domain/api/api-types.ts";
 import type { MigratingService } from "../../../../shared/features/migration/api.ts";
-import type { ApiNode, ApiService } from "../../../api/api-types.ts";
 import type { CallOptions } from "../../../connection/api-client.ts";
 import type { Remark } from "../swarm/obstacles.ts";
 import type { HiddenRead } from "../swarm/raft/raft-driver.ts";
-import type { SwarmNetwork, SwarmSnapshot } from "../swarm/snapshot.ts";
+import type { SwarmSnapshot } from "../swarm/snapshot.ts";
 
 export interface SkepNode extends ApiNode {
   /** The id of the node's engine in the Swarm. */
@@ -13,17 +18,11 @@ export interface SkepNode extends ApiNode {
   readonly hasTasks: boolean;
 }
 
-export interface SkepFile {
-  readonly ID: string;
-  readonly Version: { readonly Index: number };
-  readonly Spec: SecretSpec;
-}
-
 export interface SkepState {
   readonly nodes: readonly SkepNode[];
-  readonly networks: readonly SwarmNetwork[];
-  readonly secrets: readonly SkepFile[];
-  readonly configs: readonly SkepFile[];
+  readonly networks: readonly ApiNetwork[];
+  readonly secrets: readonly ApiFile[];
+  readonly configs: readonly ApiFile[];
   /** All services, also the migrating ones. */
   readonly services: readonly ApiService[];
   readonly migrating: readonly MigratingService[];

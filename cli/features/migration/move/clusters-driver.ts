@@ -1,6 +1,13 @@
 /** Reads the facts of a group from both clusters and all engines, and does a step's writes. */
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
+import type {
+  ApiNetwork,
+  ApiNode,
+  ApiService,
+  ApiTask,
+  ApiVolume,
+} from "../../../../shared/domain/api/api-types.ts";
 import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
 import {
   MIGRATING_PATH,
@@ -9,18 +16,16 @@ import {
   NODES_PATH,
   STAGES_PATH,
 } from "../../../../shared/features/migration/api.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import { framesOf } from "../../../base/frames.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
 import { type ConnectedNode, engineOfNode } from "../nodes-driver.ts";
 import type { Group } from "../swarm/groups.ts";
-import type { SwarmNetwork, SwarmNode, SwarmService } from "../swarm/snapshot.ts";
+import type { SwarmService } from "../swarm/snapshot.ts";
 import type { Engine } from "../swarm/swarm-driver.ts";
 import {
   type ClusterName,
   type Container,
-  type EngineVolume,
   type Facts,
   type Member,
   type NodeFacts,
@@ -76,7 +81,7 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
       "/services",
       filtered({ id: swarmIds }),
     ),
-    swarm.call<readonly SwarmNode[]>("/nodes"),
+    swarm.call<readonly ApiNode[]>("/nodes"),
     skep.call<readonly ApiNode[]>("/nodes"),
   ]);
   const pairs = group.members.map(({ service: { ID, Spec }, way }) => {
@@ -152,7 +157,7 @@ async function networksOf(
     .flatMap(({ TaskTemplate, Networks = [] }) => [...(TaskTemplate?.Networks ?? []), ...Networks])
     .flatMap(({ Target }) => Target ?? []);
   const named = [...new Set(ids)].map(async (id) => {
-    const { Name } = await api.call<SwarmNetwork>(`/networks/${id}`);
+    const { Name } = await api.call<ApiNetwork>(`/networks/${id}`);
     return [id, Name];
   });
   return Object.fromEntries(await Promise.all(named));
@@ -210,7 +215,7 @@ async function lookAtDisk(
       if (asCliError(error)?.exitCode !== EXIT.notFound) throw error;
     }
   }
-  const { Volumes } = await engine.call<{ Volumes: EngineVolume[] | null }>("/volumes", options);
+  const { Volumes } = await engine.call<{ Volumes: ApiVolume[] | null }>("/volumes", options);
   return { engineVolumes: Volumes ?? [], images };
 }
 

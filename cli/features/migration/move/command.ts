@@ -1,5 +1,6 @@
 /** `skep migrate move`, `back`, `finish` and `status`. */
 import type { Command } from "commander";
+import type { ApiInfo } from "../../../../shared/domain/api/api-types.ts";
 import {
   MIGRATING_PATH,
   type MigratingService,
@@ -13,7 +14,6 @@ import { groupsOf } from "../swarm/groups.ts";
 import { readSwarm } from "../swarm/swarm-driver.ts";
 import { counterpartsOf } from "./clusters-driver.ts";
 import type { ClusterName } from "./facts.ts";
-import type { SwarmState } from "./finish.ts";
 import { finish } from "./finish-driver.ts";
 import { adviceOf, statusOf } from "./status.ts";
 import { travel } from "./travel-driver.ts";
@@ -87,7 +87,7 @@ async function alone(
 async function status(context: CliContext, options: EngineOption & OutputOptions): Promise<void> {
   const engine = engineFrom(options);
   const imported = await context.api().call<MigratingService[]>(MIGRATING_PATH);
-  const { Swarm } = await engine.call<{ Swarm?: SwarmState }>("/info");
+  const { Swarm } = await engine.call<Partial<ApiInfo>>("/info");
   const isOver = imported.length === 0 && Swarm?.LocalNodeState === "inactive";
   const isLeaving = imported.some(({ Migration }) => Migration.heading === "out");
   const swarm = isOver || isLeaving ? undefined : await readSwarm(engine);

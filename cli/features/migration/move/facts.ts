@@ -1,11 +1,16 @@
 /** What the two clusters and the engines say about one group. Each step is decided on this alone. */
 
+import type {
+  ApiMount,
+  ApiNode,
+  ApiTask,
+  ApiVolume,
+} from "../../../../shared/domain/api/api-types.ts";
 import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
 import type { Migration } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
-import type { ApiTask } from "../../../api/api-types.ts";
 import type { Way } from "../swarm/choice.ts";
-import { isLive, type SwarmNode } from "../swarm/snapshot.ts";
+import { isLive } from "../swarm/snapshot.ts";
 
 export type ClusterName = "swarm" | "skep";
 
@@ -40,20 +45,7 @@ export interface Container {
   readonly ImageID: string;
   readonly State: string;
   readonly Labels: Readonly<Record<string, string>>;
-  readonly Mounts: readonly {
-    readonly Type: string;
-    readonly Name?: string;
-    readonly Destination: string;
-  }[];
-}
-
-/** As an engine lists it. */
-export interface EngineVolume {
-  readonly Name: string;
-  readonly Driver?: string;
-  readonly Options?: object | null;
-  readonly Labels?: Readonly<Record<string, string>> | null;
-  readonly CreatedAt?: string;
+  readonly Mounts: readonly ApiMount[];
 }
 
 export interface NodeFacts {
@@ -69,7 +61,7 @@ export interface NodeFacts {
   /** The ids of Skep's services whose published ports this node leads to Skep. */
   readonly takenOver: readonly string[];
   /** Read only before a way begins, and before the Swarm starts. */
-  readonly engineVolumes?: readonly EngineVolume[];
+  readonly engineVolumes?: readonly ApiVolume[];
   /** By name or id. Two images with the same layers and settings have the same text. */
   readonly images?: Readonly<Record<string, string>>;
 }
@@ -77,7 +69,7 @@ export interface NodeFacts {
 export interface Facts {
   readonly members: readonly Member[];
   readonly nodes: readonly NodeFacts[];
-  readonly swarmNodes: readonly SwarmNode[];
+  readonly swarmNodes: readonly ApiNode[];
   /** What `skep volume ls` lists. Read only when `engineVolumes` is. */
   readonly volumes?: readonly VolumeReport[];
   /** The names of both clusters' networks, by id. Read only before a way begins, like `images`. */

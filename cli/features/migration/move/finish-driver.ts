@@ -1,4 +1,6 @@
 /** Runs `skep migrate finish`: saves the Swarm's state, and takes each engine out of the Swarm. */
+
+import type { ApiInfo, SwarmInfo } from "../../../../shared/domain/api/api-types.ts";
 import {
   MIGRATING_PATH,
   type MigratingService,
@@ -14,7 +16,7 @@ import { groupsOf } from "../swarm/groups.ts";
 import type { SwarmSnapshot } from "../swarm/snapshot.ts";
 import { type Engine, readSwarm } from "../swarm/swarm-driver.ts";
 import { counterpartsOf } from "./clusters-driver.ts";
-import { attachedId, leavingOrder, type SwarmState, whyNotFinish } from "./finish.ts";
+import { attachedId, leavingOrder, whyNotFinish } from "./finish.ts";
 import { saveSwarm } from "./save-driver.ts";
 import { statusOf } from "./status.ts";
 
@@ -115,6 +117,6 @@ async function containerNames(
   return names;
 }
 
-async function swarmStateOf(engine: Engine): Promise<SwarmState> {
-  return (await engine.call<{ Swarm?: SwarmState }>("/info")).Swarm ?? {};
+async function swarmStateOf(engine: Engine): Promise<Partial<SwarmInfo>> {
+  return (await engine.call<Partial<ApiInfo>>("/info")).Swarm ?? {};
 }

@@ -1,19 +1,13 @@
 /** Decides whether the engines may leave the Swarm, and in which order. */
+
+import type { ApiTask, SwarmInfo } from "../../../../shared/domain/api/api-types.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { ConnectedNode } from "../nodes-driver.ts";
-import { hostnameOf, isLive, type SwarmSnapshot, type SwarmTask } from "../swarm/snapshot.ts";
+import { hostnameOf, isLive, type SwarmSnapshot } from "../swarm/snapshot.ts";
 import { isSettled, type StatusRow } from "./status.ts";
 
-/** What an engine's /info says about its Swarm. */
-export interface SwarmState {
-  readonly NodeID?: string;
-  readonly LocalNodeState?: string;
-  readonly ControlAvailable?: boolean;
-  readonly RemoteManagers?: readonly { readonly NodeID: string }[] | null;
-}
-
 /** Returns the id of the container that an attachment is for. */
-export function attachedId({ Spec }: SwarmTask): string {
+export function attachedId({ Spec }: ApiTask): string {
   return Spec?.NetworkAttachmentSpec?.ContainerID ?? "";
 }
 
@@ -54,10 +48,9 @@ export function whyNotFinish(
  * Lists the engines of this machine's Swarm. Its own engine comes last, because a later run knows
  * the others only by that manager: without a quorum the Swarm lists no nodes.
  */
-export function leavingOrder<One extends { readonly hostname: string; readonly state: SwarmState }>(
-  engines: readonly One[],
-  own: SwarmState,
-): readonly One[] {
+export function leavingOrder<
+  One extends { readonly hostname: string; readonly state: Partial<SwarmInfo> },
+>(engines: readonly One[], own: Partial<SwarmInfo>): readonly One[] {
   const inside = engines.filter(({ state }) => (state.LocalNodeState ?? "inactive") !== "inactive");
   const unknown = inside.find(({ state }) => !state.NodeID);
   if (unknown !== undefined) {

@@ -1,5 +1,6 @@
 /** Reads the homes of a group's volumes and folders, and holds them against the nodes' volumes. */
 
+import type { ApiTask, ApiVolume } from "../../../../shared/domain/api/api-types.ts";
 import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isPerNode } from "../../../../shared/domain/specs/service-mode.ts";
@@ -20,8 +21,7 @@ import {
   UNMARKED,
 } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { SeenHome } from "../../../../shared/features/migration/api.ts";
-import type { ApiTask } from "../../../api/api-types.ts";
-import { type EngineVolume, type Facts, type Member, type NodeFacts, nodeOf } from "./facts.ts";
+import { type Facts, type Member, type NodeFacts, nodeOf } from "./facts.ts";
 import { foldersOf } from "./places.ts";
 import { firstOf } from "./steps.ts";
 import { replicasOf, settled } from "./swarm-spec.ts";
@@ -66,7 +66,7 @@ export function homeOf(facts: Facts, name: string): VolumeReport | undefined {
   return { ...report, NodeID: nodeOf(facts, report.NodeID)?.id ?? report.NodeID };
 }
 
-function volumeOn({ engineVolumes }: NodeFacts, name: string): EngineVolume | undefined {
+function volumeOn({ engineVolumes }: NodeFacts, name: string): ApiVolume | undefined {
   return engineVolumes?.find(
     ({ Name, Driver, Options }) => Name === name && isLocalDriver(Driver, Options ?? undefined),
   );
@@ -123,7 +123,7 @@ export function faultOfHome(facts: Facts, name: string, nodeId?: string): string
   return fault && faultText(name, fault, node.hostname, advice);
 }
 
-function identityOf({ Labels, CreatedAt = "" }: EngineVolume): string {
+function identityOf({ Labels, CreatedAt = "" }: ApiVolume): string {
   const creator = Labels?.[CREATOR_LABEL];
   if (creator !== undefined) return markedIdentity(creator);
   const createdMs = Date.parse(CreatedAt);

@@ -1,11 +1,11 @@
 /** Finds where a service's data lie, and keeps the engines from deleting its anonymous volumes. */
 
+import type { ApiTask } from "../../../../shared/domain/api/api-types.ts";
 import type { KeptVolume, MigrationPlace } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isSystemPath, PATHS_LABEL } from "../../../../shared/domain/volumes/folders.ts";
 import { isUnnamed, mountsOf, targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
-import type { ApiTask } from "../../../api/api-types.ts";
 import {
   type ClusterName,
   type Container,

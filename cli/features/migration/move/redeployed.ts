@@ -2,9 +2,10 @@
  * Finds the services that were removed from Skep after their move, and deployed there again. They
  * have lost their migration, but their names still tie them to the Swarm's services.
  */
+
+import type { ApiService } from "../../../../shared/domain/api/api-types.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import type { MigratingService } from "../../../../shared/features/migration/api.ts";
-import type { ApiService } from "../../../api/api-types.ts";
 import { isJob } from "../../../api/api-verdict.ts";
 import type { SwarmService } from "../swarm/snapshot.ts";
 import { isNoted, specDigest } from "./swarm-spec.ts";

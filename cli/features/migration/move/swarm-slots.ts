@@ -3,9 +3,10 @@
  * no such rule. For one node a constraint does it. For several, the service grows by one replica at
  * a time, while all nodes but that slot's are paused.
  */
+
+import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import type { NodeSpec, ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
-import type { SwarmNode } from "../swarm/snapshot.ts";
 import { type Facts, type Member, nodeOf, wantedTasks, wayOf } from "./facts.ts";
 import { withKeptVolumes } from "./kept-volumes.ts";
 import { onlyNodeOf } from "./places.ts";
@@ -33,7 +34,7 @@ export function pauseAllBut(facts: Facts, swarmId: string | undefined): Step | u
 }
 
 /** True if the node takes new tasks, or will once a run has ended its pause. */
-export function isOpen({ Spec }: SwarmNode): boolean {
+export function isOpen({ Spec }: ApiNode): boolean {
   const isOurs = Spec.Availability === "pause" && Spec.Labels?.[PAUSED_LABEL] !== undefined;
   return isOurs || Spec.Availability === "active";
 }

@@ -1,5 +1,6 @@
 /** The conditions that a group waits for, on its way to either cluster. */
 
+import type { ApiTask } from "../../../../shared/domain/api/api-types.ts";
 import { isBind, plainPath, USUAL_SOCKETS } from "../../../../shared/domain/labels/api-access.ts";
 import { DEFAULTS } from "../../../../shared/domain/spec.ts";
 import { isTerminal } from "../../../../shared/domain/task-state.ts";
@@ -11,7 +12,6 @@ import {
 } from "../../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../../shared/domain/verdict/verdict.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
-import type { ApiTask } from "../../../api/api-types.ts";
 import { serviceFacts, versionedFacts } from "../../../api/api-verdict.ts";
 import { isLive } from "../swarm/snapshot.ts";
 import {

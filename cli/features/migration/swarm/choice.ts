@@ -2,6 +2,7 @@
 
 import { DEFAULTS } from "../../../../shared/domain/spec.ts";
 import { targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
+import { NS_PER_MS } from "../../../../shared/util/time-units.ts";
 import {
   isEngineSocket,
   isJob,
@@ -33,7 +34,6 @@ export interface Choice {
 const NO_GAP = { expectedMs: 0, atMostMs: 0 };
 /** For both clusters to notice a change, and for the engine to make the container. */
 const HANDOVER_MS = 5000;
-const NANOS_PER_MS = 1_000_000;
 /** The engine's defaults. */
 const HEALTH_INTERVAL_MS = 30_000;
 
@@ -119,8 +119,8 @@ function gapOf(swarm: SwarmSnapshot, service: SwarmService): Choice["gap"] {
   const ofImage = swarm.images[service.ID]?.healthcheck;
   const [test] = container?.Healthcheck?.Test ?? ofImage?.Test ?? [];
   const interval = container?.Healthcheck?.Interval || ofImage?.Interval;
-  const intervalMs = interval ? interval / NANOS_PER_MS : HEALTH_INTERVAL_MS;
+  const intervalMs = interval ? interval / NS_PER_MS : HEALTH_INTERVAL_MS;
   const expectedMs = HANDOVER_MS + (test === undefined || test === "NONE" ? 0 : intervalMs);
-  const graceMs = (container?.StopGracePeriod ?? DEFAULTS.container.StopGracePeriod) / NANOS_PER_MS;
+  const graceMs = (container?.StopGracePeriod ?? DEFAULTS.container.StopGracePeriod) / NS_PER_MS;
   return { expectedMs, atMostMs: expectedMs + graceMs };
 }

@@ -1,15 +1,14 @@
 /** Finds the services that must move together, so that no container is on both clusters' networks. */
 
+import type { ApiNetwork, ApiService } from "../../../../shared/domain/api/api-types.ts";
 import { isAtOrIn, isSystemPath } from "../../../../shared/domain/volumes/folders.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
-import type { ApiService } from "../../../api/api-types.ts";
 import { type Choice, chooseWay } from "./choice.ts";
 import {
   isEngineSocket,
   isPredefined,
   mountsOf,
   networksOf,
-  type SwarmNetwork,
   type SwarmService,
   type SwarmSnapshot,
   stackOf,
@@ -20,7 +19,7 @@ export interface Group {
   readonly name: string;
   readonly stacks: readonly string[];
   /** The networks that tie the group together. No other group uses them. */
-  readonly networks: readonly SwarmNetwork[];
+  readonly networks: readonly ApiNetwork[];
   /** Sorted by the service's name. */
   readonly members: readonly Choice[];
 }
@@ -53,7 +52,7 @@ export function groupsOf(swarm: SwarmSnapshot): readonly Group[] {
 }
 
 /** On `host` and `bridge`, containers reach each other whichever cluster started them. */
-function ownNetworksOf(swarm: SwarmSnapshot, service: SwarmService): readonly SwarmNetwork[] {
+function ownNetworksOf(swarm: SwarmSnapshot, service: SwarmService): readonly ApiNetwork[] {
   return networksOf(swarm, service).filter((one) => one.Ingress !== true && !isPredefined(one));
 }
 

@@ -1,9 +1,10 @@
 /** Works out what a user asked for when they created a network of the Swarm. */
 
+import type { ApiNetwork } from "../../../../shared/domain/api/api-types.ts";
 import { DEFAULT_DATA_PATH } from "../../../../shared/domain/network/beside-swarm.ts";
 import type { NetworkSpec } from "../../../../shared/domain/spec.ts";
 import { contains, parseCidr } from "../../../../shared/util/ip.ts";
-import type { SwarmNetwork, SwarmSnapshot } from "./snapshot.ts";
+import type { SwarmSnapshot } from "./snapshot.ts";
 
 /** The Swarm writes the network's number among its options. */
 const VNI_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
@@ -14,7 +15,7 @@ export function poolsOf({ cluster }: SwarmSnapshot): readonly string[] {
 }
 
 /** Addresses on a macvlan or ipvlan are those of a real network, which nobody can choose anew. */
-export function isPhysical({ Driver }: SwarmNetwork): boolean {
+export function isPhysical({ Driver }: ApiNetwork): boolean {
   return Driver === "macvlan" || Driver === "ipvlan";
 }
 
@@ -22,7 +23,7 @@ export function isPhysical({ Driver }: SwarmNetwork): boolean {
  * An engine gives a subnet to one network only, so Skep's network can't have the Swarm's subnet.
  * @param Subnet the user's choice. Without it, Skep takes one from its pool
  */
-export function networkSpecOf(network: SwarmNetwork, Subnet: string | undefined): NetworkSpec {
+export function networkSpecOf(network: ApiNetwork, Subnet: string | undefined): NetworkSpec {
   const { Name, Labels = {}, Driver = "overlay", Options: all = {}, ConfigFrom } = network;
   const { [VNI_OPTION]: _, ...Options } = all;
   const kept = isPhysical(network) ? (network.IPAM?.Config ?? []) : [];
@@ -45,7 +46,7 @@ export function networkSpecOf(network: SwarmNetwork, Subnet: string | undefined)
  * The API shows a network's subnets whoever chose them. Only a task tells the network's own spec.
  * Without a task, a subnet that the Swarm could not have chosen counts as the user's.
  */
-function fixedSubnetsOf(swarm: SwarmSnapshot, network: SwarmNetwork): readonly string[] {
+function fixedSubnetsOf(swarm: SwarmSnapshot, network: ApiNetwork): readonly string[] {
   const seen = [...swarm.tasks, ...swarm.attachments]
     .flatMap(({ NetworksAttachments = [] }) => NetworksAttachments)
     .find(({ Network }) => Network.ID === network.Id)?.Network.Spec;
@@ -63,7 +64,7 @@ export function subnetsOf({ IPAM }: NetworkSpec): readonly string[] {
 }
 
 /** Returns a remark's text if the network's user has chosen its addresses. */
-export function subnetCaution(swarm: SwarmSnapshot, network: SwarmNetwork): string | undefined {
+export function subnetCaution(swarm: SwarmSnapshot, network: ApiNetwork): string | undefined {
   if (isPhysical(network) || network.ConfigFrom?.Network) {
     return (
       "keeps its addresses, which an engine gives to one network at a time. " +

@@ -1,4 +1,6 @@
 /** Finds what a Swarm has and Skep can't take over. */
+
+import type { ApiNetwork, ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { isHostImage } from "../../../../shared/domain/images/host-image.ts";
 import { NODE_LOCAL_DRIVERS } from "../../../../shared/domain/network/node-local.ts";
 import {
@@ -7,8 +9,6 @@ import {
   liveTasksOf,
   mountsOf,
   networksOf,
-  type SwarmNetwork,
-  type SwarmNode,
   type SwarmService,
   type SwarmSnapshot,
 } from "./snapshot.ts";
@@ -54,11 +54,11 @@ export function obstaclesOf(swarm: SwarmSnapshot): readonly Remark[] {
   ];
 }
 
-export function isWindows({ Description }: SwarmNode): boolean {
+export function isWindows({ Description }: ApiNode): boolean {
   return Description?.Platform?.OS === "windows";
 }
 
-export function networkObstacle(network: SwarmNetwork): string | undefined {
+export function networkObstacle(network: ApiNetwork): string | undefined {
   const { Driver = "", IPAM } = network;
   if (isPredefined(network)) return undefined;
   const isBuiltIn = Driver === "overlay" || NODE_LOCAL_DRIVERS.has(Driver);

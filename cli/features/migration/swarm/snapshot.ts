@@ -1,65 +1,26 @@
 /** What a Docker Swarm's manager tells about the Swarm, with the API's field names. */
 
+import type {
+  ApiFile,
+  ApiNetwork,
+  ApiNode,
+  ApiService,
+  ApiSwarm,
+  ApiTask,
+  ApiVolume,
+} from "../../../../shared/domain/api/api-types.ts";
 import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import type {
   ConfigSpec,
   HealthConfig,
   Mount,
-  NetworkSpec,
-  SecretSpec,
   ServiceSpec,
-  SwarmSpec,
 } from "../../../../shared/domain/spec.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
 import { isJob as isJobSpec } from "../../../api/api-verdict.ts";
 import { withoutKeptVolumes } from "../move/kept-volumes.ts";
 
-interface Versioned {
-  readonly ID: string;
-  readonly Version: { readonly Index: number };
-}
-
-export interface SwarmNode extends ApiNode {
-  readonly Description?: NonNullable<ApiNode["Description"]> & {
-    readonly Platform?: { readonly OS?: string };
-    readonly Engine?: { readonly Labels?: Readonly<Record<string, string>> };
-  };
-}
-
 export interface SwarmService extends ApiService {
   readonly Spec: ServiceSpec & { readonly Name: string };
-  /** Only a job has it. Each run of the job has another iteration. */
-  readonly JobStatus?: { readonly JobIteration?: { readonly Index?: number } };
-}
-
-export interface SwarmTask extends ApiTask {
-  readonly JobIteration?: { readonly Index?: number };
-  readonly NetworksAttachments?: readonly { readonly Network: TaskNetwork }[];
-}
-
-interface TaskNetwork {
-  readonly ID: string;
-  readonly Spec?: {
-    readonly IPAMOptions?: { readonly Configs?: readonly { readonly Subnet?: string }[] };
-  };
-}
-
-export type SwarmNetwork = NetworkSpec & { readonly Id: string; readonly Name: string };
-
-/** The API never gives a secret's `Data`. */
-export interface SwarmSecret extends Versioned {
-  readonly Spec: SecretSpec & { readonly Name: string };
-}
-
-export interface SwarmConfig extends Versioned {
-  readonly Spec: ConfigSpec & { readonly Name: string };
-}
-
-export interface SwarmVolume {
-  readonly Name: string;
-  readonly Driver: string;
-  /** Only a volume of a CSI plugin has it. */
-  readonly ClusterVolume?: object;
 }
 
 /** What a service's image adds to its spec. */
@@ -70,29 +31,24 @@ export interface ImageFacts {
 }
 
 export interface SwarmSnapshot {
-  readonly cluster: Versioned & {
-    readonly Spec: SwarmSpec;
-    readonly DataPathPort?: number;
-    readonly DefaultAddrPool?: readonly string[];
-    readonly SubnetSize?: number;
-  };
+  readonly cluster: Omit<ApiSwarm, "JoinTokens">;
   /** The manager that answered. `dataRoot` is its engine's folder, such as /var/lib/docker. */
   readonly manager: { readonly nodeId: string; readonly dataRoot: string };
   /** Nodes are sorted by host name, and other objects by name. */
-  readonly nodes: readonly SwarmNode[];
+  readonly nodes: readonly ApiNode[];
   /** This includes the services that run a plugin instead of a container. */
   readonly services: readonly SwarmService[];
-  readonly tasks: readonly SwarmTask[];
+  readonly tasks: readonly ApiTask[];
   /** One for each container of `docker run` that is on an attachable network. */
-  readonly attachments: readonly SwarmTask[];
+  readonly attachments: readonly ApiTask[];
   /** This includes ingress, and `host` and `bridge` if a service uses them. */
-  readonly networks: readonly SwarmNetwork[];
+  readonly networks: readonly ApiNetwork[];
   /** The subnets of the networks of the manager's engine: the Swarm's and its own, not Skep's. */
   readonly engineSubnets: readonly string[];
-  readonly configs: readonly SwarmConfig[];
-  readonly secrets: readonly SwarmSecret[];
+  readonly configs: readonly ApiFile<ConfigSpec>[];
+  readonly secrets: readonly ApiFile[];
   /** The cluster's volumes, and the local ones of the manager that answered. */
-  readonly volumes: readonly SwarmVolume[];
+  readonly volumes: readonly ApiVolume[];
   /** By the service's id. A service is missing if no engine that was asked knows its image. */
   readonly images: Readonly<Record<string, ImageFacts>>;
 }
@@ -110,12 +66,12 @@ export function isJob({ Spec }: SwarmService): boolean {
 }
 
 /** True for the engines' own networks, which each node has under these names. */
-export function isPredefined({ Name }: Pick<SwarmNetwork, "Name">): boolean {
+export function isPredefined({ Name }: Pick<ApiNetwork, "Name">): boolean {
   return Name === "host" || Name === "bridge";
 }
 
 /** The networks that the spec names. Clients before API 1.25 wrote them beside the template. */
-export function networksOf(swarm: SwarmSnapshot, { Spec }: SwarmService): readonly SwarmNetwork[] {
+export function networksOf(swarm: SwarmSnapshot, { Spec }: SwarmService): readonly ApiNetwork[] {
   const attached = Spec.TaskTemplate?.Networks?.length ? Spec.TaskTemplate.Networks : Spec.Networks;
   return (attached ?? []).flatMap(
     ({ Target }) => swarm.networks.find(({ Id, Name }) => Id === Target || Name === Target) ?? [],
@@ -141,6 +97,6 @@ export function isLive({ Status }: ApiTask): boolean {
 export function liveTasksOf(
   { tasks }: Pick<SwarmSnapshot, "tasks">,
   { ID }: SwarmService,
-): readonly SwarmTask[] {
+): readonly ApiTask[] {
   return tasks.filter((task) => task.ServiceID === ID && isLive(task));
 }

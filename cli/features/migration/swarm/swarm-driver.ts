@@ -1,7 +1,16 @@
 /** Reads a Docker Swarm through a manager's engine. It sends only GET requests. */
 
+import type {
+  ApiFile,
+  ApiInfo,
+  ApiNetwork,
+  ApiNode,
+  ApiSwarm,
+  ApiTask,
+  ApiVolume,
+} from "../../../../shared/domain/api/api-types.ts";
 import { overlayOfEngineNetwork } from "../../../../shared/domain/network/engine-names.ts";
-import type { HealthConfig } from "../../../../shared/domain/spec.ts";
+import type { ConfigSpec, HealthConfig } from "../../../../shared/domain/spec.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
@@ -9,14 +18,8 @@ import {
   hostnameOf,
   type ImageFacts,
   liveTasksOf,
-  type SwarmConfig,
-  type SwarmNetwork,
-  type SwarmNode,
-  type SwarmSecret,
   type SwarmService,
   type SwarmSnapshot,
-  type SwarmTask,
-  type SwarmVolume,
 } from "./snapshot.ts";
 
 /** Paths have no version, so each engine answers in its newest. */
@@ -25,16 +28,7 @@ export interface Engine {
 }
 
 /** Returns the engine of another node of the Swarm, or undefined if there is no way to it. */
-export type EngineOfNode = (node: SwarmNode) => Engine | undefined;
-
-interface EngineInfo {
-  readonly DockerRootDir?: string;
-  readonly Swarm?: {
-    readonly NodeID?: string;
-    readonly LocalNodeState?: string;
-    readonly ControlAvailable?: boolean;
-  };
-}
+export type EngineOfNode = (node: ApiNode) => Engine | undefined;
 
 export async function readSwarm(
   engine: Engine,
@@ -43,24 +37,24 @@ export async function readSwarm(
   const get = async <Answer>(path: string): Promise<Answer> =>
     withoutNulls(await engine.call(path)) as Answer;
   const list = async <One>(path: string): Promise<One[]> => (await get<One[] | null>(path)) ?? [];
-  const manager = managerOf(await get<EngineInfo>("/info"));
+  const manager = managerOf(await get<Partial<ApiInfo>>("/info"));
   // The engine lists only containers' services and tasks unless it is asked for another runtime.
   const runtime = (name: string): string =>
     `filters=${encodeURIComponent(JSON.stringify({ runtime: [name] }))}`;
   const [cluster, nodes, containers, plugins, tasks, attachments] = await Promise.all([
-    get<SwarmSnapshot["cluster"]>("/swarm"),
-    list<SwarmNode>("/nodes"),
+    get<ApiSwarm>("/swarm"),
+    list<ApiNode>("/nodes"),
     list<SwarmService>("/services?status=true"),
     list<SwarmService>(`/services?${runtime("plugin")}`),
-    list<SwarmTask>("/tasks"),
-    list<SwarmTask>(`/tasks?${runtime("attachment")}`),
+    list<ApiTask>("/tasks"),
+    list<ApiTask>(`/tasks?${runtime("attachment")}`),
   ]);
   // These come after the services, so that everything that a service names is there.
   const [networks, configs, secrets, { Volumes = [] }] = await Promise.all([
-    list<SwarmNetwork>("/networks"),
-    list<SwarmConfig>("/configs"),
-    list<SwarmSecret>("/secrets"),
-    get<{ Volumes?: SwarmVolume[] }>("/volumes"),
+    list<ApiNetwork>("/networks"),
+    list<ApiFile<ConfigSpec>>("/configs"),
+    list<ApiFile>("/secrets"),
+    get<{ Volumes?: ApiVolume[] }>("/volumes"),
   ]);
   const services = sorted([...containers, ...plugins], ({ Spec }) => Spec.Name);
   const ofSwarm = networks.filter(({ Scope }) => Scope === "swarm");
@@ -92,8 +86,8 @@ export async function readSwarm(
   };
 }
 
-function managerOf({ Swarm = {}, DockerRootDir }: EngineInfo): SwarmSnapshot["manager"] {
-  const { NodeID = "", LocalNodeState = "inactive", ControlAvailable } = Swarm;
+function managerOf({ Swarm, DockerRootDir }: Partial<ApiInfo>): SwarmSnapshot["manager"] {
+  const { NodeID = "", LocalNodeState = "inactive", ControlAvailable } = Swarm ?? {};
   if (LocalNodeState === "active" && ControlAvailable === true) {
     return { nodeId: NodeID, dataRoot: DockerRootDir ?? "/var/lib/docker" };
   }
@@ -109,7 +103,7 @@ function managerOf({ Swarm = {}, DockerRootDir }: EngineInfo): SwarmSnapshot["ma
 /** The Swarm has ids of its own for `host` and `bridge`, and leaves these out of its list. */
 function unlistedNetworks(
   services: readonly SwarmService[],
-  listed: readonly SwarmNetwork[],
+  listed: readonly ApiNetwork[],
 ): ReadonlySet<string> {
   const targets = services
     .flatMap(({ Spec }) => [...(Spec.TaskTemplate?.Networks ?? []), ...(Spec.Networks ?? [])])
@@ -127,7 +121,7 @@ interface Inspected {
  */
 async function readImage(
   { Spec }: SwarmService,
-  live: readonly SwarmTask[],
+  live: readonly ApiTask[],
   own: Engine,
   engines: ReadonlyMap<string, Engine | undefined>,
 ): Promise<ImageFacts | undefined> {
@@ -170,8 +164,8 @@ function withoutNulls(answer: unknown): unknown {
 }
 
 /** A snapshot may be printed or saved, so it holds no join token. */
-function withoutTokens(cluster: SwarmSnapshot["cluster"]): SwarmSnapshot["cluster"] {
-  const { JoinTokens: _tokens, ...rest } = cluster as typeof cluster & { JoinTokens?: unknown };
+function withoutTokens(cluster: ApiSwarm): SwarmSnapshot["cluster"] {
+  const { JoinTokens: _tokens, ...rest } = cluster;
   return rest;
 }
 

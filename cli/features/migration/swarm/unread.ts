@@ -1,15 +1,17 @@
 /** Says which secrets and logins the Raft files did not give, and what to do about each. */
+
+import type { ApiFile } from "../../../../shared/domain/api/api-types.ts";
 import type { Remark } from "./obstacles.ts";
 import type { HiddenRead } from "./raft/raft-driver.ts";
-import type { SwarmSecret, SwarmService, SwarmSnapshot } from "./snapshot.ts";
+import type { SwarmService, SwarmSnapshot } from "./snapshot.ts";
 
 /** A secret of a driver has no data in the Swarm. */
-export function secretDataOf(hidden: HiddenRead, { ID }: SwarmSecret): Uint8Array | undefined {
+export function secretDataOf(hidden: HiddenRead, { ID }: ApiFile): Uint8Array | undefined {
   const data = hidden.secrets.get(ID);
   return data?.length ? data : undefined;
 }
 
-export function unreadSecret({ Spec }: SwarmSecret): Remark {
+export function unreadSecret({ Spec }: ApiFile): Remark {
   const { Name: name, Driver, Templating } = Spec;
   const why = Driver?.Name
     ? `comes from the secret driver ${Driver.Name}`

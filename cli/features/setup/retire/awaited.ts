@@ -1,9 +1,10 @@
 /** Says what the retirement of a node still waits for. */
+
+import type { ApiService, ApiTask } from "../../../../shared/domain/api/api-types.ts";
 import { isTerminal, type TaskState } from "../../../../shared/domain/task-state.ts";
 import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
 import { describeVerdict, type Verdict } from "../../../../shared/domain/verdict/verdict.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
-import type { ApiService, ApiTask } from "../../../api/api-types.ts";
 import { isJob } from "../../../api/api-verdict.ts";
 import { nameOf } from "../nodes.ts";
 import {

@@ -1,6 +1,6 @@
 /** Keeps this computer's way to the cluster when the manager that it leads to is retired. */
 
-import type { ApiNode } from "../../../api/api-types.ts";
+import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { selfId } from "../../../api/node-calls.ts";
 import { asCliError } from "../../../base/exit.ts";
 import { ApiClient, targetFrom } from "../../../connection/api-client.ts";

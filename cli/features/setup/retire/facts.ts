@@ -1,11 +1,18 @@
 /** What `skep node retire` knows of the cluster when it decides. */
+
+import type {
+  ApiMount,
+  ApiNode,
+  ApiService,
+  ApiTask,
+  ApiVolume,
+} from "../../../../shared/domain/api/api-types.ts";
 import type { PlannedService } from "../../../../shared/domain/api/plan-report.ts";
 import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import type { FolderRepository } from "../../../../shared/features/volume-backups/backup-report.ts";
 import type { CopyReport } from "../../../../shared/features/volume-copies/copy-report.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
 import { isReady } from "../nodes.ts";
 
 /** What the managers know without asking the node. */
@@ -25,9 +32,9 @@ export interface ClusterFacts {
 export interface Holdings {
   readonly copies: readonly NodeCopy[];
   readonly repositories: readonly FolderRepository[];
-  readonly engineVolumes: readonly EngineVolume[];
+  readonly engineVolumes: readonly ApiVolume[];
   /** The mounts of the running tasks' containers, by task id. */
-  readonly mounts: ReadonlyMap<string, readonly EngineMount[]>;
+  readonly mounts: ReadonlyMap<string, readonly ApiMount[]>;
   /** Images built on the node that services run without a digest, with the nodes that have them too. */
   readonly builtImages: ReadonlyMap<string, readonly string[]>;
   /** The node keeps these images for the cluster, and the manager that answers lacks them. */
@@ -36,19 +43,6 @@ export interface Holdings {
 
 export interface NodeCopy extends CopyReport {
   readonly Volume: string;
-}
-
-export interface EngineVolume {
-  readonly Name: string;
-  readonly Driver: string;
-  readonly Labels?: Readonly<Record<string, string>> | null;
-  readonly Options?: Readonly<Record<string, string>> | null;
-}
-
-export interface EngineMount {
-  readonly Type: string;
-  readonly Name?: string;
-  readonly Destination: string;
 }
 
 /** What the moves and the drain did to a copy of the cluster. */
@@ -93,7 +87,7 @@ export function usersOf(facts: ClusterFacts, volumes: readonly string[]): readon
 }
 
 /** What a node without an engine has, as far as its running tasks tell. */
-export function mountedVolumes(facts: ClusterFacts): readonly EngineVolume[] {
+export function mountedVolumes(facts: ClusterFacts): readonly ApiVolume[] {
   return tasksOn(facts)
     .filter(isRunning)
     .flatMap(({ Spec }) => Spec?.ContainerSpec?.Mounts ?? [])

@@ -1,5 +1,6 @@
 /** Finds the data on a node that no move takes along. */
 
+import type { ApiService, ApiVolume } from "../../../../shared/domain/api/api-types.ts";
 import type { Mount } from "../../../../shared/domain/spec.ts";
 import { parseCopyName } from "../../../../shared/domain/volumes/copy-names.ts";
 import { isSystemPath } from "../../../../shared/domain/volumes/folders.ts";
@@ -11,11 +12,9 @@ import { boundFolderOf, isLocalDriver } from "../../../../shared/domain/volumes/
 import { CREATOR_LABEL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import { CLUSTER_REPOSITORY } from "../../../../shared/features/volume-backups/repository.ts";
 import { shellWord } from "../../../../shared/util/plain-text.ts";
-import type { ApiService } from "../../../api/api-types.ts";
 import { isJob } from "../../../api/api-verdict.ts";
 import {
   type ClusterFacts,
-  type EngineVolume,
   type Holdings,
   homesOn,
   isFolder,
@@ -71,7 +70,7 @@ function leftCopy({ ID, Volume, Role, IsUnique, State }: NodeCopy): readonly Lef
 function leftVolume(
   facts: ClusterFacts,
   { copies }: Holdings,
-  { Name, Driver, Labels, Options }: EngineVolume,
+  { Name, Driver, Labels, Options }: ApiVolume,
 ): readonly LeftData[] {
   const folder = boundFolderOf(Driver, Options ?? {});
   if (ANONYMOUS.test(Name) || (!isLocalDriver(Driver, Options ?? {}) && !folder)) return [];

@@ -1,12 +1,12 @@
 /** Says why a node can't be retired. Each obstacle is whole sentences, and names its remedy. */
 
+import type { ApiNode, ApiService } from "../../../../shared/domain/api/api-types.ts";
 import { LABELS } from "../../../../shared/domain/gen/labels.ts";
 import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
 import { nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
 import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
 import { shellWord } from "../../../../shared/util/plain-text.ts";
-import type { ApiNode, ApiService } from "../../../api/api-types.ts";
 import { isJob } from "../../../api/api-verdict.ts";
 import { tooOldAmong } from "../../../api/node-versions.ts";
 import { capital } from "../../../base/output.ts";

@@ -1,11 +1,19 @@
 /** Asks the managers and the node what `skep node retire` must know. It changes nothing. */
+
+import type {
+  ApiInfo,
+  ApiMount,
+  ApiNode,
+  ApiService,
+  ApiTask,
+  ApiVolume,
+} from "../../../../shared/domain/api/api-types.ts";
 import type { PlannedService, PlanReport } from "../../../../shared/domain/api/plan-report.ts";
 import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import type { FolderRepository } from "../../../../shared/features/volume-backups/backup-report.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
 import { surveyCopies } from "../../../api/survey.ts";
 import { CliError, EXIT, RefusalError } from "../../../base/exit.ts";
 import type { CliContext } from "../../../context/context.ts";
@@ -14,8 +22,6 @@ import { MOVES_PATH } from "../../volume-moves/follow-move.ts";
 import { isReady, nameOf } from "../nodes.ts";
 import {
   type ClusterFacts,
-  type EngineMount,
-  type EngineVolume,
   type Holdings,
   homesOn,
   isFolder,
@@ -40,7 +46,7 @@ export async function readCluster(context: CliContext, nodeId: string): Promise<
     context.api().call(path, { signal: context.signal });
   const [nodes, info, services, tasks, volumes, http] = await Promise.all([
     get<ApiNode[]>("/nodes"),
-    get<{ Swarm: { NodeID: string } }>("/info"),
+    get<ApiInfo>("/info"),
     get<ApiService[]>("/services"),
     get<ApiTask[]>("/tasks"),
     get<VolumeReport[]>("/skep/v1/volumes"),
@@ -57,7 +63,7 @@ export async function readHoldings(context: CliContext, facts: ClusterFacts): Pr
   const { ID } = facts.node;
   const repositories = await api.call<FolderRepository[]>("/skep/v1/volumes/backup/folders");
   // The engine comes first: a copy that is set aside in between is then known under both names.
-  const listed = await askEngine<{ Volumes: EngineVolume[] | null }>(context, ID, "/volumes");
+  const listed = await askEngine<{ Volumes: ApiVolume[] | null }>(context, ID, "/volumes");
   return {
     repositories: repositories.filter(({ NodeID }) => NodeID === ID),
     engineVolumes: listed === undefined ? mountedVolumes(facts) : (listed.Volumes ?? []),
@@ -97,7 +103,7 @@ async function readCopies(context: CliContext, { node }: ClusterFacts): Promise<
 }
 
 async function readMounts(context: CliContext, facts: ClusterFacts): Promise<Holdings["mounts"]> {
-  type Container = { readonly Id: string; readonly Mounts?: EngineMount[] | null };
+  type Container = { readonly Id: string; readonly Mounts?: ApiMount[] | null };
   const containers = await askEngine<Container[]>(context, facts.node.ID, "/containers/json");
   return new Map(
     tasksOn(facts)

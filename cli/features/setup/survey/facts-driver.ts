@@ -1,13 +1,13 @@
 /** Asks a machine for its facts, and a manager for those of its cluster. */
 import { lookup } from "node:dns/promises";
+import type { ApiNode, ApiSwarm } from "../../../../shared/domain/api/api-types.ts";
 import { DEFAULT_DATA_PATH } from "../../../../shared/domain/network/beside-swarm.ts";
 import { isEncrypted } from "../../../../shared/domain/network/encrypted.ts";
-import type { NetworkSpec, SwarmSpec } from "../../../../shared/domain/spec.ts";
+import type { NetworkSpec } from "../../../../shared/domain/spec.ts";
 import { BRIEF, runProgram } from "../../../../shared/node/programs/run.ts";
 import { bareHost } from "../../../../shared/util/host-port.ts";
 import { isLoopback, parseCidr, parseIpAddress } from "../../../../shared/util/ip.ts";
 import { parseHostname, plainLine } from "../../../../shared/util/plain-text.ts";
-import type { ApiNode } from "../../../api/api-types.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
 import { type CliContext, filtersQuery } from "../../../context/context.ts";
 import type { MachineAddress } from "../machines/address.ts";
@@ -44,12 +44,6 @@ async function outsideAddress({ destination }: MachineAddress): Promise<string> 
   } catch {
     return "";
   }
-}
-
-export interface ApiSwarm {
-  readonly Spec: SwarmSpec;
-  readonly DataPathPort?: number;
-  readonly JoinTokens: Readonly<Record<"Worker" | "Manager", string>>;
 }
 
 export async function readCluster(api: ApiClient, signal: AbortSignal): Promise<ClusterFacts> {

@@ -1,6 +1,7 @@
 /** Guesses how to log in to a node that the command line does not name. */
+
+import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { parseIpAddress } from "../../../../shared/util/ip.ts";
-import type { ApiNode } from "../../../api/api-types.ts";
 
 export interface Hints {
   /** By node id, from earlier commands. */

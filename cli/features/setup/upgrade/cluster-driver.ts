@@ -1,7 +1,13 @@
 /** Reads the cluster from whichever manager answers, because each one restarts in turn. */
+
+import type {
+  ApiNode,
+  ApiService,
+  ApiTask,
+  SwarmInfo,
+} from "../../../../shared/domain/api/api-types.ts";
 import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
 import { verdictsOf } from "../../../api/api-verdict.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
@@ -14,18 +20,12 @@ const RETRY_MS = 1_000;
 /** A manager that restarts is back by then. */
 const PATIENCE_MS = 30_000;
 
-export interface NodeInfo {
-  readonly NodeID?: string;
-  readonly LocalNodeState?: string;
-  readonly ControlAvailable?: boolean;
-}
-
 export function get<Answer>(api: ApiClient, path: string, signal: AbortSignal): Promise<Answer> {
   return api.call(path, { signal, timeoutMs: ANSWER_MS });
 }
 
-export async function readInfo(api: ApiClient, signal: AbortSignal): Promise<NodeInfo> {
-  return (await get<{ Swarm?: NodeInfo } | null>(api, "/info", signal))?.Swarm ?? {};
+export async function readInfo(api: ApiClient, signal: AbortSignal): Promise<Partial<SwarmInfo>> {
+  return (await get<{ Swarm?: Partial<SwarmInfo> } | null>(api, "/info", signal))?.Swarm ?? {};
 }
 
 /** Runs `ask` again for a while if nobody answers. */

@@ -1,8 +1,9 @@
 /** Judges a node after its upgrade, by comparing the cluster with how it was just before. */
+
+import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { SICKNESSES } from "../../../../shared/domain/nodes/node-sickness.ts";
 import type { Problem } from "../../../../shared/domain/verdict/problem.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
-import type { ApiNode } from "../../../api/api-types.ts";
 import { isJob, nodeTroubleOf } from "../../../api/api-verdict.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
 import { type Cluster, needsUpgrade, versionOf } from "./plan.ts";

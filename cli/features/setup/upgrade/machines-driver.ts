@@ -1,6 +1,7 @@
 /** Finds the cluster, logs in to its nodes, and proves that each machine is the node that it should be. */
+
+import type { ApiNode, SwarmInfo } from "../../../../shared/domain/api/api-types.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import type { ApiNode } from "../../../api/api-types.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
 import { readKnownClusters } from "../../../connection/known-clusters.ts";
@@ -10,7 +11,7 @@ import { type LoginOptions, orMachineError, withMachines } from "../machines/log
 import { type Machine, MachineError, outputOf } from "../machines/machine.ts";
 import { nameOf } from "../nodes.ts";
 import { guessAddress } from "./addresses.ts";
-import { get, type NodeInfo, readInfo, whenAvailable } from "./cluster-driver.ts";
+import { get, readInfo, whenAvailable } from "./cluster-driver.ts";
 import { installationObstacle } from "./outcome.ts";
 import { FOLLOW, PROBE } from "./scripts.ts";
 
@@ -19,7 +20,7 @@ export const JOB_TIMEOUT_MS = 3_600_000;
 
 export interface Reached {
   readonly machine: Machine;
-  readonly info: NodeInfo;
+  readonly info: Partial<SwarmInfo>;
 }
 
 /** The manager that the command asks first. */
@@ -94,7 +95,7 @@ export function checkGiven(given: readonly Reached[], { api, nodes }: Entry): vo
   }
 }
 
-function strangerText({ NodeID, LocalNodeState }: NodeInfo): string {
+function strangerText({ NodeID, LocalNodeState }: Partial<SwarmInfo>): string {
   if (LocalNodeState === "locked") return "it is a locked manager, which needs `skep unlock`";
   return NodeID ? `it is the node ${escapedLine(String(NodeID))}` : "it is in no cluster";
 }

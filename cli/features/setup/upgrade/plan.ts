@@ -1,5 +1,6 @@
 /** Decides whether a cluster can be upgraded, and in which order, and words the plan. */
 
+import type { ApiNode, ApiService, ApiTask } from "../../../../shared/domain/api/api-types.ts";
 import { isTooOld, tooOldText } from "../../../../shared/domain/live-peers.ts";
 import type { Problem } from "../../../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
@@ -7,7 +8,6 @@ import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
 import { joinLines, table } from "../../../base/output.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
 import { seriesAfter, stepBetween } from "./versions.ts";

@@ -1,6 +1,7 @@
 /** Upgrades the nodes one at a time, and stops at the first one that is not well afterwards. */
+
+import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import type { ApiNode } from "../../../api/api-types.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { CliContext } from "../../../context/context.ts";
 import { sendPackage } from "../machines/install-driver.ts";

@@ -1,6 +1,7 @@
 /** The API's objects for the tests of upgrade/ and retire/. Each object's id is its name. */
+
+import type { ApiNode, ApiService, ApiTask } from "../../../../shared/domain/api/api-types.ts";
 import type { Problem } from "../../../../shared/domain/verdict/problem.ts";
-import type { ApiNode, ApiService, ApiTask } from "../../../api/api-types.ts";
 
 export function worker(name: string, more: Partial<ApiNode> = {}): ApiNode {
   return {

@@ -2,9 +2,9 @@
 import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
+import type { ApiNode, ApiSwarm } from "../../../../shared/domain/api/api-types.ts";
 import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import type { ApiNode } from "../../../api/api-types.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
 import { updateKnownClusters } from "../../../connection/known-clusters.ts";
@@ -52,10 +52,6 @@ interface Upgrade {
   readonly version: string;
   readonly packages: ReadonlyMap<Architecture, ServerPackage>;
   readonly backupFile: string | undefined;
-}
-
-interface Swarm {
-  readonly Spec?: { readonly EncryptionConfig?: { readonly AutoLockManagers?: boolean } };
 }
 
 const SETTLE_MS = 20_000;
@@ -129,7 +125,7 @@ async function carryOut(
   const left = old.filter((node) => !taken.includes(node));
   if (taken.length === 0) throw leftOut(left, version);
 
-  const { Spec } = await managers.ask((api) => get<Swarm>(api, "/swarm", context.signal));
+  const { Spec } = await managers.ask((api) => get<ApiSwarm>(api, "/swarm", context.signal));
   const isAutolocked = Spec?.EncryptionConfig?.AutoLockManagers === true;
   const chosen = new Map([...targets].filter(([id]) => taken.some(({ ID }) => ID === id)));
   const addresses = new Map([...chosen].map(([id, { machine }]) => [id, machine.address.text]));

@@ -1,13 +1,19 @@
 /** Asks the cluster what the conversion of a project depends on. */
 
+import type {
+  ApiInfo,
+  ApiNetwork,
+  ApiNode,
+  ApiService,
+  ApiVolume,
+} from "../../../../shared/domain/api/api-types.ts";
 import type { FoundVolumes } from "../../../../shared/domain/api/stack.ts";
 import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
 import { GPU } from "../../../../shared/domain/devices/node-devices.ts";
 import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
-import { type DescribedNode, nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
+import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
 import { isLocalDriver } from "../../../../shared/domain/volumes/local-volumes.ts";
-import type { ApiNode, ApiService } from "../../../api/api-types.ts";
 import { managersLevel } from "../../../api/api-verdict.ts";
 import { isLimited } from "../../../api/is-limited.ts";
 import { CliError } from "../../../base/exit.ts";
@@ -18,17 +24,6 @@ import type { Project } from "../../../project/read/model.ts";
 import type { Remark } from "../../../project/remark.ts";
 import { importHelper } from "../../volumes/import-driver.ts";
 import { existingVolumes, unlocatedVolumes, volumeNamesOf } from "./existing-volumes.ts";
-
-interface ApiNetwork {
-  readonly Name: string;
-  readonly Scope: string;
-}
-
-interface ApiVolume {
-  readonly Name: string;
-  readonly Driver: string;
-  readonly Options: object | null;
-}
 
 async function runningSpecs(context: CliContext, stack: string): Promise<readonly ServiceSpec[]> {
   const query = { filters: filtersQuery([`label=${STACK_LABEL}=${stack}`]) };
@@ -99,7 +94,7 @@ export async function findVolumes(
   const api = context.api();
   const { signal } = context;
   const [info, all, homes] = await Promise.all([
-    api.call<{ readonly Swarm: { readonly NodeID: string } }>("/info", { signal }),
+    api.call<ApiInfo>("/info", { signal }),
     api.call<readonly ApiService[]>("/services", { signal }),
     api.call<readonly VolumeReport[]>("/skep/v1/volumes", { signal }),
   ]);
@@ -108,7 +103,7 @@ export async function findVolumes(
     ...all.flatMap(({ Spec }) => volumeNamesOf(Spec)),
   ]);
   if (cluster.isLimited) return { remarks: unlocatedVolumes({ project, services, known }) };
-  const node = nodeFrom(await api.call<DescribedNode>(`/nodes/${info.Swarm.NodeID}`, { signal }));
+  const node = nodeFrom(await api.call<ApiNode>(`/nodes/${info.Swarm.NodeID}`, { signal }));
   const onNode = await engineVolumes(context);
   const { names, remarks } = existingVolumes({ project, services, node, onNode, known });
   const torn: Remark[] = [];

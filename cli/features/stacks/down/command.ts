@@ -1,8 +1,8 @@
 /** `skep down` removes a stack, and says what becomes of each of its volumes. */
 import type { Command } from "commander";
+import type { ApiService } from "../../../../shared/domain/api/api-types.ts";
 import type { StackVolumes } from "../../../../shared/domain/api/stack-volumes.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import type { ApiService } from "../../../api/api-types.ts";
 import { carefulOption, type GuardOptions } from "../../../api/guard-driver.ts";
 import { listMembers } from "../../../api/stack-api.ts";
 import { runsOfStack } from "../../../api/stack-runs.ts";

@@ -1,5 +1,5 @@
 /** The third invariant: the first command in a waiting task's error brings it the newest data. */
-import type { ApiService, ApiTask } from "../../../../cli/api/api-types.ts";
+import type { ApiService, ApiTask } from "../../../../shared/domain/api/api-types.ts";
 import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
 import {
   MIGRATING_PATH,

@@ -1,4 +1,6 @@
 /** Finds in a Swarm's Raft files what its API hides: the secrets' data and the registry logins. */
+
+import type { Versioned } from "../../../../../shared/domain/api/api-types.ts";
 import { Fields, unlessDamaged } from "./fields.ts";
 import { entriesOf, snapshotOf } from "./files.ts";
 import { decrypt } from "./keys.ts";
@@ -8,11 +10,6 @@ export interface Hidden {
   readonly secrets: ReadonlyMap<string, Uint8Array>;
   /** The value of the header `X-Registry-Auth`; empty for a service without a login. */
   readonly logins: ReadonlyMap<string, string>;
-}
-
-interface Versioned {
-  readonly ID: string;
-  readonly Version: { readonly Index: number };
 }
 
 /** The objects as the API shows them. */

@@ -3,10 +3,11 @@
 import type { IssuedCertificate } from "../../../../../shared/domain/objects.ts";
 import type { HostName } from "../../../../../shared/features/sites/host-name.ts";
 import type { Instant } from "../../../../../shared/util/clock.ts";
+import { DAY_MS, HOUR_MS } from "../../../../../shared/util/time-units.ts";
 import { newKeyPem } from "../keys-driver.ts";
 import { changeRecord } from "../records.ts";
 import { AcmeError } from "./acme-ports.ts";
-import { chooseRenewal, DAY_MS, HOUR_MS, nextFailure, pausedBy } from "./schedule.ts";
+import { chooseRenewal, nextFailure, pausedBy } from "./schedule.ts";
 import type { AcmeSession } from "./session-driver.ts";
 
 /** These bound the CA's Retry-After, as RFC 9773 §4.3.2 suggests. */

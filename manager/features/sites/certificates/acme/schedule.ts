@@ -14,11 +14,9 @@ import type {
 } from "../../../../../shared/domain/objects.ts";
 import { type Backoff, backoffMs } from "../../../../../shared/util/backoff.ts";
 import type { Instant } from "../../../../../shared/util/clock.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../../../shared/util/time-units.ts";
 import { lifeOf } from "../records.ts";
 
-const MINUTE_MS = 60_000;
-export const HOUR_MS: number = 60 * MINUTE_MS;
-export const DAY_MS: number = 24 * HOUR_MS;
 const WEEK_MS = 7 * DAY_MS;
 
 interface Limit {

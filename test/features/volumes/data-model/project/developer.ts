@@ -1,10 +1,10 @@
 /** An operator who edits a Compose file, and deploys it with the code of `skep up`. */
 import { isDeepStrictEqual } from "node:util";
-import type { ApiService, ApiTask } from "../../../../../cli/api/api-types.ts";
 import {
   type DeployOptions,
   deployProject,
 } from "../../../../../cli/features/stacks/compose/deploy-driver.ts";
+import type { ApiService, ApiTask } from "../../../../../shared/domain/api/api-types.ts";
 import { mountsOf } from "../../../../../shared/domain/volumes/kept-mounts.ts";
 import { DataCluster } from "../data-cluster.ts";
 import type { Host } from "../host.ts";
