@@ -11,6 +11,7 @@ import {
   resumeUpdate,
   returnToVersion,
 } from "../control/update-actions.ts";
+import { renderService } from "../gateway/render-service.ts";
 import { FEATURES } from "../process/features.ts";
 import type { WriteTx } from "../store/types.ts";
 
@@ -73,6 +74,8 @@ function images(model: ModelCluster): Readonly<Record<string, number>> {
 
 const stateOf = (model: ModelCluster) => model.service("s").updateStatus?.state;
 const messageOf = (model: ModelCluster) => model.service("s").updateStatus?.message;
+const reasonOf = (model: ModelCluster) =>
+  renderService(model.service("s"), { insertDefaults: false }).UpdateStatus.SkepReason;
 const fails = (image: number) => (task: { specVersion: number; status: { state: string } }) =>
   task.specVersion === image && task.status.state === "running" ? "failed" : undefined;
 
@@ -89,6 +92,7 @@ describe("a canary", () => {
     expect(stateOf(model)).toBe("paused");
     expect(messageOf(model)).toContain(`${count} of 4 tasks`);
     expect(messageOf(model)).toContain("skep update promote web");
+    expect(reasonOf(model)).toEqual({ kind: "canary-waits" });
     await act(model, promoteUpdate);
     await model.run(100);
     expect(images(model)).toEqual({ "web:2": 4 });
@@ -132,6 +136,7 @@ describe("a canary", () => {
     model.fate = () => undefined;
     await model.run(100, 1_000);
     expect(messageOf(model)).toMatch(/^update paused due to failure or early termination of task/);
+    expect(reasonOf(model)).toEqual({ kind: "task-failed", taskId: expect.any(String) });
     expect(images(model)).toEqual({ "web:1": 3, "web:2": 1 });
     await act(model, resumeUpdate);
     await model.run(100, 1_000);
