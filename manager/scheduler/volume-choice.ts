@@ -1,5 +1,6 @@
 /** Decides where a task with local volumes or folders may run, or what it waits for. */
 
+import type { Advice, Alternative } from "../../shared/domain/advice.ts";
 import { runOf } from "../../shared/domain/labels/run-label.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import { removalOf } from "../../shared/domain/nodes/node-removal.ts";
@@ -12,7 +13,9 @@ import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import type { Instant } from "../../shared/util/clock.ts";
+import { inOrder, sh } from "../../shared/util/command-line.ts";
 import { recoveryAdvice } from "../volumes/advice.ts";
+import { choiceOf, emptyStart } from "../volumes/alternatives.ts";
 import { earlierWriter, isKeeper, isSameSlot, type Need, renamedWriter } from "../volumes/claim.ts";
 import { hasNamesake } from "../volumes/copies.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
@@ -21,7 +24,7 @@ import { VOLUME_LABEL } from "../volumes/labels.ts";
 import { awaitsNodesUntil, excusesOf, holdReason } from "../volumes/moving.ts";
 import { needsHome, waitsForHome } from "../volumes/policy.ts";
 import { isLost } from "../volumes/records.ts";
-import { emptyStartOf, nodeWord } from "../volumes/recovery.ts";
+import { nodeWord } from "../volumes/recovery.ts";
 import { foldersBeside, followedHomes } from "../volumes/shared-folders.ts";
 import { rejectionOf } from "./filters.ts";
 import type { Requirements } from "./requirements.ts";
@@ -35,13 +38,27 @@ import type { SchedulerView } from "./scheduler-view.ts";
 const SETTLE_MS = 1_000;
 const STACK_SETTLE_MS = 3_000;
 
+/** A person must choose which of the volumes to give up. */
+const ANY_NAME = ["NAME"];
+
+/** A way that loses no data. A task's error has its command behind the `aim`. */
+interface WayOn extends Alternative {
+  readonly aim: string;
+}
+
 export type NodeTest = (node: SchedulerNode) => boolean;
 
 export type VolumeChoice =
   | { readonly kind: "node"; readonly node: SchedulerNode }
   /** The best node that passes the first of these tests that any passes; else the best of all. */
   | { readonly kind: "any"; readonly tests: readonly NodeTest[] }
-  | { readonly kind: "wait"; readonly reason: TaskError; readonly until?: Instant };
+  | {
+      readonly kind: "wait";
+      readonly reason: TaskError;
+      readonly until?: Instant;
+      /** The commands of the error as a list, which is not stored. */
+      readonly advice?: Advice;
+    };
 
 export interface VolumeTask {
   readonly view: SchedulerView;
@@ -160,7 +177,7 @@ function chooseHome(input: VolumeTask, homes: readonly VolumeHome[], now: Instan
     const hostnames = homes.map(({ hostname }) => hostname);
     const lost = homes.filter((home) => isLost(view.volumes, home)).map(({ id }) => id);
     const cause = { kind: "split-homes", volumes, hostnames } as const;
-    return waitFor(input, homes, cause, lost.length > 0 ? lost : ["NAME"], now);
+    return waitFor(input, homes, cause, lost.length > 0 ? lost : ANY_NAME, now);
   }
   const writer = all.some(({ ready }) => ready) ? writerReason(input) : undefined;
   if (writer !== undefined) return { kind: "wait", reason: writer };
@@ -197,32 +214,54 @@ function waitFor(
     keepers.length === homes.length &&
     keepers.every(({ node }) => node.status.state === "ready") &&
     homes.every(({ fault }) => fault === undefined);
-  if (isKeeper(input.view.volumes, input.task)) {
-    const one = `skep service scale ${input.task.serviceName}=1`;
-    const first = `To move or restore the data, first run one replica: \`${one}\`.`;
-    return { kind: "wait", reason: taskError(cause, `${first} ${waysOut(input, names)}`) };
-  }
-  const advice = areUp ? undefined : recoveryAdvice(input.view.volumes, homes, now);
-  const text = areUp ? (moveAdvice(input, homes, keepers) ?? rollbackAdvice(input)) : advice?.text;
-  const ways = [text, !advice?.isPending && waysOut(input, names)];
-  const reason = taskError(cause, ways.filter(Boolean).join(" "));
-  return { kind: "wait", reason, ...(advice?.until !== undefined && { until: advice.until }) };
+  const { volumes } = input.view;
+  const isKept = isKeeper(volumes, input.task);
+  const lost = areUp || isKept ? undefined : recoveryAdvice(volumes, homes, now);
+  const ways = isKept ? [scaleUp(input)] : areUp ? waysWhileUp(input, homes, keepers) : [];
+  const last = lost?.isPending ? undefined : emptyStart(volumes, names);
+  const sentences = [
+    lost?.text,
+    ...ways.map(({ aim, command }) => `${aim}: \`${command}\`.`),
+    last &&
+      `To start without the data: \`${last.command}\`, or the label ${VOLUME_LABEL.name}=anywhere`,
+  ];
+  const alternatives = ways.map(({ text, command }) => ({ text, command }));
+  return {
+    kind: "wait",
+    reason: taskError(cause, sentences.filter(Boolean).join(" ")),
+    ...(lost?.until !== undefined && { until: lost.until }),
+    // A list has only commands that can be pasted as they are.
+    advice: choiceOf(
+      volumes,
+      homes,
+      lost ?? { alternatives },
+      names === ANY_NAME ? undefined : last,
+    ),
+  };
 }
 
-/** For homes that are up. */
-function moveAdvice(
+function scaleUp({ task }: VolumeTask): WayOn {
+  return {
+    aim: "To move or restore the data, first run one replica",
+    text: "Run one replica, so that you can move or restore the data.",
+    command: sh`skep service scale ${`${task.serviceName}=1`}`,
+  };
+}
+
+function waysWhileUp(
   input: VolumeTask,
   homes: readonly VolumeHome[],
   own: readonly SchedulerNode[],
-): string | undefined {
-  const { view } = input;
+): readonly WayOn[] {
   const idle = own.find(({ node }) => node.spec.Availability !== "active")?.node;
-  if (idle !== undefined && new Set(own).size === 1) {
-    const word = nodeWord(view.volumes, idle);
-    const activate = `To run it there: \`skep node update --availability active ${word}\`.`;
-    return [activate, movesAway(input, homes, own)].filter(Boolean).join(" ");
-  }
-  return movesAway(input, homes, own);
+  const activate = idle !== undefined &&
+    new Set(own).size === 1 && {
+      aim: "To run it there",
+      text: `Let ${hostnameOf(idle)} take tasks again.`,
+      command: sh`skep node update --availability active ${nodeWord(input.view.volumes, idle)}`,
+    };
+  const ways = [activate, movesAway(input, homes, own)].flatMap((way) => way || []);
+  return ways.length > 0 ? ways : rollback(input);
 }
 
 /** It prefers a target that has some of the task's data already. */
@@ -230,7 +269,7 @@ function movesAway(
   input: VolumeTask,
   homes: readonly VolumeHome[],
   own: readonly SchedulerNode[],
-): string | undefined {
+): WayOn | undefined {
   const { view } = input;
   // A move sets another volume of its name aside only where the task has some of its data.
   const takesAll = (one: SchedulerNode): boolean =>
@@ -243,22 +282,22 @@ function movesAway(
   // Each move takes along the task's other volumes on its node.
   const moves = away
     .filter((home) => home === away.find(({ nodeId }) => nodeId === home.nodeId))
-    .map(({ id }) => `skep volume move ${id} ${nodeWord(view.volumes, target)}`);
-  return `To take the data to another node: \`${moves.join(" && ")}\`.`;
+    .map(({ id }) => sh`skep volume move ${id} ${nodeWord(view.volumes, target)}`);
+  return {
+    aim: "To take the data to another node",
+    text: `Move the data to ${hostnameOf(target)}.`,
+    command: inOrder(moves),
+  };
 }
 
 /** The old task may have ended by itself before the update could fail. */
-function rollbackAdvice({ view, task, needs }: VolumeTask): string | undefined {
+function rollback({ view, task, needs }: VolumeTask): readonly WayOn[] {
   const uses = needs.flatMap(({ name }) => view.volumes.usesOf(name));
-  if (uses.some((use) => isLive(use.task) && isSameSlot(use.task, task))) return undefined;
+  if (uses.some((use) => isLive(use.task) && isSameSlot(use.task, task))) return [];
   const { updateStatus, previousSpec } = view.volumes.service(task.serviceId) ?? {};
-  if (previousSpec === undefined || updateStatus?.state !== "updating") return undefined;
-  return `To take the update back: \`skep service rollback ${task.serviceName}\`.`;
-}
-
-function waysOut({ view }: VolumeTask, names: readonly string[]): string {
-  const label = `${VOLUME_LABEL.name}=anywhere`;
-  return `To start without the data: \`${emptyStartOf(view.volumes, names)}\`, or the label ${label}`;
+  if (previousSpec === undefined || updateStatus?.state !== "updating") return [];
+  const command = sh`skep service rollback ${task.serviceName}`;
+  return [{ aim: "To take the update back", text: "Take the update back.", command }];
 }
 
 /** Why a filter refuses the node, for people. */

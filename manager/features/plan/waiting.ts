@@ -31,6 +31,7 @@ export function waitingTasks(
   tasks: readonly Task[],
   view: SchedulerView,
   now: Instant,
+  advise?: (task: Task) => Pick<WaitingTasks, "Cause" | "Choice">,
 ): readonly WaitingTasks[] {
   const groups = new Map<string, Task[]>();
   for (const task of tasks) {
@@ -50,6 +51,7 @@ export function waitingTasks(
         Tasks: names.slice(0, MAX_NAMES),
         Count: group.length,
         Reason: reasonOf(tx, first, now),
+        ...(isWaiting(first) && advise?.(first)),
         ...(forNode && { Nodes: nodesFor(group, explainNodes(view, first, now)) }),
       },
     ];

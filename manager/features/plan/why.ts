@@ -1,9 +1,14 @@
 /** Answers `skep why`: what does a service wait for, and why is a task where it is? */
 
-import type { PastTask, WhyReport } from "../../../shared/domain/api/plan-report.ts";
+import { type Advice, isSameChoice } from "../../../shared/domain/advice.ts";
+import type { PastTask, WaitingTasks, WhyReport } from "../../../shared/domain/api/plan-report.ts";
+import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
+import { isKind } from "../../../shared/domain/task-reasons/reason.ts";
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
+import { causeOf } from "../../../shared/domain/task-reasons/words.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
@@ -14,6 +19,7 @@ import { absenceExplainer, isOutOfTouch } from "../../orchestrator/failover.ts";
 import { modeOf } from "../../orchestrator/policy.ts";
 import { explainNodes } from "../../scheduler/explain-nodes.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
+import { chooseByVolumes } from "../../scheduler/volume-choice.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { heldServices, heldText } from "../../task-limit/demand.ts";
 import { type ManagersMemory, taskLimitOf } from "../../task-limit/limit.ts";
@@ -56,6 +62,9 @@ export function explainName(
   const held = heldServices(tx, limit.max).get(service.id);
   const names = wanted.flatMap((task) => needsOf(view.volumes, task)).map((need) => need.name);
   const Volumes = reportVolumes(visible === tx ? view.volumes : VolumeView.of(visible), names);
+  const advise = (task: Task): Pick<WaitingTasks, "Cause" | "Choice"> =>
+    // The scheduler's commands may name the services of any stack.
+    choiceFields(task, Volumes, visible === tx ? schedulersAdvice(view, task, now) : undefined);
   const report = {
     Name: slot ?? service.spec.Name ?? service.id,
     Kind: slot === undefined ? "service" : "task",
@@ -68,7 +77,7 @@ export function explainName(
     Waiting: [
       ...(isStopped(service) ? [] : waitingUpdate(service)),
       ...waitingRollouts(tx, service, now),
-      ...waitingTasks(tx, waiting, view, now),
+      ...waitingTasks(tx, waiting, view, now, advise),
     ],
     ...(Volumes.length > 0 && { Volumes }),
     Tasks: pastOf(tx, slot === undefined ? tasks.filter(hasFailed) : tasks),
@@ -76,6 +85,29 @@ export function explainName(
   if (current === undefined || current.nodeId === "") return report;
   view.removeTask(current.id);
   return { ...report, Nodes: explainNodes(view, current, now) };
+}
+
+function schedulersAdvice(view: SchedulerView, task: Task, now: Instant): Advice | undefined {
+  const requirements = view.requirementsOf(task);
+  if (requirements === undefined || !isKind(reasonOf(task.status), "home", "split-homes"))
+    return undefined;
+  const input = { view, task, requirements, needs: needsOf(view.volumes, task) };
+  const choice = view.withoutPredecessor(task, () => chooseByVolumes(input, now));
+  return choice.kind === "wait" ? choice.advice : undefined;
+}
+
+/** The report has each choice once: with a volume, or else with the task. */
+function choiceFields(
+  task: Task,
+  volumes: readonly VolumeReport[],
+  advice: Advice | undefined,
+): Pick<WaitingTasks, "Cause" | "Choice"> {
+  const Cause = causeOf(reasonOf(task.status));
+  const told = volumes.flatMap(({ Choice }) => Choice ?? []);
+  const isNew = advice?.alternatives[0] && !told.some((one) => isSameChoice(one, advice));
+  if (Cause === undefined) return {};
+  if (isNew) return { Cause, Choice: advice };
+  return told.length > 0 ? { Cause } : {};
 }
 
 function hasFailed({ status: { state, err = "" } }: Task): boolean {

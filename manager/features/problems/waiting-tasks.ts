@@ -14,8 +14,7 @@ import {
   lacksRoom,
 } from "../../../shared/domain/task-reasons/reason.ts";
 import { errorOf, reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
-import { faultSentence } from "../../../shared/domain/task-reasons/volumes.ts";
-import { isPredicate, type TaskError } from "../../../shared/domain/task-reasons/words.ts";
+import { causeOf, isPredicate, type TaskError } from "../../../shared/domain/task-reasons/words.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
@@ -201,10 +200,12 @@ function waitsForVolume({ name }: ServiceScene, task: Task, cause: string): Trou
 function volumeTrouble(scene: ServiceScene, task: Task, homes: readonly VolumeHome[]): Trouble {
   const reason = reasonOf(task.status);
   const isGone = reason?.kind === "volume-fault";
-  // The rest of the error offers to start without the data, which is no first step.
-  const told = isGone ? faultSentence(reason) : withoutLastResorts(task.status.err ?? "");
-  const base = waitsForVolume(scene, task, isPredicate(reason) ? `its task ${told}` : told);
   const advice = recoveryAdvice(scene.volumes, homes);
+  const choice = advice?.alternatives[0] && dataChoice(scene.volumes, homes, advice);
+  // Without a choice, the error's own commands stay. An empty start is no first step.
+  const cause = isGone || choice ? causeOf(reason) : undefined;
+  const told = cause ?? withoutLastResorts(task.status.err ?? "");
+  const base = waitsForVolume(scene, task, isPredicate(reason) ? `its task ${told}` : told);
   const isLostForGood =
     isGone || homes.some((home) => scene.volumes.nodeOf(home.nodeId) === undefined);
   return {
@@ -216,10 +217,7 @@ function volumeTrouble(scene: ServiceScene, task: Task, homes: readonly VolumeHo
     }),
     ...(isLostForGood && !advice?.isPending && { needsAction: true }),
     ...(!namesOthers(scene, homes) && {
-      next: {
-        ...nextForVolume(scene, advice, isGone),
-        ...(advice?.alternatives[0] && dataChoice(scene.volumes, homes, advice)),
-      },
+      next: { ...nextForVolume(scene, advice, isGone), ...choice },
     }),
   };
 }

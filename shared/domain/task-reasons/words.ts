@@ -6,7 +6,7 @@ import { LISTENING_WORDS } from "./listening.ts";
 import { PLACEMENT_WORDS } from "./placement.ts";
 import type { Rejection, TaskReason } from "./reason.ts";
 import { awaitsMove, isHandover, isKind } from "./reason.ts";
-import { VOLUME_WORDS } from "./volumes.ts";
+import { faultSentence, VOLUME_WORDS } from "./volumes.ts";
 import type { WordsTable } from "./words-table.ts";
 
 /** A reason with its words. They are a task's error, because `docker service ps` shows no other text. */
@@ -44,6 +44,12 @@ export function isKnown({ kind }: TaskReason): boolean {
 /** @param rest advice or remarks, or the whole text of a reason that has no words of its own */
 export function wordsOf(reason: TaskReason, rest = ""): string {
   return (WORDS[reason.kind] as (reason: TaskReason, rest: string) => string)(reason, rest);
+}
+
+/** Returns the words without their advice, for the reasons whose advice is shown as a choice. */
+export function causeOf(reason: TaskReason | undefined): string | undefined {
+  if (reason?.kind === "volume-fault") return faultSentence(reason);
+  return isKind(reason, "home", "split-homes", "disputed") ? wordsOf(reason) : undefined;
 }
 
 /** True if the words continue "its task". Most errors of the scheduler and the engine do not. */

@@ -2,6 +2,7 @@
 
 import { exitCauseText } from "../task-reasons/container.ts";
 import { wasUnhealthy } from "../task-reasons/reason.ts";
+import { causeOf } from "../task-reasons/words.ts";
 import { followedBy } from "../task-reasons/words-table.ts";
 import { isTerminal } from "../task-state.ts";
 import type { TaskFacts } from "./facts.ts";
@@ -9,9 +10,10 @@ import { reasonIn } from "./facts.ts";
 
 type Told = Pick<TaskFacts, "state" | "desired" | "message" | "reason">;
 
-/** The result continues a task's name. */
+/** The result continues a task's name. It leaves a choice of commands to `skep why` and the problems. */
 export function describeWait(task: Told, hostname: string): string {
-  const { state, desired, message = "" } = task;
+  const { state, desired } = task;
+  const message = causeOf(reasonIn(task))?.replace(/\.$/, "") ?? task.message ?? "";
   if (isTerminal(state)) return describeEnd(task);
   if (state === "new" || state === "pending") return message || "waits for a node";
   if (reasonIn(task)?.kind === "not-healthy-yet") return `is not healthy yet on ${hostname}`;

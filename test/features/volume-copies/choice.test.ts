@@ -1,7 +1,7 @@
 /** What the terminal offers when a database's node is dead, with the real managers and `skep`. */
 import { beforeAll, expect, test } from "vitest";
 import { loseDatabase } from "../volumes/data-model/lost-database.ts";
-import type { Operator } from "../volumes/data-model/operator.ts";
+import { Operator } from "../volumes/data-model/operator.ts";
 
 let operator: Operator;
 
@@ -25,6 +25,7 @@ test.each(["status", "volume ls", "why shop_db", "ps"])(
     const text = await printed(line);
     const [, ...choices] = text.split("Go on only if host-c is off for good. Choose one:\n");
     expect(choices).toHaveLength(1);
+    expect(text).not.toContain("`skep volume");
     const lines = choices[0].trim().split(/\n */);
     expect(lines).toEqual([
       expect.stringMatching(/^1\. Restore the backup of data from .* newest .* loses what was/),
@@ -72,4 +73,21 @@ test("the first command brings the database back", async () => {
   await operator.sleep(10);
   expect(await printed("why shop_db")).toContain("1 of 1 tasks run");
   expect(operator.cluster.ledger.violations).toEqual([]);
+});
+
+test("skep why offers the ways that lose nothing first for a home that is drained", async () => {
+  operator = await Operator.start("plain");
+  await operator.type("skep node update --availability drain host-b");
+  await operator.sleep(15);
+  expect((await printed("why shop_db")).split(/\n */).slice(1, 12)).toEqual([
+    "! shop_db.1 waits: waits for volume data on host-b (its availability is drain).",
+    ...Array(3).fill(expect.stringMatching(/^host-\w {2}/)),
+    "Choose one:",
+    "1. Let host-b take tasks again.",
+    "skep node update --availability active host-b",
+    expect.stringMatching(/^2\. Move the data to host-[ac]\.$/),
+    expect.stringMatching(/^skep volume move data host-[ac]$/),
+    expect.stringMatching(/^3\. Start without .* This loses all/),
+    "skep volume forget data",
+  ]);
 });

@@ -1,5 +1,7 @@
 /** Says in ordinary words what a task does, and why it failed. */
+
 import { exitCauseText } from "../../../shared/domain/task-reasons/container.ts";
+import { causeOf } from "../../../shared/domain/task-reasons/words.ts";
 import type { TaskState } from "../../../shared/domain/task-state.ts";
 import { reasonIn } from "../../../shared/domain/verdict/facts.ts";
 import type { LiveTask } from "../../../shared/features/live/protocol.ts";
@@ -46,8 +48,9 @@ export function taskWord(task: LiveTask, isShaky = false): readonly [word: strin
 
 /** Names the exit code once, although Swarm's message may have it too: "exit code 137, out of memory". */
 export function failureText(task: LiveTask): string {
-  const { message = "", exitCode } = task;
   const reason = reasonIn(task);
+  const { exitCode } = task;
+  const message = causeOf(reason) ?? task.message ?? "";
   const rest = reason?.kind === "exit" ? exitCauseText(reason) : message;
   const hasCode = exitCode !== undefined && exitCode !== 0;
   if (!hasCode || message.includes(`exit code ${exitCode}`)) return shortDigests(message);
