@@ -25,9 +25,17 @@ export function backupOf(tx: ReadTx): ClusterBackup | undefined {
   return tx.get("clusterBackup", RECORD_ID);
 }
 
+/** `skep backup schedule` alone gets this answer too, so it shows whole commands. */
+const NO_SCHEDULE = [
+  "the cluster has no schedule of backups. To set one, store a restic repository's address and " +
+    "its password as secrets. Storage with keys, like S3, also needs --credentials:",
+  "skep secret create backup_url URL_FILE",
+  "skep secret create backup_password PASSWORD_FILE",
+  "skep backup schedule @hourly --repository backup_url --password backup_password",
+].join("\n  ");
+
 export function requireSchedule(tx: ReadTx): ClusterBackup {
-  const problem = "the cluster has no schedule of backups. `skep backup schedule` sets one";
-  return backupOf(tx) ?? refuse("", problem, "NOT_FOUND");
+  return backupOf(tx) ?? refuse("", NO_SCHEDULE, "NOT_FOUND");
 }
 
 /** Throws a ClusterError if there is no schedule, or if a secret is missing or faulty. */

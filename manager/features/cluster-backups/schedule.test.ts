@@ -19,7 +19,7 @@ import { onlyCluster } from "../../store/the-cluster.ts";
 import { folderRepositories, noteRepository } from "../volume-backups/place.ts";
 import { coverageOf, mayBeOnCluster } from "./coverage.ts";
 import { CLUSTER_BACKUPS } from "./feature.ts";
-import { backupOf, seriesOf } from "./record.ts";
+import { backupOf, requireSchedule, seriesOf } from "./record.ts";
 
 const Secrets = { repository: "url", password: "password" };
 const set = (more: object = {}) => act("set-backup-schedule", { Secrets, ...more });
@@ -188,4 +188,10 @@ test("the sheet has secrets only on request", async () => {
   expect(JSON.stringify(sheet)).not.toMatch(/hunter2|first|SWMKEY/);
   const whole = await act("make-backup-sheet", { WithSecrets: true });
   expect(JSON.stringify(whole)).toMatch(/hunter2.*first.*SWMKEY/);
+});
+
+test("without a schedule, the refusal ends with a whole command that sets one", () => {
+  expect(() => cluster.store.view(requireSchedule)).toThrow(
+    /\n {2}skep backup schedule @hourly --repository \w+ --password \w+$/,
+  );
 });

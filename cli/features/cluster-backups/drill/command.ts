@@ -128,6 +128,14 @@ function scheduleText({ Schedule, Timezone, Next, Run }: DrillStatus): string {
 const seconds = (count: number): string =>
   count < 120 ? `${count.toFixed(1)} s` : formatAge(count * 1000);
 
+/** A volume may be meant to have no backup, so that fails no drill. But it is no pass either. */
+function verdictOf({ Error: error }: Outcome, lacking: number, when: string): string {
+  if (error !== undefined) return `failed${when}`;
+  if (lacking === 0) return `passed${when}`;
+  const have = lacking === 1 ? "1 volume has" : `${lacking} volumes have`;
+  return `restored every backup${when}, but ${have} none: the label skep.backup gives a volume one`;
+}
+
 function outcomeText(outcome: Outcome, now: number): string {
   const { Parts, Omitted, Changed, Node, StartedAt, EndedAt, RestoreSeconds } = outcome;
   const endedMs = Date.parse(EndedAt);
@@ -150,7 +158,6 @@ function outcomeText(outcome: Outcome, now: number): string {
     Changed.length > 0 && `the changes of ${Changed.join(", ")}`,
   ].filter((loss) => typeof loss === "string");
   const took = seconds((endedMs - Date.parse(StartedAt)) / 1000);
-  const verdict = outcome.Error === undefined ? "passed" : "failed";
   const when = now - endedMs < 60_000 ? "" : ` ${formatAgo(EndedAt, now)}`;
   const texts = [
     ...(Omitted > 0 ? [`${Omitted} more parts are not listed.`] : []),
@@ -158,7 +165,7 @@ function outcomeText(outcome: Outcome, now: number): string {
       ? ["", "A recovery would lose:", ...losses.map((loss) => `  ${loss}`)]
       : []),
     "",
-    `The drill${Node && ` on ${Node}`} ${verdict}${when}. ` +
+    `The drill${Node && ` on ${Node}`} ${verdictOf(outcome, lacking.length, when)}. ` +
       `It took ${took}, of which the restores took ${seconds(RestoreSeconds)}.`,
   ];
   return (rows.length > 0 ? table(rows, COLUMNS) : "") + joinLines(texts.map(escapedLine));
