@@ -5,10 +5,12 @@ import { messageOf } from "../../shared/util/errors.ts";
 
 const OTHER_HOST = "Name another with -H or SKEP_HOST.";
 const IS_IT_RUNNING = `Is it running? ${OTHER_HOST}`;
+/** For each way in which a command finds no cluster before any setup. */
+export const NO_CLUSTER_YET = "If you have no cluster yet, `skep setup USER@HOST` makes one";
 
 /** By the error's code. */
 const CONNECTION_FAILURES: readonly (readonly [RegExp, text: string])[] = [
-  [/^(?:ENOENT|ENOTDIR)$/, `there is no such socket. ${IS_IT_RUNNING}`],
+  [/^(?:ENOENT|ENOTDIR)$/, `there is no such socket. ${IS_IT_RUNNING} ${NO_CLUSTER_YET}.`],
   [/^ECONNREFUSED$/, `nothing listens there. ${IS_IT_RUNNING}`],
   [/^(?:EACCES|EPERM)$/, "you may not use its socket. Use sudo, or join the socket's group."],
   [/^(?:ENOTFOUND|EAI_AGAIN)$/, `the host's name is unknown. ${OTHER_HOST}`],

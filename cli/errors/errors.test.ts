@@ -70,6 +70,7 @@ test.each([
   ["node rm", `node ${NODE} is not down and can't be removed`, "on berlin first, or add --force."],
   ["node rm", `node ${TWIN} is not down and can't be removed`, `${TWIN} first, or add --force.`],
   ["exec wbe", "No such container: wbe", "task wbe. `skep ps` lists the tasks."],
+  ["status", SWARM_TEXTS.notActive, "`skep setup USER@HOST` makes one."],
   ["ps", SWARM_TEXTS.locked, "Please use `skep unlock` to unlock it."],
   ["ps", SWARM_TEXTS.noLeader, "`skep status` says which managers are missing."],
   ["ps", "no quorum of managers answered: reads cannot be served", "managers are missing."],
@@ -96,6 +97,7 @@ test("a file's error has none of Node's codes", () => {
 
 test.each([
   ["ENOENT", "there is no such socket. Is it running?"],
+  ["ENOENT", "`skep setup USER@HOST` makes one."],
   ["EACCES", "Use sudo"],
   ["SELF_SIGNED_CERT_IN_CHAIN", "--tlscacert"],
   ["ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED", "--tlscert and --tlskey"],

@@ -1,5 +1,6 @@
 /** Adds the next step to refusals whose texts are Docker's, and therefore have none. */
 import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
+import { NO_CLUSTER_YET } from "../base/system-errors.ts";
 import type { TypedCommand } from "./field-names.ts";
 
 const LISTS: Readonly<Record<string, string>> = {
@@ -86,6 +87,7 @@ export function withNextStep(message: string, command: TypedCommand, hints: Hint
 }
 
 function stepFor(message: string, { similar }: Hints): string | undefined {
+  if (message === SWARM_TEXTS.notActive) return NO_CLUSTER_YET;
   const missing = missingIn(message);
   if (missing !== undefined) {
     const guess = similar === undefined ? "" : `Did you mean ${similar}? `;

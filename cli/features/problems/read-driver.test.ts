@@ -34,6 +34,11 @@ test("gives no verdict at a manager that is cut off, and does not know it yet", 
   await expect(read(answers)).rejects.toThrow("no leader");
 });
 
+test("names the setup where docker's context leads to a plain engine", async () => {
+  const refuse = () => Promise.reject(new CliError(EXIT.notFound, "page not found"));
+  await expect(read({ "/skep/v1/problems": refuse })).rejects.toThrow("`skep setup USER@HOST`");
+});
+
 test("does not call a cluster well whose manager is too old to judge its services", async () => {
   const old = { ...node(1), SkepVersion: "0.3.0", ManagerStatus: { Leader: true } };
   const answers = {

@@ -6,6 +6,7 @@ import { isKnownLimited } from "../../api/is-limited.ts";
 import { refuseTooOld } from "../../api/node-versions.ts";
 import type { RaftStatus } from "../../api/raft-status.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
+import { NO_CLUSTER_YET } from "../../base/system-errors.ts";
 import type { CliContext } from "../../context/context.ts";
 
 export interface ClusterStatus {
@@ -72,7 +73,7 @@ async function readProblems(context: CliContext): Promise<ProblemList> {
     throw new CliError(
       EXIT.failed,
       `${context.api().target.name} keeps no list of problems: it is no skepd. ` +
-        "`skep version` shows what it is, and `skep service ls` what runs.",
+        `\`skep version\` shows what it is. ${NO_CLUSTER_YET}.`,
     );
   }
 }
