@@ -15,6 +15,8 @@ export interface Remark {
   readonly path: readonly (string | number)[];
   /** Says why, and for `refused` and `lost` what to write instead. */
   readonly message: string;
+  /** True if the cluster could do it, but the login lacks the right. */
+  readonly isDenied?: boolean;
   /** No node has the device yet, so a node's next report may settle the remark. */
   readonly awaitsDevice?: true;
 }

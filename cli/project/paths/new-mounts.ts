@@ -10,6 +10,7 @@ import {
   parseFolderName,
 } from "../../../shared/domain/volumes/folders.ts";
 import type { PathReport } from "../../../shared/domain/volumes/path-report.ts";
+import type { Remark } from "../remark.ts";
 import {
   type Bind,
   type BindPlacing,
@@ -91,16 +92,22 @@ function inProject(facts: Facts, bind: Bind, path: PathReport, peers: Peers): Ch
   }
   const what = `${source} ${whyItStays(bind, path)}`;
   const host = hostnameOf(facts, facts.ownNodeId);
+  const thing = path.Kind === "file" ? "file" : "folder";
+  const isWritableFile = path.Kind === "file" && bind.mount.ReadOnly !== true;
+  // For a writable file, the simplest fix comes first.
+  const refusal = (why: string, ways = WAYS_OUT): Omit<Remark, "path"> =>
+    lost(
+      isWritableFile
+        ? `${source} is a writable file. If the service only reads it, add :ro, and it is copied to every node. Without :ro, ${why}: ${ways}`
+        : `${what}, and ${why}: ${ways}`,
+    );
   if (facts.isLimited) {
-    const why = "only an admin can give a service a folder of a manager's own checkout";
-    return { ...unplaced, remark: lost(`${what}, and ${why}: ${WAYS_OUT}`) };
+    const why = `only an admin can give a service a ${thing} of a manager's own checkout`;
+    return { ...unplaced, remark: { ...refusal(why), isDenied: true } };
   }
   if (!facts.seesProject) {
     const remedy = `deploy from a manager that has the project, ${WAYS_OUT}`;
-    return {
-      ...unplaced,
-      remark: lost(`${what}, and ${host} does not have this folder: ${remedy}`),
-    };
+    return { ...unplaced, remark: refusal(`${host} does not have this ${thing}`, remedy) };
   }
   const obstacle = obstacleFor(facts, bind);
   // The scheduler finds a node for an empty folder that suits all who share it.
@@ -123,7 +130,7 @@ function inProject(facts: Facts, bind: Bind, path: PathReport, peers: Peers): Ch
   if (!path.HasContent) return { ...unplaced, remark: madeRemark(bind) };
   if (path.IsShared) return { ...unplaced, remark: notice(`${what}, so each node must mount it`) };
   const why = obstacle ?? `the service has other data on ${hostnameOf(facts, settled ?? "")}`;
-  return { ...unplaced, remark: lost(`${what}, and is only on ${host}, but ${why}: ${WAYS_OUT}`) };
+  return { ...unplaced, remark: refusal(`it is only on ${host}, but ${why}`) };
 }
 
 function whyItStays({ mount }: Bind, { Kind }: PathReport): string {

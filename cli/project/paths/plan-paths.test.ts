@@ -105,6 +105,21 @@ describe("what can't travel", () => {
     expect(said).toMatch(/^notice: .* makes /);
   });
 
+  test.for([
+    ["from another machine", {}, { seesProject: false }, "host-m1 does not have this file"],
+    ["under a login", {}, { seesProject: false, isLimited: true }, "only an admin can"],
+    ["for other nodes", ON_WORKERS, {}, "it is only on host-m1"],
+  ])("a writable file is refused as a file, with :ro first: %s", ([, spec, given, why]) => {
+    const files = { "/app/data": file("x") };
+    const { said, remarks } = plan([service([bind(DATA)], spec)], { files, ...given });
+    expect(said).toMatch(
+      /^lost: \/app\/data is a writable file\. If the service only reads it, add :ro/,
+    );
+    expect(said).toContain(`Without :ro, ${why}`);
+    expect(said).not.toContain("folder");
+    expect(remarks[0].isDenied).toBe(given.isLimited);
+  });
+
   test("is lost from another machine, and placed by the next deploy from the right one", () => {
     const services = [service([bind(DATA)])];
     const remote = plan(services, { ...WITH_DATA, seesProject: false });

@@ -25,3 +25,11 @@ test.each([
   const lost = { verdict: "lost", path: ["services", "dns", "networks"], message: "in use" };
   expect([label in spec.Services[0].Labels, remarks]).toEqual([!isLost, isLost ? [lost] : []]);
 });
+
+test("a field that is lost for a missing grant is marked so", () => {
+  const project = { name: "shop", services: { dns: { image: "dns", ...FIXED } } };
+  const Message = 'Labels["skep.address"]: no grant';
+  const refusal = { Kind: "service", Name: "shop_dns", Message, IsDenied: true };
+  const { remarks } = withoutRefusedLabels(project, convertProject(project).spec, [refusal]);
+  expect(remarks).toMatchObject([{ verdict: "lost", isDenied: true }]);
+});

@@ -35,7 +35,8 @@ export function withoutRefusedLabels(
     const { [label]: value, ...others } = service.Labels ?? {};
     const isTheFiles = (labels?.[label] ?? deploy?.labels?.[label]) !== undefined;
     if (field === undefined || value === undefined || isTheFiles) return service;
-    remarks.push({ verdict: "lost", path: ["services", name, ...field], message });
+    const denied = refusal?.IsDenied && { isDenied: true };
+    remarks.push({ verdict: "lost", path: ["services", name, ...field], message, ...denied });
     return { ...service, Labels: others };
   });
   return { spec: { ...spec, Services }, remarks };

@@ -26,6 +26,24 @@ test("a strict deploy is refused for a lost field", () => {
   );
 });
 
+test("a missing grant has a heading of its own", () => {
+  const denial = { Kind: "service", Name: "shop_web", Message: "no grant", IsDenied: true };
+  const denied = fromManager({ name: "shop" }, "refused", denial);
+  const own = "your login may not do this:\n  compose.yaml:4: web: no grant\nNothing was changed.";
+  expect(reportOn([denied], true, placeOf).refusal).toBe(own);
+  expect(reportOn([denied, ...REMARKS], true, placeOf).refusal).toBe(
+    `a cluster cannot do this:\n  compose.yaml:4: web.pid: why. Instead\n${own}`,
+  );
+});
+
+test("what is said alike of several services is said once", () => {
+  const notice = (name, message) => ({ verdict: "notice", path: ["services", name], message });
+  const remarks = [notice("web", "unread"), notice("web", "own"), notice("db", "unread")];
+  expect(reportOn(remarks, true, placeOf).notes).toBe(
+    "warning: web, db: unread\nwarning: compose.yaml:4: web: own\n",
+  );
+});
+
 test.each([
   [
     "service",

@@ -22,24 +22,41 @@ export function reportOn(remarks: readonly Remark[], isStrict: boolean, placeOf:
   const linesOf = (some: readonly Remark[], before: string): readonly string[] => [
     ...new Set(some.map((remark) => `${before}${escapedLine(lineOf(remark, placeOf))}`)),
   ];
-  const refused = linesOf(isStrict ? having("refused", "lost") : having("refused"), "  ");
+  const refused = isStrict ? having("refused", "lost") : having("refused");
   if (refused.length > 0) {
-    return {
-      notes: "",
-      refusal: ["a cluster cannot do this:", ...refused, "Nothing was changed."].join("\n"),
-    };
+    const under = (heading: string, some: readonly Remark[]): readonly string[] =>
+      some.length === 0 ? [] : [heading, ...linesOf(some, "  ")];
+    const lines = [
+      ...under(
+        "a cluster cannot do this:",
+        refused.filter(({ isDenied }) => !isDenied),
+      ),
+      ...under(
+        "your login may not do this:",
+        refused.filter(({ isDenied }) => isDenied),
+      ),
+    ];
+    return { notes: "", refusal: [...lines, "Nothing was changed."].join("\n") };
   }
   const ignored = [...new Set(having("no-effect").map(({ path }) => fieldOf(path)))];
   const notes = [
     ...(ignored.length > 0 ? [`A cluster ignores ${ignored.join(", ")}.`] : []),
     ...linesOf(having("lost"), "warning: not applied: "),
-    ...linesOf(
-      having("notice").filter((remark) => !isSchedule(remark)),
-      "warning: ",
-    ),
+    ...linesOf(merged(having("notice").filter((remark) => !isSchedule(remark))), "warning: "),
     ...remarks.filter(isSchedule).map(({ path, message }) => `${fieldOf(path)}: ${message}`),
   ];
   return { notes: notes.map((line) => `${escapedLine(line)}\n`).join(""), refusal: undefined };
+}
+
+/** Says once, with their names, what is said alike of several whole services. */
+function merged(remarks: readonly Remark[]): readonly Remark[] {
+  const isOfService = ({ path }: Remark): boolean => path.length === 2 && path[0] === "services";
+  return remarks.map((remark) => {
+    const alike = remarks.filter((one) => isOfService(one) && one.message === remark.message);
+    const names = [...new Set(alike.map(({ path }) => fieldOf(path)))];
+    if (!isOfService(remark) || names.length < 2) return remark;
+    return { ...remark, path: [], message: `${names.join(", ")}: ${remark.message}` };
+  });
 }
 
 function isSchedule({ message }: Remark): boolean {
@@ -47,7 +64,7 @@ function isSchedule({ message }: Remark): boolean {
 }
 
 function lineOf({ path, message }: Remark, placeOf: PlaceOf): string {
-  return [placeOf(path), fieldOf(path), message].filter(Boolean).join(": ");
+  return [path.length > 0 && placeOf(path), fieldOf(path), message].filter(Boolean).join(": ");
 }
 
 /** Like `web.ports.name` or `networks.front.driver`. */
@@ -73,30 +90,30 @@ const SPEC_FIELDS: readonly (readonly [RegExp, readonly string[]])[] = [
 ];
 
 /** Puts what the manager says of an object at that object's place in the file. */
-export function fromManager(
-  project: Project,
-  verdict: Verdict,
-  { Kind, Name, Message }: StackRemark,
-): Remark {
+export function fromManager(project: Project, verdict: Verdict, remark: StackRemark): Remark {
+  return { verdict, ...placed(project, remark), ...(remark.IsDenied && { isDenied: true }) };
+}
+
+function placed(project: Project, { Kind, Name, Message }: StackRemark): Omit<Remark, "verdict"> {
   if (Kind !== "service") {
     const kind = `${Kind}s` as const;
     const [key = Name] =
       Object.entries(project[kind] ?? {}).find(
         ([key, one]) => fullName(project, key, one) === Name,
       ) ?? [];
-    return { verdict, path: [kind, key], message: Message };
+    return { path: [kind, key], message: Message };
   }
   const name = Name.slice(`${project.name}_`.length);
   const service = project.services?.[name];
   const [, label = "", rest = ""] = /^Labels\["([^"]+)"\]: (.*)$/s.exec(Message) ?? [];
   if (service?.deploy?.labels?.[label] !== undefined) {
-    return { verdict, path: ["services", name, "deploy", "labels", label], message: rest };
+    return { path: ["services", name, "deploy", "labels", label], message: rest };
   }
   if (service?.labels?.[label] !== undefined) {
-    return { verdict, path: ["services", name, "labels", label], message: rest };
+    return { path: ["services", name, "labels", label], message: rest };
   }
   const [, field = []] = SPEC_FIELDS.find(([pattern]) => pattern.test(Message)) ?? [];
   // The file's own field takes the place of the spec's.
   const message = field.length === 0 ? Message : Message.replace(/^TaskTemplate\.\S+: /, "");
-  return { verdict, path: ["services", name, ...field], message };
+  return { path: ["services", name, ...field], message };
 }
