@@ -174,6 +174,42 @@ describe("skep", () => {
     );
   });
 
+  test("scale takes a project's names, and with --careful changes all services or none", async () => {
+    const create = (name: string, ...flags: readonly string[]): Promise<string> =>
+      ok(
+        ...[
+          "service",
+          "create",
+          "--name",
+          `shop_${name}`,
+          "--label=com.docker.stack.namespace=shop",
+        ],
+        ...["--update-monitor=100ms", ...flags, "host", ...TALK],
+      );
+    await Promise.all([
+      create("app"),
+      create("db", "--mount=type=volume,source=rows,target=/rows"),
+    ]);
+    const counts = (): Promise<string> =>
+      ok("service", "ls", "--filter=name=shop", "--format={{.Replicas}}");
+    const careful = await skep("scale", "-p", "shop", "--careful", "app=2", "db=2");
+    expect(careful).toMatchObject({ code: 1, stdout: "" });
+    expect(careful.stderr).toMatch(/nothing was changed.*shop_db/s);
+    expect((await skep("scale", "-p", "shop", "app=2", "cache=1")).code).toBe(3);
+    expect(await counts()).toBe("1/1\n1/1");
+    expect(await ok("scale", "-p", "shop", "--careful", "app=2", "db=1")).toBe(
+      "shop_app scaled to 2\nshop_db scaled to 1",
+    );
+    expect(await counts()).toBe("2/2\n1/1");
+    await ok("service", "rm", "shop_app", "shop_db");
+  });
+
+  test("settings, and an older spelling", async () => {
+    expect(await ok("settings", "set", "log-limit", "3x1m")).toBe("3x1m");
+    expect(await ok("log-limit")).toBe("3 files of 1m");
+    expect(await ok("settings", "ls")).toMatch(/^log-limit +3x1m .*^autolock +on /ms);
+  });
+
   test("service restart", async () => {
     const running = ["service", "ps", "web", "--filter", "desired-state=running", "-q"];
     const before = new Set((await ok(...running)).split("\n"));
