@@ -13,6 +13,7 @@ import { shellWord } from "../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import { type CliContext, gather, warn } from "../../context/context.ts";
+import { guardSecretFile } from "../../project/secret-file-driver.ts";
 import { addressWarnings, hostOf, parseAddress, usualAddress } from "./address.ts";
 import { contextNameOf, packLogin } from "./login-file.ts";
 import {
@@ -102,8 +103,9 @@ async function sendWithKey(
   { name, path, body }: Request,
   options: CreateOptions,
 ): Promise<void> {
-  const api = context.api();
   const { output: file = `${name.replaceAll("/", "-")}.dockercontext` } = options;
+  await guardSecretFile(context, file);
+  const api = context.api();
   const status = await api.call<PortStatus>(PORT_PATH);
   const address =
     options.address === undefined

@@ -7,6 +7,7 @@ import { type BackupFacts, verifyBackup } from "../../../shared/node/backup-file
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import type { CliContext } from "../../context/context.ts";
+import { guardSecretFile } from "../../project/secret-file-driver.ts";
 
 export type OpenBackup = () => Promise<AsyncIterable<Uint8Array>>;
 
@@ -26,6 +27,7 @@ export async function createFile(
   if (!force && existsSync(file)) {
     throw new CliError(EXIT.failed, `${file}: the file already exists (--force replaces it)`);
   }
+  await guardSecretFile(context, file);
   context.write(describe(await save(file, openBackup)));
   context.note(SECRET_WARNING);
 }

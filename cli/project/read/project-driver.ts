@@ -44,7 +44,12 @@ export interface ResolvedProject extends Pick<Input, "project" | "folder" | "fil
   readonly compose: (args: readonly string[], run?: Run) => Promise<string>;
 }
 
-const DEFAULT_FILES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+export const DEFAULT_FILES: readonly string[] = [
+  "compose.yaml",
+  "compose.yml",
+  "docker-compose.yml",
+  "docker-compose.yaml",
+];
 const CONFIG = ["config", "--format", "json"];
 const STDIN = "-";
 const UNREADABLE =
