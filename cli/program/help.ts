@@ -14,12 +14,13 @@ export const HEADINGS: Readonly<Record<string, string>> = {
 };
 
 export function formatRootHelp(program: Command, help: Help): string {
+  const commands = help.visibleCommands(program);
+  const nameWidth = Math.max(...commands.map((command) => command.name().length));
   const section = (heading: string, items: readonly (readonly [string, string])[]): string[] => {
-    const width = Math.max(...items.map(([term]) => term.length), "completion".length);
+    const width = Math.max(nameWidth, ...items.map(([term]) => term.length));
     const lines = items.map(([term, text]) => help.formatItem(term, width, text, help));
     return help.formatItemList(`${heading}:`, lines, help);
   };
-  const commands = help.visibleCommands(program);
   const itemsOf = (names: string): readonly [string, string][] =>
     names
       .split(" ")

@@ -196,6 +196,8 @@ describe("skep", () => {
     expect(careful).toMatchObject({ code: 1, stdout: "" });
     expect(careful.stderr).toMatch(/nothing was changed.*shop_db/s);
     expect((await skep("scale", "-p", "shop", "app=2", "cache=1")).code).toBe(3);
+    const planned = ["scale", "-p", "shop", "--careful", "app=5", "db=1"];
+    expect(await ok("plan", process.execPath, SKEP, ...planned)).toContain("shop_app");
     expect(await counts()).toBe("1/1\n1/1");
     expect(await ok("scale", "-p", "shop", "--careful", "app=2", "db=1")).toBe(
       "shop_app scaled to 2\nshop_db scaled to 1",
