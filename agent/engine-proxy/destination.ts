@@ -3,11 +3,11 @@
  * several of them.
  */
 
+import { noRoute } from "../../shared/domain/api/refusals.ts";
 import type { Answerer } from "../../shared/domain/routes/route-facts.ts";
 import { withoutTrailingSlashes } from "../../shared/domain/routes/route-finder.ts";
 import { routeOf } from "../../shared/domain/routes/route-of.ts";
 import { NODE_CALLS, NODES_PATH } from "../../shared/features/migration/api.ts";
-import { ClusterError } from "../../shared/util/errors.ts";
 import { SWARM_ROOTS } from "./passed-routes.ts";
 
 /** A plan's path holds the client's own path, with its API version. */
@@ -19,7 +19,7 @@ const PLAN_PREFIX = /^\/skep\/v1\/plans\/[^/]+\/docker(?:\/v[\d.]+)?/;
  */
 export function destinationOf(method: string, path: string, query: URLSearchParams): Answerer {
   const clean = withoutTrailingSlashes(path);
-  if (!/^\/\w+(?:\/|$)/.test(clean)) throw new ClusterError("NOT_FOUND", "page not found");
+  if (!/^\/\w+(?:\/|$)/.test(clean)) throw noRoute();
   const planned = plannedWriteOf(method, clean);
   if (planned !== undefined) return planned;
   const answerer = routeOf(method, clean)?.answeredBy ?? "engine";

@@ -13,6 +13,7 @@ import {
   splitTarget,
   type VersionedPath,
 } from "../../shared/domain/api/docker-api.ts";
+import { notRunning } from "../../shared/domain/api/refusals.ts";
 import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { liveSocketOf } from "../../shared/domain/nodes/live-socket.ts";
 import { abortWith } from "../../shared/node/abort-with.ts";
@@ -136,7 +137,7 @@ export function createEngineProxy(options: EngineProxyOptions): EngineProxy {
       createProxyServer({ ...parts, reachesTasks: false }, choose).emit("connection", connection);
     },
     close: () => {
-      closing.abort(new ClusterError("UNAVAILABLE", "skepd is stopping"));
+      closing.abort(notRunning("skepd is stopping"));
       for (const server of servers) {
         server.close();
         server.closeAllConnections();
@@ -287,7 +288,9 @@ async function toEngine(parts: ProxyParts, exchange: Exchange, body?: Uint8Array
   }
   const sought = soughtOf(incoming.method ?? "", target.path);
   if (parts.engineUpstream === undefined && sought !== undefined) {
-    throw new ClusterError("NOT_FOUND", `No such ${sought}: ${NO_ENGINE}`);
+    throw new ClusterError("NOT_FOUND", `No such ${sought}: ${NO_ENGINE}`, {
+      reason: { kind: "no-engine" },
+    });
   }
   const { engine, ping } = await engineOf(parts);
   announce(response, parts, ping);

@@ -118,8 +118,9 @@ export function checkMayLeave(
   hasRaftState: boolean,
   managers: readonly { readonly reachable: boolean }[],
 ): void {
-  const refusal = (text: string): ClusterError => new ClusterError("UNAVAILABLE", text);
-  if (phase.kind === "locked") throw refusal(`${SWARM_TEXTS.leaveLocked} ${ERASES_STATE}`);
+  const refusal = (text: string): ClusterError =>
+    new ClusterError("UNAVAILABLE", text, { reason: { kind: "leave-needs-force" } });
+  if (phase.kind === "locked") throw unavailable("leaveLocked", ERASES_STATE);
   const isManager =
     phase.kind === "active"
       ? phase.member.certified === "manager"
@@ -134,5 +135,7 @@ export function checkMayLeave(
 export function nothingToUnlock({ state, isManager }: LocalNodeStatus): ClusterError {
   if (state !== "active") return unavailable("notActive");
   if (!isManager) return unavailable("notManager");
-  return new ClusterError("ALREADY_EXISTS", SWARM_TEXTS.notLocked);
+  return new ClusterError("ALREADY_EXISTS", SWARM_TEXTS.notLocked, {
+    reason: { kind: "not-locked" },
+  });
 }

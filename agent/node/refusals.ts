@@ -1,6 +1,6 @@
 /** Says why a node can't join, unlock or take part, and what to do. */
 
-import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
+import { SWARM_TEXTS, unavailable } from "../../shared/domain/api/swarm-errors.ts";
 import { madeBy, type Successor } from "../../shared/domain/nodes/manager-ipc.ts";
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
@@ -8,12 +8,13 @@ import type { CertificateFacts } from "./node-plan.ts";
 
 /** @param problem why this node's manager is down, if it should run */
 export function joinTimeout(problem: string): ClusterError {
-  const why = problem === "" ? "" : ` So far: ${problem}`;
-  return new ClusterError("UNAVAILABLE", `${SWARM_TEXTS.joinTimeout}${why}`);
+  return unavailable("joinTimeout", problem === "" ? "" : `So far: ${problem}`);
 }
 
 export function wrongUnlockKey(): ClusterError {
-  return new ClusterError("UNAUTHENTICATED", SWARM_TEXTS.wrongUnlockKey);
+  return new ClusterError("UNAUTHENTICATED", SWARM_TEXTS.wrongUnlockKey, {
+    reason: { kind: "wrong-unlock-key" },
+  });
 }
 
 export function expiredText({ validFrom, expiresAt }: CertificateFacts, now: Instant): string {

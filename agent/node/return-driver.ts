@@ -4,7 +4,7 @@
  * id, and so its tasks and the homes of its volumes. A refusal changes nothing.
  */
 
-import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
+import { unavailable } from "../../shared/domain/api/swarm-errors.ts";
 import { parseJoinToken } from "../../shared/domain/nodes/join-token.ts";
 import { writeCertificates } from "../../shared/node/certificate-files.ts";
 import { sleep } from "../../shared/node/sleep.ts";
@@ -54,9 +54,7 @@ export async function returnToCluster(
       if (cause !== "no-session") throw explain(error, stateDir);
       // Scripts match Docker's words, and the token may be another swarm's.
       const why = `It has no session, and could not return to its own: ${messageOf(error)}`;
-      throw new ClusterError("UNAVAILABLE", `${SWARM_TEXTS.alreadyInSwarm} ${why}`, {
-        cause: error,
-      });
+      throw unavailable("alreadyInSwarm", why, error);
     },
   );
   const unlockKey =

@@ -4,7 +4,7 @@
  */
 import { type Command, Option } from "commander";
 import type { ApiNode } from "../../shared/domain/api/api-types.ts";
-import { doubtsIn, GUARD_LEVEL, type Guard, guardRefusal } from "../../shared/domain/api/guard.ts";
+import { GUARD_LEVEL, type Guard, guardRefusal } from "../../shared/domain/api/guard.ts";
 import { CliError, EXIT, RefusalError } from "../base/exit.ts";
 import { confirm } from "../context/confirm-driver.ts";
 import { type CliContext, warn } from "../context/context.ts";
@@ -38,7 +38,7 @@ export async function guard(
   question = "Go on?",
 ): Promise<void> {
   if (doubts.length === 0) return;
-  if (careful) throw new CliError(EXIT.failed, guardRefusal(doubts));
+  if (careful) throw new CliError(EXIT.failed, guardRefusal(doubts).message);
   for (const doubt of doubts) warn(context, doubt);
   if (!yes && mayAsk(context)) await confirm(context, question);
 }
@@ -62,9 +62,9 @@ export async function guarded<Answer>(
   try {
     return await send({ guard: "refuse" });
   } catch (error) {
-    const doubts = error instanceof RefusalError ? doubtsIn(error.message) : [];
-    if (careful || doubts.length === 0) throw error;
-    await guard(context, {}, doubts);
+    const reason = error instanceof RefusalError ? error.reason : undefined;
+    if (careful || reason?.kind !== "guarded" || reason.doubts.length === 0) throw error;
+    await guard(context, {}, reason.doubts);
   }
   return send({ guard: "accept" });
 }

@@ -1,16 +1,13 @@
 /** The requests that the commands for stacks share. */
 
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
+import { isBecause } from "../../shared/util/error-reason.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import type { CallOptions } from "../connection/api-client.ts";
 import { type CliContext, filtersQuery } from "../context/context.ts";
 
 /** skepd may have to copy a new image to the other managers first. */
 export const NEW_IMAGE_TIMEOUT_MS: number = 30 * 60_000;
-/** These refusals come before any write. */
-const NOTHING_SENT = /^cannot reach skepd .*(?:ENOENT|ECONNREFUSED|EACCES)|not a swarm manager/;
-/** The leader has not answered in time. */
-const TOO_LATE = /may still take effect|deadline exceeded/i;
 
 export function stackPath(name: string, action: string): string {
   return `/skep/v1/stacks/${encodeURIComponent(name)}/${action}`;
@@ -50,7 +47,7 @@ export async function postToStack<Answer>(
 
 function explained(error: CliError, name: string, action: string): CliError {
   const { exitCode, message } = error;
-  if (/^a write of \d+ bytes/.test(message)) {
+  if (isBecause(error, "too-large")) {
     return new CliError(
       exitCode,
       `stack ${name} is too large for one change, and nothing has changed: ${message}. ` +
@@ -58,8 +55,12 @@ function explained(error: CliError, name: string, action: string): CliError {
     );
   }
   const isInterrupted = exitCode === EXIT.interrupted;
-  const isUnsure = isInterrupted || exitCode === EXIT.unavailable || TOO_LATE.test(message);
-  if (!isUnsure || NOTHING_SENT.test(message)) return error;
+  const isUnsure =
+    isInterrupted ||
+    exitCode === EXIT.unavailable ||
+    isBecause(error, "may-take-effect", "deadline");
+  const isBeforeWrite = isBecause(error, "not-sent", "no-swarm", "not-manager", "is-worker");
+  if (!isUnsure || isBeforeWrite) return error;
   return new CliError(
     isInterrupted ? exitCode : EXIT.unavailable,
     `${message}\nThe ${action} takes effect either as a whole or not at all. ` +

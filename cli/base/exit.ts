@@ -1,6 +1,6 @@
 import type { ErrorReason } from "../../shared/util/error-reason.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
-import { reasonOf } from "./system-errors.ts";
+import { connectionFailure, reasonOf } from "./system-errors.ts";
 
 /** Exit codes, which must not change: scripts depend on them. */
 export const EXIT = {
@@ -37,6 +37,22 @@ export class CliError extends Error {
 export class WouldChange extends CliError {
   constructor() {
     super(EXIT.wouldChange, "");
+  }
+}
+
+const BEFORE_SENDING: readonly string[] = ["ENOENT", "ECONNREFUSED", "EACCES"];
+
+/** The connection to the API has failed. */
+export class UnreachableError extends CliError {
+  override readonly cause: NodeJS.ErrnoException;
+
+  /** @param address as the user wrote it */
+  constructor(address: string, cause: NodeJS.ErrnoException) {
+    const reason = BEFORE_SENDING.includes(cause.code ?? "")
+      ? ({ kind: "not-sent" } as const)
+      : undefined;
+    super(EXIT.unavailable, connectionFailure(address, cause), reason);
+    this.cause = cause;
   }
 }
 

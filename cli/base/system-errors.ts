@@ -4,14 +4,11 @@ import { getSystemErrorMap } from "node:util";
 import { messageOf } from "../../shared/util/errors.ts";
 
 const OTHER_HOST = "Name another with -H or SKEP_HOST.";
-const IS_IT_RUNNING = `Is it running? ${OTHER_HOST}`;
 /** For each way in which a command finds no cluster before any setup. */
 export const NO_CLUSTER_YET = "If you have no cluster yet, `skep setup USER@HOST` makes one";
 
 /** By the error's code. */
 const CONNECTION_FAILURES: readonly (readonly [RegExp, text: string])[] = [
-  [/^(?:ENOENT|ENOTDIR)$/, `there is no such socket. ${IS_IT_RUNNING} ${NO_CLUSTER_YET}.`],
-  [/^ECONNREFUSED$/, `nothing listens there. ${IS_IT_RUNNING}`],
   [/^(?:EACCES|EPERM)$/, "you may not use its socket. Use sudo, or join the socket's group."],
   [/^(?:ENOTFOUND|EAI_AGAIN)$/, `the host's name is unknown. ${OTHER_HOST}`],
   [
@@ -32,10 +29,25 @@ export function reasonOf(error: unknown): string {
   return getSystemErrorMap().get(errno)?.[1] ?? messageOf(error);
 }
 
+function knownFailure({ code = "" }: NodeJS.ErrnoException): string | undefined {
+  return CONNECTION_FAILURES.find(([codes]) => codes.test(code))?.[1];
+}
+
+function lacksSocket({ code }: NodeJS.ErrnoException): boolean {
+  return code === "ENOENT" || code === "ENOTDIR";
+}
+
+/** Returns undefined unless the error may mean that no server runs at the address. */
+export function whyAbsent(error: NodeJS.ErrnoException): string | undefined {
+  if (lacksSocket(error)) return "there is no such socket";
+  if (error.code === "ECONNREFUSED") return "nothing listens there";
+  return knownFailure(error) ? undefined : reasonOf(error).replace(/\.$/, "");
+}
+
 /** @param address as the user wrote it */
 export function connectionFailure(address: string, error: NodeJS.ErrnoException): string {
-  const known = CONNECTION_FAILURES.find(([codes]) => codes.test(error.code ?? ""))?.[1];
-  const text = known ?? `${reasonOf(error).replace(/\.$/, "")}. ${IS_IT_RUNNING}`;
+  const setup = lacksSocket(error) ? ` ${NO_CLUSTER_YET}.` : "";
+  const text = knownFailure(error) ?? `${whyAbsent(error)}. Is it running? ${OTHER_HOST}${setup}`;
   return `cannot reach skepd at ${address}: ${text}${certifiedNames(error)}`;
 }
 

@@ -2,9 +2,7 @@
 import { text as readText } from "node:stream/consumers";
 import type { Command } from "commander";
 import type { ApiInfo, ApiSwarm } from "../../shared/domain/api/api-types.ts";
-import { advisedListenAddr } from "../../shared/domain/network/beside-swarm.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
-import { messageOf } from "../../shared/util/errors.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import type { OutputOptions } from "../base/output.ts";
 import { type Fact, factLines, renderObject } from "../base/output.ts";
@@ -148,7 +146,8 @@ function registerJoin(program: Command, context: CliContext): void {
       const join = (more = {}): Promise<unknown> =>
         context.api().call("/swarm/join", { method: "POST", body: { ...body, ...more } });
       await join().catch((error: unknown) => {
-        const ListenAddr = advisedListenAddr(messageOf(error));
+        const reason = error instanceof CliError ? error.reason : undefined;
+        const ListenAddr = reason?.kind === "swarm-has-port" && reason.address;
         if (!ListenAddr || self.getOptionValueSource("listenAddr") !== "default") throw error;
         context.note(`A Docker Swarm has the usual port, so this node uses ${ListenAddr}.\n`);
         return join({ ListenAddr });

@@ -15,8 +15,7 @@ import {
 import { isBecause, parseReason } from "../../shared/util/error-reason.ts";
 import type { Refusal } from "../../shared/util/errors.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
-import { CliError, EXIT, type ExitCode, RefusalError } from "../base/exit.ts";
-import { connectionFailure } from "../base/system-errors.ts";
+import { CliError, EXIT, type ExitCode, RefusalError, UnreachableError } from "../base/exit.ts";
 import { connectThrough, type Tunnel, tunnelOverSsh } from "./ssh-tunnel.ts";
 
 export interface ApiTarget {
@@ -151,7 +150,7 @@ export class ApiClient {
     const version = await this.#tooOld;
     if (!isRefusal(answer)) return answer;
     const error = errorOf(await readRefusal(answer));
-    if (version === undefined || error.message !== "page not found") throw error;
+    if (version === undefined || !isBecause(error, "no-route")) throw error;
     const message = `${this.target.name} runs Skep ${version}, which is too old for this command`;
     throw new MissingRouteError(EXIT.failed, message);
   }
@@ -183,11 +182,9 @@ function interrupted(): CliError {
 function failureOf({ name }: ApiTarget, error: Error, signal: AbortSignal | undefined): CliError {
   if (error instanceof CliError) return error;
   if (signal?.aborted === true) return interrupted();
-  const message =
-    error instanceof SilenceError
-      ? `${name}: ${error.message}. Is its machine overloaded? Try again, or name another with -H.`
-      : connectionFailure(name, error);
-  return new CliError(EXIT.unavailable, message);
+  if (!(error instanceof SilenceError)) return new UnreachableError(name, error);
+  const advice = "Is its machine overloaded? Try again, or name another with -H.";
+  return new CliError(EXIT.unavailable, `${name}: ${error.message}. ${advice}`);
 }
 
 function isJson(response: IncomingMessage): boolean {

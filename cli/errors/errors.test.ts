@@ -1,7 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { refusalIn } from "../../shared/domain/api/docker-api.ts";
 import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { connectionFailure, reasonOf } from "../base/system-errors.ts";
+import { errorOf } from "../connection/api-client.ts";
 import { programFor } from "../program/program.ts";
 import { explainRefusal } from "./explain-driver.ts";
 
@@ -24,7 +26,7 @@ function explain(words: string, message: string): Promise<string> {
     if (next === undefined) command.args = [word];
     else command = next;
   }
-  return explainRefusal(context, message, command);
+  return explainRefusal(context, errorOf(refusalIn(message, 400)), command);
 }
 
 test.each([

@@ -1,24 +1,28 @@
 /** Rewords a refusal of the API for a person, with what the cluster can add. */
+
 import type { Command } from "commander";
 import type { ApiInfo } from "../../shared/domain/api/api-types.ts";
-import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
+import { type ErrorReason, parseReason } from "../../shared/util/error-reason.ts";
 import { nearestTo } from "../../shared/util/spelling.ts";
+import type { RefusalError } from "../base/exit.ts";
 import { askBriefly, namedObjects } from "../completion/names-driver.ts";
 import { NAMED_KINDS } from "../completion/suggest.ts";
 import type { CliContext } from "../context/context.ts";
 import { inTypedWords, type TypedCommand } from "./field-names.ts";
-import { type Hints, missingIn, withNextStep } from "./next-steps.ts";
+import { type Hints, withNextStep } from "./next-steps.ts";
 
-const OBJECT_ID = /\b(node|service) ([0-9a-z]{25})\b/;
+const OBJECT_ID = /(?<= )[0-9a-z]{25}\b/g;
 
 export async function explainRefusal(
   context: CliContext,
-  message: string,
+  refusal: RefusalError,
   failed: Command,
 ): Promise<string> {
   const command = typedCommand(failed);
-  const text = inTypedWords(await withName(context, message), command);
-  return withNextStep(text, command, await hintsFor(context, text));
+  const named = await namerFor(context, refusal.message);
+  const reason = parseReason(refusal.reason, named);
+  const text = inTypedWords(named(refusal.message), reason, command);
+  return withNextStep(text, reason, command, await hintsFor(context, reason));
 }
 
 function typedCommand(command: Command): TypedCommand {
@@ -28,24 +32,29 @@ function typedCommand(command: Command): TypedCommand {
   return { name: names.join(" "), flags, operands: command.args };
 }
 
-async function withName(context: CliContext, message: string): Promise<string> {
-  const [, kind, id] = OBJECT_ID.exec(message) ?? [];
-  if (id === undefined) return message;
-  const objects = await namedObjects(context, kind === "node" ? "node" : "service");
-  const name = objects.find((one) => one.id === id)?.name;
-  // A next step's command needs the id where two nodes have one hostname.
-  const isUnique = objects.filter((one) => one.name === name).length === 1;
-  return name !== undefined && isUnique ? message.replaceAll(id, () => name) : message;
+/** Returns a function that replaces the text's first id of a node or a service by its name. */
+async function namerFor(context: CliContext, text: string): Promise<(text: string) => string> {
+  const ids: readonly string[] = text.match(OBJECT_ID) ?? [];
+  for (const kind of ids.length === 0 ? [] : (["node", "service"] as const)) {
+    const objects = await namedObjects(context, kind);
+    const found = objects.find(({ id = "" }) => ids.includes(id));
+    // A next step's command needs the id where two nodes have one hostname.
+    const isUnique = objects.filter(({ name }) => name === found?.name).length === 1;
+    if (found?.id === undefined || !isUnique) continue;
+    const { id, name } = found;
+    return (any) => any.replaceAll(id, () => name);
+  }
+  return (any) => any;
 }
 
-async function hintsFor(context: CliContext, message: string): Promise<Hints> {
-  if (message === SWARM_TEXTS.notManager) {
+async function hintsFor(context: CliContext, reason: ErrorReason | undefined): Promise<Hints> {
+  if (reason?.kind === "is-worker") {
     const info = await askBriefly<ApiInfo>(context, "/info");
     const peers = info?.Swarm.RemoteManagers ?? [];
     return { managers: peers.map(({ Addr }) => Addr.replace(/:\d+$/, "")).sort() };
   }
-  const missing = missingIn(message);
-  const kind = NAMED_KINDS.find((one) => one === missing?.kind);
+  const missing = reason?.kind === "not-found" ? reason : undefined;
+  const kind = NAMED_KINDS.find((one) => one === missing?.object);
   if (missing === undefined || kind === undefined) return {};
   const others = (await namedObjects(context, kind)).filter(({ name }) => name !== missing.name);
   // In a stack, `web` is called `shop_web`.

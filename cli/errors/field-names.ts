@@ -1,4 +1,5 @@
 /** Rewords a refusal of an API's field as one of the flag or argument that the user typed. */
+import { afterField, type ErrorReason, labelIn } from "../../shared/util/error-reason.ts";
 import { LIST_FLAGS, SINGLE_FLAGS } from "../flags/service-flags.ts";
 
 /** The command that failed. */
@@ -10,25 +11,25 @@ export interface TypedCommand {
   readonly operands: readonly string[];
 }
 
-/** Like `Mounts[0].Source: ` or `Labels["skep.cron"]: `. */
-const FIELD = /^((?:[A-Z]\w*|filters|tail)(?:\.\w+|\[[^\]]*\])*): (.*)$/s;
+/** Like `Mounts[0].Source` or `Labels["skep.cron"]`. Other parameters of a query have no flag. */
+const FIELD = /^(?:[A-Z]\w*|filters|tail)(?:\.\w+|\[[^\]]*\])*$/;
 /** Like `"x": expected …` or `200: must …`. */
 const VALUE = /^("(?:[^"\\]|\\.)*"|[^\s:"]+): (.*)$/s;
 
-/** Swarm names the object in these, and the field in the words after it. */
-const BY_WORDS: readonly (readonly [RegExp, string])[] = [
-  [/^ContainerSpec: .*(?:repository\/tag|image reference)/, "--image"],
-  [/^TaskTemplate: expanding ContainerSpec.Hostname/, "--hostname"],
-  [/^TaskTemplate: expanding ContainerSpec.Env/, "--env"],
-  [/^Limits: invalid memory/, "--limit-memory"],
-  [/^Limits: invalid cpu/, "--limit-cpu"],
-  [/^Reservations: invalid memory/, "--reserve-memory"],
-  [/^Reservations: invalid cpu/, "--reserve-cpu"],
-  [/^ContainerSpec: Interval in/, "--health-interval"],
-  [/^ContainerSpec: Timeout in/, "--health-timeout"],
-  [/^ContainerSpec: StartPeriod in/, "--health-start-period"],
-  [/^ContainerSpec: StartInterval in/, "--health-start-interval"],
-];
+/** By the field and the part of a reason. */
+const PARTS: ReadonlyMap<string, string> = new Map([
+  ["ContainerSpec.Image", "--image"],
+  ["TaskTemplate.ContainerSpec.Hostname", "--hostname"],
+  ["TaskTemplate.ContainerSpec.Env", "--env"],
+  ["Limits.MemoryBytes", "--limit-memory"],
+  ["Limits.NanoCPUs", "--limit-cpu"],
+  ["Reservations.MemoryBytes", "--reserve-memory"],
+  ["Reservations.NanoCPUs", "--reserve-cpu"],
+  ["ContainerSpec.Healthcheck.Interval", "--health-interval"],
+  ["ContainerSpec.Healthcheck.Timeout", "--health-timeout"],
+  ["ContainerSpec.Healthcheck.StartPeriod", "--health-start-period"],
+  ["ContainerSpec.Healthcheck.StartInterval", "--health-start-interval"],
+]);
 
 /** Fields whose flag or argument has another name. */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
@@ -45,19 +46,23 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
   SubnetSize: "--default-addr-pool-mask-length",
 };
 
-export function inTypedWords(message: string, command: TypedCommand): string {
-  const [, field, rest = ""] = FIELD.exec(message) ?? [];
-  if (field === undefined) return message;
-  const byWords = BY_WORDS.find(([words]) => words.test(message))?.[1];
-  const name = asTyped(byWords ?? nameOf(field, command), command);
+export function inTypedWords(
+  message: string,
+  reason: ErrorReason | undefined,
+  command: TypedCommand,
+): string {
+  const { field = "", part = "" } = reason ?? {};
+  if (!FIELD.test(field)) return message;
+  const label = labelIn(reason);
+  const known = label === "" ? PARTS.get(`${field}.${part}`) : `label ${label}`;
+  const name = asTyped(known ?? nameOf(field, command), command);
+  const rest = afterField(message, reason);
   const [, value, why] = VALUE.exec(rest) ?? [];
   if (value === undefined) return `${name}: ${rest}`;
   return `${name}: invalid value ${value.startsWith('"') ? value : `"${value}"`}: ${why}`;
 }
 
 function nameOf(field: string, command: TypedCommand): string {
-  const [, label] = /^Labels\["(.*)"\]$/.exec(field) ?? [];
-  if (label !== undefined) return `label ${label}`;
   const path = field.replace(/\[[^\]]*\]/g, "");
   const words = (path.split(".").at(-1) ?? "").replace(/(?<=[a-z])(?=[A-Z])/g, "-").toLowerCase();
   const other = Object.hasOwn(OTHER_NAMES, path) ? OTHER_NAMES[path] : undefined;

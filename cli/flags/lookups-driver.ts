@@ -77,7 +77,7 @@ async function idOf(context: CliContext, kind: string, name: string): Promise<st
   const files = await context.api().call<readonly ApiFile[]>(`/${kind}s`, { query });
   // The filter also matches longer names.
   const file = files.find(({ Spec }) => Spec.Name === name);
-  if (file === undefined)
-    throw new RefusalError(EXIT.notFound, `${kind} not found: ${escapedLine(name)}`);
-  return file.ID;
+  if (file !== undefined) return file.ID;
+  const reason = { kind: "not-found", object: kind, name: escapedLine(name) } as const;
+  throw new RefusalError(EXIT.notFound, `${kind} not found: ${reason.name}`, reason);
 }

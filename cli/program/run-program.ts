@@ -167,9 +167,7 @@ export async function runProgram(
     if (known === undefined) throw error;
     const name = hasColours(process.stderr) ? paint("red", "skep:") : "skep:";
     const message =
-      known instanceof RefusalError
-        ? await explainRefusal(context, known.message, running)
-        : known.message;
+      known instanceof RefusalError ? await explainRefusal(context, known, running) : known.message;
     if (message !== "") process.stderr.write(`${name} ${asText(message)}\n`);
     if (interrupt.signal.aborted) return EXIT.interrupted;
     const isUsage = known.exitCode === EXIT.usage && !(known instanceof WouldChange);

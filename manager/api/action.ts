@@ -66,7 +66,9 @@ export function parseAction<Act>(
   const parse = actions.get(action);
   if (parse === undefined) {
     const known = [...actions.keys()].join(", ");
-    refuse("action", `${action.slice(0, 40)}: expected one of ${known}`, "NOT_FOUND");
+    refuse("action", `${action.slice(0, 40)}: expected one of ${known}`, "NOT_FOUND", {
+      kind: "unknown-call",
+    });
   }
   return parse(argumentsJson.length === 0 ? {} : parseJson(argumentsJson));
 }

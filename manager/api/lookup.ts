@@ -1,4 +1,5 @@
 /** Resolves `{id}` in paths: an id, an exact name, or a unique prefix of an id. */
+import { notFound } from "../../shared/domain/api/refusals.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import { slotName, taskName } from "../../shared/domain/tasks/task-name.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
@@ -60,7 +61,7 @@ function only<Found>(
   // An empty prefix would match everything.
   const found = named.length > 0 || input === "" ? named : byPrefix();
   const [first] = found;
-  if (first === undefined) throw new ClusterError("NOT_FOUND", `${kind} ${input} not found`);
+  if (first === undefined) throw notFound(kind, input);
   if (found.length > 1) {
     throw new ClusterError(
       "INVALID_ARGUMENT",

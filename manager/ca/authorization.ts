@@ -106,7 +106,10 @@ export function decideAccess(
   facts: AuthorizationFacts,
 ): ClusterError | undefined {
   const access = ruleByPath.get(path)?.access;
-  if (access === undefined) return new ClusterError("UNIMPLEMENTED", `${path} is not known here`);
+  if (access === undefined)
+    return new ClusterError("UNIMPLEMENTED", `${path} is not known here`, {
+      reason: { kind: "unknown-call" },
+    });
   if (caller.kind === "anonymous") {
     return access === "anyone" ? undefined : denied(`${path} needs a certificate of this cluster`);
   }

@@ -2,8 +2,10 @@
  * Serves the NodeCa calls. Only the leader signs, because a new node must be in the store before it
  * can use its certificate; other managers answer UNAVAILABLE with the leader's address.
  */
+
 import { nodeCaService } from "../../proto/gen/services.ts";
 import type { skep } from "../../proto/messages.ts";
+import { noLeader } from "../../shared/domain/api/refusals.ts";
 import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { levelOfVersion } from "../../shared/domain/feature-level.ts";
 import { decodeNodeDescription } from "../../shared/domain/gen/objects.ts";
@@ -237,11 +239,9 @@ function requireLead(consensus: Pick<Consensus, "status" | "leadership">): void 
   if (consensus.leadership() !== undefined) return;
   const { leader, raftId } = consensus.status();
   if (leader === undefined || leader.raftId === raftId) {
-    throw new ClusterError("UNAVAILABLE", SWARM_TEXTS.noLeader);
+    throw noLeader(SWARM_TEXTS.noLeader);
   }
-  throw new ClusterError("UNAVAILABLE", `this manager does not lead, ${leader.addr} does`, {
-    leaderAddr: leader.addr,
-  });
+  throw noLeader(`this manager does not lead, ${leader.addr} does`, leader.addr);
 }
 
 function knownCluster(store: Store): Cluster {

@@ -1,5 +1,6 @@
 /** Attaches containers that no service started to networks, with a task for each. */
 
+import { refuseMissing } from "../../shared/domain/api/refusals.ts";
 import type { Network, Task } from "../../shared/domain/objects.ts";
 import { holdsAddresses, isNetworkAttachment } from "../../shared/domain/tasks/task-networks.ts";
 import { refuse } from "../../shared/util/document.ts";
@@ -78,7 +79,7 @@ function checkShare(tx: ReadTx, network: Network, nodeId: NodeId, held: number):
 }
 
 function attachable(tx: ReadTx, { network: target, addresses }: AttachRequest): Network {
-  const network = findNetwork(tx, target) ?? refuse("", `network ${target} not found`, "NOT_FOUND");
+  const network = findNetwork(tx, target) ?? refuseMissing("network", target);
   if (network.spec.Attachable !== true) {
     refuse("", `network ${target} not manually attachable`, "PERMISSION_DENIED");
   }

@@ -8,7 +8,7 @@ import type {
   SecretReference,
   Ulimit,
 } from "../../shared/domain/spec.ts";
-import { checkLabels, refuse, show } from "../../shared/util/document.ts";
+import { checkLabels, refuse, refusePart, show } from "../../shared/util/document.ts";
 import { parseIp } from "../../shared/util/ip.ts";
 import type { FileKind } from "./file-versions.ts";
 
@@ -52,10 +52,10 @@ export function checkContainer(spec: ContainerSpec): void {
 
 function checkImage(image: string | undefined): void {
   if (image === undefined || image === "") {
-    refuse("ContainerSpec", "image reference must be provided");
+    refusePart("ContainerSpec", "Image", "image reference must be provided");
   }
   if (image.length > MAX_IMAGE || !IMAGE.test(image)) {
-    refuse("ContainerSpec", `${show(image)} is not a valid repository/tag`);
+    refusePart("ContainerSpec", "Image", `${show(image)} is not a valid repository/tag`);
   }
 }
 
@@ -69,7 +69,8 @@ function checkHealth(health: HealthConfig | undefined): void {
   for (const field of ["Interval", "Timeout", "StartPeriod", "StartInterval"] as const) {
     const value = health[field] ?? 0;
     if (value !== 0 && value < MS) {
-      refuse("ContainerSpec", `${field} in HealthConfig cannot be less than 1ms: ${value}ns`);
+      const message = `${field} in HealthConfig cannot be less than 1ms: ${value}ns`;
+      refusePart("ContainerSpec", `Healthcheck.${field}`, message);
     }
   }
   if ((health.Retries ?? 0) < 0) {

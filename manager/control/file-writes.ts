@@ -57,7 +57,11 @@ export function createFile(
   checkSize(kind, data);
   const name = spec.Name ?? "";
   if (tx.by(kind, "name", name).length > 0) {
-    refuse("", `${kind} ${name} already exists`, "ALREADY_EXISTS");
+    refuse("", `${kind} ${name} already exists`, "ALREADY_EXISTS", {
+      kind: "exists",
+      object: kind,
+      name,
+    });
   }
   const stored = { id: id as FileId, meta: newMeta(), spec, data };
   tx.create(kind, stored);

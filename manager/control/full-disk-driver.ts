@@ -65,7 +65,8 @@ async function update<R>(
     const outcome = isProposed
       ? "This change may still take effect when there is room"
       : "Nothing was changed. Make room there, and try again";
-    throw new ClusterError("RESOURCE_EXHAUSTED", `${cause}. ${outcome}`);
+    const reason = isProposed ? ({ kind: "may-take-effect" } as const) : undefined;
+    throw new ClusterError("RESOURCE_EXHAUSTED", `${cause}. ${outcome}`, { reason });
   };
   const isAlone = consensus.status().members.length === 1;
   let cause = isAlone ? fullDisksText(ports) : undefined;

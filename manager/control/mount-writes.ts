@@ -68,7 +68,7 @@ export function settleMounts(
     remarks.flatMap((one) => (one.kind === kind ? one.text : []));
   const [[refusal], doubts] = [texts("refusal"), texts("doubt").slice(0, MAX_DOUBTS)];
   if (refusal !== undefined) refuse("", refusal, "FAILED_PRECONDITION");
-  if (doubts.length > 0) refuse("", guardRefusal(doubts), "FAILED_PRECONDITION");
+  if (doubts.length > 0) throw guardRefusal(doubts);
   storeMounts(tx, check);
   return texts("warning");
 }

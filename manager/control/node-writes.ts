@@ -102,10 +102,14 @@ export function removeNode(
   if (isManager && raft.members.some((member) => member.nodeId === id)) {
     const message = `node ${id} is a cluster manager and is a member of the raft cluster`;
     const remedy = "It must be demoted to worker before removal";
-    refuse("", `${message}. ${remedy}`, "FAILED_PRECONDITION");
+    refuse("", `${message}. ${remedy}`, "FAILED_PRECONDITION", {
+      kind: "node-is-manager",
+      node: id,
+    });
   }
   if (!force && node.status.state === "ready") {
-    refuse("", `node ${id} is not down and can't be removed`, "FAILED_PRECONDITION");
+    const message = `node ${id} is not down and can't be removed`;
+    refuse("", message, "FAILED_PRECONDITION", { kind: "node-not-down", node: id });
   }
   orphanSomeTasks(tx, id, now);
   rememberRemoval(tx, id, now);

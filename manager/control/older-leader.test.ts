@@ -11,6 +11,7 @@ const LEADER = "a" as NodeId;
 const UNKNOWN_CALL = new ClusterError(
   "UNIMPLEMENTED",
   "/skep.v1.Control/ActOnCluster is not known here",
+  { reason: { kind: "unknown-call" } },
 );
 
 function ledBy(skepVersion: string): State {
@@ -65,7 +66,9 @@ test("an unknown call names the older leader, and other errors stay as they are"
 });
 
 test("an unknown action names the older leader", () => {
-  const unknown = new ClusterError("NOT_FOUND", "action: use-copies: expected one of move-volume");
+  const unknown = new ClusterError("NOT_FOUND", "action: use-copies: expected one of move-volume", {
+    reason: { kind: "unknown-call" },
+  });
   expect(explainRefusal(ledBy("0.3.0"), LEADER, unknown).message).toContain(
     "host-a runs Skep 0.3.0 (level 3) and does not know this command",
   );

@@ -10,6 +10,7 @@ import type { Node } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { conform, list, map, object, parseJson, string } from "../../shared/util/document.ts";
+import { isBecause } from "../../shared/util/error-reason.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId, ServiceId } from "../../shared/util/ids.ts";
 import { checkManagersKnow } from "../store/managers-level.ts";
@@ -83,12 +84,8 @@ function writesOf(tx: ReadTx, request: Forwarded): readonly Write[] {
 
 /** Rewords the refusal of a call or an action that the leader lacks. Returns other errors as they are. */
 export function explainRefusal(tx: ReadTx, leaderId: NodeId, error: unknown): unknown {
-  const isUnknownCall =
-    error instanceof ClusterError &&
-    ((error.code === "UNIMPLEMENTED" && error.message.endsWith("is not known here")) ||
-      (error.code === "NOT_FOUND" && /^action: [\w-]+: expected one of /.test(error.message)));
   const leader = olderLeader(tx, leaderId);
-  if (!isUnknownCall || leader === undefined) return error;
+  if (!isBecause(error, "unknown-call") || leader === undefined) return error;
   const runs = runsVersion(leader.description?.skepVersion);
   return new ClusterError(
     "FAILED_PRECONDITION",

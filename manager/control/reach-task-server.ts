@@ -49,5 +49,7 @@ export async function reachTask(
   }
   // After a change of leader, the node connects within a second. ABORTED makes the caller retry.
   await sleep(systemClock, RECONNECT_MS);
-  throw new ClusterError("ABORTED", `${words} is not connected to the leader`);
+  throw new ClusterError("ABORTED", `${words} is not connected to the leader`, {
+    reason: { kind: "node-not-connected" },
+  });
 }

@@ -33,8 +33,10 @@ function checkFiles(tx: ReadTx, kind: FileKind, references: readonly FileReferen
     // The name may belong to another object by now.
     .filter(([id, name]) => tx.get(kind, id as SecretId & ConfigId)?.spec.Name !== name);
   if (missing.length === 0) return;
-  const names = missing.map(([, name]) => name).join(", ");
-  refuse("", `${kind}${missing.length > 1 ? "s" : ""} not found: ${names}`);
+  const name = missing.map(([, one]) => one).join(", ");
+  if (missing.length > 1) refuse("", `${kind}s not found: ${name}`);
+  const reason = { kind: "not-found", object: kind, name } as const;
+  refuse("", `${kind} not found: ${name}`, "INVALID_ARGUMENT", reason);
 }
 
 export function checkNameIsFree(tx: ReadTx, name: string): void {
@@ -94,8 +96,9 @@ export function resolveNetworks(tx: ReadTx, spec: ServiceSpec): ServiceSpec {
 
 function networkId(tx: ReadTx, target: string, field: string): string {
   if (isPredefined(target)) return target;
+  const missing = { kind: "not-found", object: "network", name: target } as const;
   const { id, spec } =
-    findNetwork(tx, target) ?? refuse(field, `network ${target} not found`, "NOT_FOUND");
+    findNetwork(tx, target) ?? refuse(field, `network ${target} not found`, "NOT_FOUND", missing);
   if (spec.Ingress === true) {
     const message = "Service cannot be explicitly attached to the ingress network";
     refuse(field, `${message} ${JSON.stringify(spec.Name)}`);

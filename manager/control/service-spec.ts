@@ -19,7 +19,7 @@ import {
 import { parseConstraints } from "../../shared/domain/specs/constraint.ts";
 import { countActions, expandSpec } from "../../shared/domain/specs/expand-spec.ts";
 import { TemplateError } from "../../shared/domain/specs/template.ts";
-import { checkLabels, conform, refuse, show } from "../../shared/util/document.ts";
+import { checkLabels, conform, refuse, refusePart, show } from "../../shared/util/document.ts";
 import { checkContainer } from "./container-rules.ts";
 import { checkServiceLabels } from "./label-rules.ts";
 import { checkDnsName } from "./name-rules.ts";
@@ -80,7 +80,7 @@ function checkTemplates(spec: ServiceSpec): void {
     });
   } catch (error) {
     if (!(error instanceof TemplateError)) throw error;
-    refuse("TaskTemplate", error.message);
+    refusePart("TaskTemplate", error.field, error.message);
   }
 }
 
@@ -122,10 +122,11 @@ function checkResources(resources: ResourceRequirements | undefined): void {
   for (const side of ["Limits", "Reservations"] as const) {
     const { NanoCPUs: cpus = 0, MemoryBytes: memory = 0 } = resources?.[side] ?? {};
     if (cpus !== 0 && cpus < MIN_NANO_CPUS) {
-      refuse(side, `invalid cpu value ${cpus / 1e9}: Must be at least ${MIN_NANO_CPUS / 1e9}`);
+      const message = `invalid cpu value ${cpus / 1e9}: Must be at least ${MIN_NANO_CPUS / 1e9}`;
+      refusePart(side, "NanoCPUs", message);
     }
     if (memory !== 0 && memory < MIN_MEMORY) {
-      refuse(side, `invalid memory value ${memory}: Must be at least 4MiB`);
+      refusePart(side, "MemoryBytes", `invalid memory value ${memory}: Must be at least 4MiB`);
     }
   }
   if ((resources?.Limits?.Pids ?? 0) < 0) {

@@ -71,7 +71,9 @@ export function updateService(
   const auth = authOf(service, request);
   const rollback = request.rollback === "previous";
   if (rollback && service.previousSpec === undefined) {
-    refuse("", `service ${service.id} does not have a previous spec`, "FAILED_PRECONDITION");
+    refuse("", `service ${service.id} does not have a previous spec`, "FAILED_PRECONDITION", {
+      kind: "no-previous-spec",
+    });
   }
   const revision = tx.get("specRevision", specRevisionId(service.id, service.specVersion));
   // Only a rollout of secrets or configs lets a client that read an earlier spec continue.

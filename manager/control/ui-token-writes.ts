@@ -3,6 +3,7 @@
  * digest, so that neither the API nor the Raft log ever has a token that works.
  */
 
+import { refuseMissing } from "../../shared/domain/api/refusals.ts";
 import {
   MAX_UI_TOKEN_MS,
   UI_ROLES,
@@ -52,7 +53,8 @@ export function createUiToken(tx: WriteTx, id: string, spec: UiTokenSpec, now: I
   const cluster = onlyCluster(tx);
   const uiTokens = (cluster.uiTokens ?? []).filter(({ expiresMs }) => expiresMs > now);
   if (uiTokens.some(({ name }) => name === spec.Name)) {
-    refuse("", `token ${spec.Name} already exists`, "ALREADY_EXISTS");
+    const reason = { kind: "exists", object: "token", name: spec.Name } as const;
+    refuse("", `token ${spec.Name} already exists`, "ALREADY_EXISTS", reason);
   }
   if (tx.by("access", "name", spec.Name.toLowerCase()).length > 0) {
     refuse("", `the login ${spec.Name} exists already`, "ALREADY_EXISTS");
@@ -75,7 +77,7 @@ export function removeUiToken(tx: WriteTx, id: string): void {
   const cluster = onlyCluster(tx);
   const uiTokens = (cluster.uiTokens ?? []).filter((token) => token.id !== id);
   if (uiTokens.length === (cluster.uiTokens ?? []).length) {
-    refuse("", `token ${id} not found`, "NOT_FOUND");
+    refuseMissing("token", id);
   }
   tx.update("cluster", { ...cluster, uiTokens });
 }

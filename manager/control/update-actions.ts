@@ -118,7 +118,9 @@ function stateOf(service: Service): string {
 
 function refuseState(service: Service, expected: string): never {
   const state = service.updateStatus?.state ?? "not updated";
-  refuse("", `${service.spec.Name} is ${state}: expected ${expected}`, "FAILED_PRECONDITION");
+  const { Name = "" } = service.spec;
+  const reason = service.updateStatus ? undefined : ({ kind: "no-update", service: Name } as const);
+  refuse("", `${Name} is ${state}: expected ${expected}`, "FAILED_PRECONDITION", reason);
 }
 
 function refuseHold({ spec, hold }: Service): never {

@@ -2,6 +2,7 @@
 
 import { parseApiCaller } from "../../shared/domain/api/api-caller.ts";
 import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
+import { notFound } from "../../shared/domain/api/refusals.ts";
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import { nodeLocalId } from "../../shared/domain/network/node-local.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
@@ -226,7 +227,7 @@ export class LeaderWrites {
         removeUiToken(tx, request.id);
         break;
       case "volume":
-        throw new ClusterError("NOT_FOUND", `volume ${request.id} not found`);
+        throw notFound("volume", request.id);
     }
   }
 

@@ -1,11 +1,14 @@
 /** The swarm's part of /networks. Lists hide the predefined networks, as in Docker. */
+
 import { isBefore } from "../../shared/domain/api/docker-api.ts";
+import { notFound } from "../../shared/domain/api/refusals.ts";
 import { booleanOf, filtersOf, givenFiltersOf } from "../../shared/node/docker-query.ts";
 import {
   labelsAllowPrune,
   NETWORK_PRUNE_FILTERS,
   untilOf,
 } from "../../shared/node/prune-filter.ts";
+import { refuse } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { PREDEFINED_NETWORKS } from "../allocator/needs.ts";
@@ -37,7 +40,7 @@ const inspectNetwork: Handler = (request, ports) => {
     const name = PREDEFINED_NETWORKS.find((known) => known === input);
     if (name !== undefined) return json(predefined(name));
     if (scope !== "" && scope !== "swarm" && scope !== "global") {
-      throw new ClusterError("NOT_FOUND", `network ${input} not found`);
+      throw notFound("network", input);
     }
     const network = lookUp(tx, "network", input);
     return json({
@@ -125,7 +128,7 @@ const pruneNetworks: Handler = async (request, ports) => {
 };
 
 const refuseVolume: Handler = async () => {
-  throw new ClusterError("UNIMPLEMENTED", "ClusterVolumeSpec: cluster volumes are not supported");
+  return refuse("ClusterVolumeSpec", "cluster volumes are not supported", "UNIMPLEMENTED");
 };
 
 export const NETWORK_ROUTES: readonly Route[] = [

@@ -1,9 +1,9 @@
 /** Raft's status, the comparison and repair of states, and backups: beyond Docker's API. */
 
+import { noRoute } from "../../shared/domain/api/refusals.ts";
 import { levelOf } from "../../shared/domain/feature-level.ts";
 import { BACKUP_CONTENT_TYPE } from "../../shared/node/backup-file.ts";
 import { boolean, conform, list, object, parseJson, string } from "../../shared/util/document.ts";
-import { ClusterError } from "../../shared/util/errors.ts";
 import type { GatewayPorts } from "../api/ports.ts";
 import { type Handler, idOf, json, type Route, read } from "../api/route.ts";
 import type { Consistency } from "../consistency/consistency-loop.ts";
@@ -75,7 +75,7 @@ export function renderRaft(
 }
 
 function consistencyOf({ consistency }: GatewayPorts): Consistency {
-  if (consistency === undefined) throw new ClusterError("NOT_FOUND", "page not found");
+  if (consistency === undefined) throw noRoute();
   return consistency;
 }
 

@@ -1,6 +1,7 @@
 /** Plans: what would a change do? And `why`: where can a task run, and where not? */
+
 import type { WhyReport } from "../../shared/domain/api/plan-report.ts";
-import { ClusterError } from "../../shared/util/errors.ts";
+import { noRoute } from "../../shared/domain/api/refusals.ts";
 import type { GatewayPorts, Plans } from "../api/ports.ts";
 import { empty, type Handler, idOf, json, type Route } from "../api/route.ts";
 
@@ -8,7 +9,7 @@ import { empty, type Handler, idOf, json, type Route } from "../api/route.ts";
 const DOCKER = "/docker";
 
 function plansOf({ plans }: GatewayPorts): Plans {
-  if (plans === undefined) throw new ClusterError("NOT_FOUND", "page not found");
+  if (plans === undefined) throw noRoute();
   return plans;
 }
 

@@ -9,7 +9,7 @@ import {
   splitTarget,
 } from "../../shared/domain/api/docker-api.ts";
 import { GUARD_PARAMETER } from "../../shared/domain/api/guard.ts";
-import { ClusterError } from "../../shared/util/errors.ts";
+import { noRoute } from "../../shared/domain/api/refusals.ts";
 import type { ManagerFeature } from "../api/feature.ts";
 import type { GatewayPorts } from "../api/ports.ts";
 import { sentBy } from "../api/requests.ts";
@@ -63,7 +63,7 @@ export function createRouter(ports: GatewayPorts, requiresCaller = false): Route
     const found = router.find((method === "HEAD" ? "GET" : method) as HTTPMethod, target.path);
     const handler = handlers.get(found?.handler);
     if (found === null || handler === undefined) {
-      throw new ClusterError("NOT_FOUND", "page not found");
+      throw noRoute();
     }
     const { params } = found;
     const query = new URLSearchParams(target.query);

@@ -1,6 +1,7 @@
 /** /services and /tasks. */
 
 import { AGENT_HEADER, isBefore } from "../../shared/domain/api/docker-api.ts";
+import { noRoute } from "../../shared/domain/api/refusals.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import {
   type Filters,
@@ -164,7 +165,7 @@ const usedImages: Handler = (request, ports) =>
 /** For skepd alone. A plan passes on any path, but not the header. */
 const storedRegistryAuth: Handler = (request, ports) => {
   if (request.header(AGENT_HEADER) === undefined) {
-    throw new ClusterError("NOT_FOUND", "page not found");
+    throw noRoute();
   }
   return read(ports, request.signal, (tx) => {
     const { registryAuth = NO_BYTES } = lookUp(tx, "service", idOf(request));

@@ -1,8 +1,7 @@
 /** /swarm and /nodes. */
 
-import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
+import { unavailable } from "../../shared/domain/api/swarm-errors.ts";
 import { booleanOf, filtersOf, versionOf } from "../../shared/node/docker-query.ts";
-import { ClusterError } from "../../shared/util/errors.ts";
 import { lookUpNode } from "../api/lookup.ts";
 import { updateRequest } from "../api/requests.ts";
 import { empty, type Handler, idOf, json, list, type Route, read, write } from "../api/route.ts";
@@ -46,7 +45,7 @@ const unlockKey: Handler = (request, ports) =>
 
 /** Without a swarm, skepd answers itself. */
 const alreadyInSwarm: Handler = async () => {
-  throw new ClusterError("UNAVAILABLE", SWARM_TEXTS.alreadyInSwarm);
+  throw unavailable("alreadyInSwarm");
 };
 
 const listNodes: Handler = (request, ports) => {

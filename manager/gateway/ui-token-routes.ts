@@ -1,7 +1,7 @@
 /** The tokens that let people use the web page. */
+import { notFound } from "../../shared/domain/api/refusals.ts";
 import type { Access, UiToken } from "../../shared/domain/objects.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import { ClusterError } from "../../shared/util/errors.ts";
 import { timestamp } from "../api/json.ts";
 import { NO_BYTES } from "../api/requests.ts";
 import { empty, type Handler, idOf, json, type Route, read, write } from "../api/route.ts";
@@ -66,7 +66,7 @@ const removeToken: Handler = async (request, ports) => {
   const token = await read(ports, request.signal, (tx) =>
     [...pageLoginsIn(tx), ...tokensIn(tx)].find(({ id, name }) => id === input || name === input),
   );
-  if (token === undefined) throw new ClusterError("NOT_FOUND", `token ${input} not found`);
+  if (token === undefined) throw notFound("token", input);
   const { id } = token;
   if ("digest" in token) {
     await write(ports.control.remove({ kind: "ui-token", id, force: false }, request.signal));

@@ -63,7 +63,9 @@ async function readIdentity(start: ManagerStart): Promise<ManagerIdentity> {
     case "locked":
       throw new LockedError("UNAVAILABLE", SWARM_TEXTS.locked);
     case "wrong-key":
-      throw new LockedError("UNAUTHENTICATED", SWARM_TEXTS.wrongUnlockKey);
+      throw new LockedError("UNAUTHENTICATED", SWARM_TEXTS.wrongUnlockKey, {
+        reason: { kind: "wrong-unlock-key" },
+      });
     case "broken":
       throw new ClusterError("DATA_LOSS", `the certificate in ${start.stateDir}: ${stored.why}`);
     case "present":

@@ -6,6 +6,7 @@
  * and outdated copies are refused. It gets its real version when the entry is applied.
  */
 
+import { notFound } from "../../shared/domain/api/refusals.ts";
 import { copyTask } from "../../shared/domain/gen/objects.ts";
 import type { Meta, Task } from "../../shared/domain/objects.ts";
 import { REASON_LEVEL } from "../../shared/domain/task-reasons/reason.ts";
@@ -22,7 +23,9 @@ import type { Change, IdOf, Indexes, TableName, Tables, WriteTx } from "./types.
 
 export class WriteTooLarge extends ClusterError {
   constructor(bytes: number, maxBytes: number) {
-    super("INVALID_ARGUMENT", `a write of ${bytes} bytes: expected at most ${maxBytes}`);
+    super("INVALID_ARGUMENT", `a write of ${bytes} bytes: expected at most ${maxBytes}`, {
+      reason: { kind: "too-large" },
+    });
   }
 }
 
@@ -204,7 +207,9 @@ export class OverlayTx implements WriteTx {
     const before = this.get(table, object.id as IdOf<T>);
     if (before === undefined) throw notFound(table, object.id);
     if (before.meta.versionIndex !== object.meta.versionIndex) {
-      throw new ClusterError("UNKNOWN", "update out of sequence");
+      throw new ClusterError("UNKNOWN", "update out of sequence", {
+        reason: { kind: "out-of-sequence" },
+      });
     }
     this.#admit(table, before, object);
     const after = withMeta<T>(table, object, this.#meta(before.meta.createdMs));
@@ -279,10 +284,6 @@ function indexed(table: TableName, objects: Iterable<AnyObject | null>): TableIn
   const indexes = new TableIndexes(table);
   for (const object of objects) indexes.replace(undefined, object ?? undefined);
   return indexes;
-}
-
-function notFound(table: TableName, id: string): ClusterError {
-  return new ClusterError("NOT_FOUND", `${table} ${id} not found`);
 }
 
 function present<O extends AnyObject>(objects: Iterable<AnyObject | null | undefined>): O[] {

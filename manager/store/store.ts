@@ -264,6 +264,7 @@ function notLeader(): ClusterError {
 
 function cancelled(signal: AbortSignal | undefined): ClusterError {
   return new ClusterError("CANCELLED", "the write was cancelled; it may still take effect", {
+    reason: { kind: "may-take-effect" },
     cause: signal?.reason,
   });
 }

@@ -3,6 +3,7 @@
  * connection carries HTTP to the API of a task's container (`?container=web.1`), or of the node's
  * images (`?images-of=NODE_ID`). With `&hand-over=ID`, skepd gets the node's own connection instead.
  */
+
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import {
@@ -10,6 +11,7 @@ import {
   HANDED_OVER_HEADER,
   TASK_STREAM_PATH,
 } from "../../shared/domain/api/docker-api.ts";
+import { noRoute } from "../../shared/domain/api/refusals.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import { DirectStream } from "../../shared/node/direct-streams/direct-stream.ts";
 import { joinStreams } from "../../shared/node/join-streams.ts";
@@ -69,7 +71,7 @@ async function connect(
   signal: AbortSignal,
 ): Promise<{ readonly taskId?: string; readonly stream: NodeStream }> {
   const { pathname, searchParams } = new URL(url, "http://manager");
-  if (pathname !== TASK_STREAM_PATH) throw new ClusterError("NOT_FOUND", "page not found");
+  if (pathname !== TASK_STREAM_PATH) throw noRoute();
   const imagesOf = searchParams.get("images-of");
   if (imagesOf !== null) {
     return { stream: await options.taskStreams.reach({ nodeId: imagesOf as NodeId }, signal) };

@@ -3,7 +3,8 @@ import type { Instant } from "../util/clock.ts";
 import { ClusterError } from "../util/errors.ts";
 
 export function refuse(parameter: string, message: string): never {
-  throw new ClusterError("INVALID_ARGUMENT", `${parameter}: ${message}`);
+  const reason = { kind: "bad-field", field: parameter } as const;
+  throw new ClusterError("INVALID_ARGUMENT", `${parameter}: ${message}`, { reason });
 }
 
 /** As in Docker, everything else is true. */

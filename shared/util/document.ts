@@ -109,6 +109,11 @@ export function refuse(
   throw new ClusterError(code, `${field}: ${message}`, { reason: ofField });
 }
 
+/** For a text of Docker, which names an object, and says only in words which part is wrong. */
+export function refusePart(field: string, part: string, message: string): never {
+  refuse(field, message, "INVALID_ARGUMENT", { kind: "bad-field", part });
+}
+
 /** Shortens a value for errors. */
 export function show(value: unknown): string {
   // The content may be too deep for JSON.stringify.

@@ -22,8 +22,6 @@ const VALUES = {
   "no-route": [],
   /** A manager has no such call or action. */
   "unknown-call": [],
-  /** The leader lacks the call because it runs an older release. */
-  "leader-too-old": [],
   "no-engine": [],
   "no-container": [],
   "removal-under-way": [],
@@ -42,11 +40,15 @@ const VALUES = {
   "member-removed": [],
 
   "is-worker": [],
-  /** The node is in no swarm, is still joining one, or has failed. */
+  /** The request needs a manager, and the node is in no swarm. */
+  "no-swarm": [],
+  /** The node is still joining, or has failed. */
   "not-manager": [],
   "not-in-swarm": [],
   "already-in-swarm": [],
   "leave-needs-force": [],
+  /** The engine's Docker Swarm has the port, and another `--listen-addr` is all that it takes. */
+  "swarm-has-port": ["address"],
   "join-timeout": [],
   "bad-join-token": [],
   "not-locked": [],
@@ -80,6 +82,11 @@ export function isBecause(error: unknown, ...kinds: readonly ReasonKind[]): bool
 /** Returns a message without the path of its field. */
 export function afterField(message: string, reason: ErrorReason | undefined): string {
   return reason?.field === undefined ? message : message.slice(`${reason.field}: `.length);
+}
+
+/** Returns `skep.cron` for the field `Labels["skep.cron"]`, and "" for any other kind of field. */
+export function labelIn(reason: ErrorReason | undefined): string {
+  return /^Labels\["(.*)"\]$/.exec(reason?.field ?? "")?.[1] ?? "";
 }
 
 /**

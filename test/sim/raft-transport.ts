@@ -1,8 +1,8 @@
 /** Raft's Transport over the simulated network. Messages are encoded as in reality. */
+
 import { type Message, MessageType } from "raft-ts";
 import type { SnapshotReader } from "../../manager/raft/log/snapshot-store.ts";
 import type { MemberAddress } from "../../manager/raft/membership.ts";
-import { REMOVED_MESSAGE } from "../../manager/raft/peers/peer-admission.ts";
 import { parseMessage, toWire } from "../../manager/raft/peers/raft-messages.ts";
 import type {
   JoinRequest,
@@ -12,6 +12,7 @@ import type {
   TransportEvents,
 } from "../../manager/raft/peers/transport.ts";
 import { skep } from "../../proto/messages.ts";
+import { isBecause } from "../../shared/util/error-reason.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { RaftWitness } from "./checkers/raft.ts";
 import type { Life } from "./life.ts";
@@ -122,7 +123,7 @@ export class RaftTransport implements Transport {
       events.admission.named(this.#addr, this.#members);
       return true;
     }
-    if (refusal.message === REMOVED_MESSAGE) {
+    if (isBecause(refusal, "member-removed")) {
       const { network } = this.#ports;
       const peer = this.#peers.get(to);
       const hears = peer !== undefined && network.open(peer.addr, this.#addr);

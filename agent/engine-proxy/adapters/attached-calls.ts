@@ -1,5 +1,7 @@
 /** Answers the calls that connect containers to the cluster's networks, or show such containers. */
+
 import type { ServerResponse } from "node:http";
+import { notFound } from "../../../shared/domain/api/refusals.ts";
 import {
   engineNetworkName,
   isEngineNetworkOf,
@@ -191,7 +193,7 @@ async function change(
     const overlay = attachments.overlay(network);
     if (overlay === undefined) {
       if (local === "begun") return toEngine();
-      throw notFound(network);
+      throw notFound("network", network);
     }
     const from = await inspect(exchange, engine, ping, String(body["Container"] ?? ""));
     const there = from.networks.find((name) => isEngineNetworkOf(name, overlay.id));
@@ -331,8 +333,4 @@ async function withEngineNetworks(
     return wanted.some(isWanted) ? [Name] : [];
   });
   return withFilters(query, adding(filters, "network", names));
-}
-
-function notFound(network: string): ClusterError {
-  return new ClusterError("NOT_FOUND", `network ${network} not found`);
 }

@@ -195,7 +195,8 @@ export async function engineOf(
   parts: ProxyParts,
 ): Promise<{ readonly engine: Upstream; readonly ping: EnginePing }> {
   const engine = parts.engineUpstream;
-  if (engine === undefined) throw new ClusterError("UNAVAILABLE", NO_ENGINE);
+  if (engine === undefined)
+    throw new ClusterError("UNAVAILABLE", NO_ENGINE, { reason: { kind: "no-engine" } });
   return { engine, ping: await engine.ping(parts.now()) };
 }
 

@@ -1,7 +1,7 @@
 /** Passes a call of `skep migrate` on to the node that it names (`agent/features/migration`). */
 
+import { notFound } from "../../../shared/domain/api/refusals.ts";
 import { NODES_PATH } from "../../../shared/features/migration/api.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
 import { forward } from "../../http/forward-driver.ts";
 import { openNodeStream } from "../../http/node-stream-driver.ts";
 import { Upstream } from "../../http/upstream-driver.ts";
@@ -23,7 +23,7 @@ async function callNode(parts: ProxyParts, exchange: Exchange): Promise<void> {
   if (refusal !== undefined) throw refusal;
   const [node = "", ...call] = target.path.slice(NODES_PATH.length + 1).split("/");
   const found = await openNodeStream(parts.life, { "images-of": node }, signal);
-  if (found === undefined) throw new ClusterError("NOT_FOUND", `node ${node} not found`);
+  if (found === undefined) throw notFound("node", node);
   const { socket } = found;
   response.once("close", () => socket.destroy());
   if (response.destroyed) socket.destroy();

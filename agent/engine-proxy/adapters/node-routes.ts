@@ -1,5 +1,6 @@
 /** Declares and answers the routes that skepd serves by itself. */
 
+import { noRoute } from "../../../shared/domain/api/refusals.ts";
 import {
   createRouteFinder,
   withoutTrailingSlashes,
@@ -93,7 +94,7 @@ export async function answerNodeRoute(parts: ProxyParts, exchange: Exchange): Pr
   const { incoming, target, signal } = exchange;
   const { method = "GET" } = incoming;
   const route = findNodeRoute(method, withoutTrailingSlashes(target.path));
-  if (route === undefined) throw new ClusterError("NOT_FOUND", "page not found");
+  if (route === undefined) throw noRoute();
   if (route.waitsForManager === true) await managerToStart(parts.life, { signal });
   // These calls change something or give a backup away, and no write of the manager tells of it.
   const isNoted = route.access === "admin" && method !== "GET" && method !== "HEAD";

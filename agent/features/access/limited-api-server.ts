@@ -2,7 +2,9 @@
  * The API of a login below admin. It answers only what the table of routes allows to the login's
  * role, and the calls of task-calls-server.ts. No request falls through to the engine.
  */
+
 import { isSwarmNetwork } from "../../../shared/domain/api/docker-api.ts";
+import { noRoute } from "../../../shared/domain/api/refusals.ts";
 import type { Answerer } from "../../../shared/domain/routes/route-facts.ts";
 import { routeOf } from "../../../shared/domain/routes/route-of.ts";
 import { hasRole, type SelfReport } from "../../../shared/features/access/api.ts";
@@ -62,7 +64,7 @@ async function answer(parts: ProxyParts, exchange: Exchange, login: SelfReport):
   const { incoming, target } = exchange;
   const { method = "" } = incoming;
   const { path } = target;
-  if (!isPlainPath(path)) refuse("", "page not found", "NOT_FOUND");
+  if (!isPlainPath(path)) throw noRoute();
   // No such call takes a body, and a server that misreads its end finds a request in it.
   if (hasBody(incoming) && method !== "POST" && method !== "PUT") {
     refuse("body", `expected none for ${method}`);

@@ -1,5 +1,7 @@
 /** Answers the calls that `skep migrate` makes on this node, through a manager. */
+
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { noRoute } from "../../../shared/domain/api/refusals.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../shared/features/migration/api.ts";
 import type { ProxyAddress } from "../../../shared/node/docker-client/connections.ts";
 import { ClusterError, refusalOf } from "../../../shared/util/errors.ts";
@@ -33,10 +35,12 @@ export class MigrationCalls {
     if (call === NODE_CALLS.ports) return sendJson(response, this.takenOver());
     if (call === NODE_CALLS.lock) return this.#lock(response);
     if (!call.startsWith(`${NODE_CALLS.engine}/`)) {
-      throw new ClusterError("NOT_FOUND", "page not found");
+      throw noRoute();
     }
     if (this.#engine === undefined) {
-      throw new ClusterError("FAILED_PRECONDITION", "its skepd drives no container engine");
+      throw new ClusterError("FAILED_PRECONDITION", "its skepd drives no container engine", {
+        reason: { kind: "no-engine" },
+      });
     }
     const gone = new AbortController();
     response.once("close", () => gone.abort());

@@ -1,6 +1,8 @@
 /** The option that names the engine of the Swarm's manager. */
+
 import type { Command } from "commander";
-import { CliError, EXIT } from "../../base/exit.ts";
+import { CliError, EXIT, UnreachableError } from "../../base/exit.ts";
+import { whyAbsent } from "../../base/system-errors.ts";
 import { ApiClient, targetFrom } from "../../connection/api-client.ts";
 import type { Engine } from "./swarm/swarm-driver.ts";
 
@@ -21,8 +23,7 @@ export function engineFrom({ engine }: EngineOption): Engine {
   return {
     call: <Answer>(...request: Parameters<ApiClient["call"]>) =>
       client.call<Answer>(...request).catch((error: unknown) => {
-        const [, cause] =
-          /^cannot reach skepd at \S+ (.*?)\. Is it/.exec(String(Object(error).message)) ?? [];
+        const cause = error instanceof UnreachableError ? whyAbsent(error.cause) : undefined;
         if (cause === undefined) throw error;
         const message = `cannot reach the engine at ${engine}: ${cause}. Name another with --engine.`;
         throw new CliError(EXIT.unavailable, message);

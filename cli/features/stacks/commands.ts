@@ -1,6 +1,8 @@
 /** `skep stack ls`, `ps`, `history`, `rollback` and `rm`, for stacks of any client. */
+
 import type { Command } from "commander";
 import type { ApiService } from "../../../shared/domain/api/api-types.ts";
+import { notFound } from "../../../shared/domain/api/refusals.ts";
 import type {
   StackRollback,
   StackSummary,
@@ -8,13 +10,13 @@ import type {
 } from "../../../shared/domain/api/stack.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import { escapedLine } from "../../../shared/util/plain-text.ts";
+import { refusalOf } from "../../../shared/util/errors.ts";
 import { type GuardOptions, guarded, requireGuards, withGuards } from "../../api/guard-driver.ts";
 import { listMembers, postToStack, stackFilter, stackPath } from "../../api/stack-api.ts";
 import { addTasks } from "../../api/task-rows.ts";
-import { EXIT, RefusalError } from "../../base/exit.ts";
 import { capital, type OutputOptions, renderObject, renderRows } from "../../base/output.ts";
 import { formatAgo, parseCount } from "../../base/units.ts";
+import { errorOf } from "../../connection/api-client.ts";
 import { type CliContext, filtersQuery, parsed, warn, withOutput } from "../../context/context.ts";
 import { awaitStack } from "../../waiting/await-stack.ts";
 import { removeStack } from "./remove-stack.ts";
@@ -51,8 +53,7 @@ export function registerStackCommands(stack: Command, context: CliContext): void
     .action((options: OutputOptions) => listStacks(context, options));
   addTasks(stack, context, async (name: string) => {
     const services = await listMembers(context, "service", name);
-    if (services.length === 0)
-      throw new RefusalError(EXIT.notFound, `stack ${escapedLine(name)} not found`);
+    if (services.length === 0) throw errorOf(refusalOf(notFound("stack", name)));
     return [stackFilter(name)];
   })
     .description("List the tasks of a stack")

@@ -1,12 +1,14 @@
 /** Removes a stack, and waits until its names are free for the next deploy. Volumes stay. */
 
 import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
+import { notFound } from "../../../shared/domain/api/refusals.ts";
+import { refusalOf } from "../../../shared/util/errors.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { runsOfStack } from "../../api/stack-runs.ts";
-import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
 import { poll } from "../../base/poll.ts";
+import { errorOf } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
 
 const POLL_MS = 400;
@@ -35,7 +37,7 @@ export async function removeStack(
   const services = [...runs, ...(await membersOf(context, ["service"], stack))];
   const others = await membersOf(context, ["secret", "config", "network"], stack);
   if (services.length + others.length === 0) {
-    throw new RefusalError(EXIT.notFound, `stack ${escapedLine(stack)} not found`);
+    throw errorOf(refusalOf(notFound("stack", stack)));
   }
   const turnOf = ({ id }: Member): number =>
     Math.max(
@@ -96,9 +98,9 @@ async function removeUnlessHeld(
     await remove(context, member);
     return undefined;
   } catch (error) {
-    const taskId = error instanceof CliError && /in use by task (\w+)/.exec(error.message)?.[1];
-    if (!taskId) throw error;
-    const task = await context.api().find<ApiTask>(`/tasks/${taskId}`);
+    const reason = error instanceof CliError ? error.reason : undefined;
+    if (reason?.kind !== "held-by-task") throw error;
+    const task = await context.api().find<ApiTask>(`/tasks/${encodeURIComponent(reason.task)}`);
     if (task !== undefined && !services.some(({ id }) => id === task.ServiceID)) throw error;
     return `${member.kind} ${member.name} is still in use`;
   }

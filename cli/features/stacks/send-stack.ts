@@ -1,6 +1,9 @@
 /** Sends a whole stack to the managers, which commit it at once or refuse it. */
+
 import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
-import type { StackDeploy, StackResult } from "../../../shared/domain/api/stack.ts";
+import type { StackDeploy, StackRemark, StackResult } from "../../../shared/domain/api/stack.ts";
+import { reasonInText } from "../../../shared/domain/old-texts/refusal.ts";
+import { parseReason } from "../../../shared/util/error-reason.ts";
 import { type GuardOptions, guarded } from "../../api/guard-driver.ts";
 import { withImageProgress } from "../../api/image-progress.ts";
 import { postToStack } from "../../api/stack-api.ts";
@@ -34,7 +37,14 @@ export async function sendStack(
     const sent = postToStack<StackResult>(context, name, "deploy", deploy, { ...query, ...guard });
     return withImageProgress(context, isCheck ? [] : images, sent);
   };
-  return await (isCheck ? send({}) : guarded(context, guards, send));
+  const result = await (isCheck ? send({}) : guarded(context, guards, send));
+  const { Warnings, Refusals } = result;
+  return { ...result, Warnings: Warnings.map(withReason), Refusals: Refusals.map(withReason) };
+}
+
+function withReason({ Reason: sent, ...remark }: StackRemark): StackRemark {
+  const Reason = parseReason(sent) ?? reasonInText(remark.Message);
+  return { ...remark, ...(Reason && { Reason }) };
 }
 
 function checkSize(name: string, deploy: StackDeploy): void {

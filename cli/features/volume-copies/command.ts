@@ -1,6 +1,7 @@
 /** `skep volume use`, `discard` and `rm`, and what `skep volume ls` says of copies. */
 
 import type { Command } from "commander";
+import { reasonInText } from "../../../shared/domain/old-texts/refusal.ts";
 import type {
   CopyReport,
   DeletionProgress,
@@ -215,7 +216,11 @@ async function awaitDeletion(
     ask: () => context.api().call<DeletionProgress>(`${COPIES}/${ID}/deletion`, { signal }),
     until: ({ IsDone, IsDeferred, Error: error }) => {
       if (error !== undefined)
-        throw new CliError(EXIT.failed, escapedLine(`cannot delete ${Name} on ${Node}: ${error}`));
+        throw new CliError(
+          EXIT.failed,
+          escapedLine(`cannot delete ${Name} on ${Node}: ${error}`),
+          reasonInText(error),
+        );
       if (IsDeferred) warn(context, `${Node} is down, and deletes ${Name} when it returns`);
       return IsDone;
     },

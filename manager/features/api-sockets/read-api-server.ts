@@ -168,7 +168,10 @@ export class ReadApi {
         consensus.readBarrier(bound),
       );
     } catch (cause) {
-      throw new ClusterError("UNAVAILABLE", "this manager does not reach a leader", { cause });
+      throw new ClusterError("UNAVAILABLE", "this manager does not reach a leader", {
+        reason: { kind: "no-leader" },
+        cause,
+      });
     }
   }
 

@@ -1,6 +1,6 @@
 /** Records a request's refusal, and lets its handler record what is no write. */
 import type { ApiCaller } from "../../../shared/domain/api/api-caller.ts";
-import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
+import { splitTarget, withoutRpcPrefix } from "../../../shared/domain/api/docker-api.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { newId, type ServiceId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
@@ -11,7 +11,6 @@ import { NOTES } from "./notes-loop.ts";
 import { headOf, keepMsOf } from "./records.ts";
 
 const MAX_REFUSAL = 600;
-const RPC_ERROR = /^rpc error: code = \w+ desc = /;
 
 /** These routes give away the cluster's keys, or change it without a client's write. */
 const NOTED_PATHS: ReadonlySet<string> = new Set([
@@ -43,7 +42,7 @@ export const noteRequest: NonNullable<ManagerFeature["aroundRequest"]> = async (
     // Other refusals may quote a variable's value.
     const code = error instanceof ClusterError ? error.code : undefined;
     const isDenied = code === "PERMISSION_DENIED" || code === "UNAUTHENTICATED";
-    if (isDenied && error instanceof Error) noteCall(error.message.replace(RPC_ERROR, ""));
+    if (isDenied && error instanceof Error) noteCall(withoutRpcPrefix(error.message));
     throw error;
   }
 };

@@ -1,5 +1,7 @@
 /** The routes of `skep audit`, and the one for skepd's notes. */
+
 import { AGENT_HEADER } from "../../../shared/domain/api/docker-api.ts";
+import { noRoute } from "../../../shared/domain/api/refusals.ts";
 import type { AuditRecord } from "../../../shared/domain/objects.ts";
 import { taskName } from "../../../shared/domain/tasks/task-name.ts";
 import {
@@ -70,7 +72,7 @@ const NOTE = object({ Action: string, Container: string, Subject: string, Refusa
 
 /** It passes no read barrier, since it must work without a quorum. A plan passes on no header. */
 const takeNote: Handler = async ({ header, body }, { store, audit }) => {
-  if (header(AGENT_HEADER) === undefined) refuse("", "page not found", "NOT_FOUND");
+  if (header(AGENT_HEADER) === undefined) throw noRoute();
   const { Action = "", Container, Subject, Refusal } = conform(parseJson(body), NOTE, "");
   const task = Container && store.view((tx) => findTask(tx, Container, { taskIds: true }));
   audit?.({

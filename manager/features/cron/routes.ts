@@ -14,7 +14,9 @@ const inspectSchedule: Handler = (request, ports) =>
     const service = lookUp(tx, "service", idOf(request));
     const schedule = renderSchedule(service);
     if (schedule !== undefined) return json(schedule);
-    throw new ClusterError("NOT_FOUND", `service ${service.spec.Name} has no schedule`);
+    throw new ClusterError("NOT_FOUND", `service ${service.spec.Name} has no schedule`, {
+      reason: { kind: "no-schedule" },
+    });
   });
 
 export const SCHEDULE_ROUTES: readonly Route[] = [

@@ -3,10 +3,11 @@
  * some patches together a message.
  */
 
+import { notRunning } from "../../../shared/domain/api/refusals.ts";
 import type { Label } from "../../../shared/domain/labels/service-labels.ts";
 import type { LiveChanges } from "../../../shared/features/live/protocol.ts";
 import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
-import { asClusterError, ClusterError, messageOf } from "../../../shared/util/errors.ts";
+import { asClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import type { LiveUsageRequest } from "../../api/requests.ts";
 import type { Consensus, RaftStatus } from "../../raft/consensus.ts";
@@ -129,7 +130,7 @@ export class LiveFeed {
 
   async #answer({ seq, request }: Extract<FromLive, { kind: "ask-usage" }>): Promise<void> {
     try {
-      if (this.#ask === undefined) throw new ClusterError("UNAVAILABLE", "the manager is starting");
+      if (this.#ask === undefined) throw notRunning("the manager is starting");
       this.#post({ kind: "usage", seq, json: await this.#ask(request) });
     } catch (error) {
       const { code, message } = asClusterError(error);

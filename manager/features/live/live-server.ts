@@ -1,4 +1,5 @@
 /** Serves the live state over HTTP, in a thread of its own. */
+
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { finished } from "node:stream/promises";
 import { gzipSync } from "node:zlib";
@@ -8,6 +9,7 @@ import {
   parseApiCaller,
 } from "../../../shared/domain/api/api-caller.ts";
 import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
+import { noRoute } from "../../../shared/domain/api/refusals.ts";
 import type { RouteFacts } from "../../../shared/domain/routes/route-facts.ts";
 import type { ChartRange } from "../../../shared/features/live/usage-lines.ts";
 import type { PageFiles } from "../../../shared/node/page-server/page-files.ts";
@@ -133,7 +135,7 @@ async function answer(
   }
   const handler = STATE_ROUTES.find((route) => route.path === path)?.handler;
   const isRead = request.method === "GET" || request.method === "HEAD";
-  if (handler === undefined || !isRead) throw new ClusterError("NOT_FOUND", "page not found");
+  if (handler === undefined || !isRead) throw noRoute();
   request.resume();
   const caller = parseApiCaller(String(request.headers[CALLER_HEADER] ?? ""), ports.requiresCaller);
   // Refuses an unknown login before it waits for a turn.

@@ -71,7 +71,7 @@ export function changeStages(document: unknown): ClusterAct {
     for (const { ID = "", Version, Migration: asked, HasEnded = false, Seen, Found } of changes) {
       const stored = relinked(tx, find(tx, "service", ID as ServiceId), asked);
       if (Version !== undefined && Version !== stored.meta.versionIndex) {
-        refuse("", "update out of sequence", "FAILED_PRECONDITION");
+        refuse("", "update out of sequence", "FAILED_PRECONDITION", { kind: "out-of-sequence" });
       }
       const service = changed(stored, asked);
       // From this entry on, no move of the service's volumes begins.

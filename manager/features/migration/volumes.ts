@@ -36,7 +36,9 @@ export function checkVolumesRest(
   for (const { Name, NodeID } of seen) {
     const home = currentHome(view, Name);
     if ((binds(home) ? home.nodeId : "") === NodeID) continue;
-    refuse("", `update out of sequence: the home of ${Name} has changed`, "FAILED_PRECONDITION");
+    refuse("", `update out of sequence: the home of ${Name} has changed`, "FAILED_PRECONDITION", {
+      kind: "out-of-sequence",
+    });
   }
 }
 

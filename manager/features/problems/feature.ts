@@ -1,5 +1,6 @@
 /** Offers the list of problems and the nodes' disks. README.md has the picture. */
 
+import { notRunning } from "../../../shared/domain/api/refusals.ts";
 import {
   PROBLEM_KINDS,
   type Problem,
@@ -20,7 +21,6 @@ import {
 } from "../../../shared/features/problems/mounts-topic.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { conform, object, string } from "../../../shared/util/document.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { gauge, type MetricFamily } from "../../../shared/util/metrics.ts";
 import type { ClusterAction } from "../../api/action.ts";
@@ -39,7 +39,7 @@ export const COPY_PROBLEMS = "copy-problems";
 
 function keeperOf(views: ViewReader | undefined): ProblemKeeper {
   const keeper = views?.read(PROBLEMS_VIEW);
-  if (keeper === undefined) throw new ClusterError("UNAVAILABLE", "the manager is not running");
+  if (keeper === undefined) throw notRunning("the manager is not running");
   return keeper;
 }
 

@@ -1,5 +1,6 @@
 /** Chooses the version that a rollback brings back. */
 
+import { refuseMissing } from "../../../shared/domain/api/refusals.ts";
 import type { StackVersion } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { withReplicasOf } from "../../../shared/domain/specs/spec-parts.ts";
@@ -17,7 +18,7 @@ export interface Target {
 export function chooseTarget(stack: string, history: StackHistory, wanted?: number): Target {
   const { versions, stored } = history;
   const running = versions.at(-1);
-  if (running === undefined) refuse("", `stack ${stack} not found`, "NOT_FOUND");
+  if (running === undefined) refuseMissing("stack", stack);
   const deployed = versions[stored - 1];
   const version =
     wanted === undefined ? versionBefore(history) : versions.find((one) => one.version === wanted);

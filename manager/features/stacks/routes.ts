@@ -1,6 +1,8 @@
 /** The routes that deploy and roll back a stack, and list stacks and their versions. */
+
 import { guardRefusal } from "../../../shared/domain/api/guard.ts";
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
+import { refuseMissing } from "../../../shared/domain/api/refusals.ts";
 import type { ServiceDifference } from "../../../shared/domain/api/settings-report.ts";
 import {
   refusalText,
@@ -33,7 +35,8 @@ export function actingOnStack(action: string): Handler {
     const { IsCheck, ...result } = parseJson(answerJson) as StackResult & { IsCheck?: boolean };
     if (result.Refusals.length === 0 || IsCheck) return json(audited(ports, asked, result));
     const refusals = result.Refusals.filter(({ IsGuarded }) => !IsGuarded);
-    if (refusals.length === 0) refuse("", guardRefusal(result.Refusals.map((one) => one.Message)));
+    const doubts = result.Refusals.map((one) => one.Message);
+    if (refusals.length === 0) throw guardRefusal(doubts, "INVALID_ARGUMENT");
     const message = refusalText(subject, refusals);
     if (!result.Refusals.some(isDenial)) return refuse("", message);
     // The audit would record a thrown text whole, and the other refusals may quote a variable.
@@ -79,7 +82,7 @@ const listVersions: Handler = (request, ports) =>
   read(ports, request.signal, (tx) => {
     const stack = idOf(request);
     const { versions } = historyOfStack(tx, stack);
-    if (versions.length === 0) refuse("", `stack ${stack} not found`, "NOT_FOUND");
+    if (versions.length === 0) refuseMissing("stack", stack);
     checkStoresVersions(tx);
     const rows = versions.map(
       ({ version, sinceMs, cause, client, changes }): StackVersionReport => ({
@@ -100,7 +103,7 @@ function comparing(shown: (difference: ServiceDifference) => ServiceDifference):
     read(ports, request.signal, (tx) => {
       const stack = idOf(request);
       const { versions } = historyOfStack(tx, stack);
-      if (versions.length === 0) refuse("", `stack ${stack} not found`, "NOT_FOUND");
+      if (versions.length === 0) refuseMissing("stack", stack);
       const versionIn = (name: string): StackVersion => {
         const text = request.query.get(name) ?? refuse(name, "missing: expected a version");
         const found = versions.find(({ version }) => String(version) === text);

@@ -1,5 +1,6 @@
 /** The main thread's side of consensus: talks to a RaftLoop and drives the state machine. */
 
+import { noLeader } from "../../../shared/domain/api/refusals.ts";
 import { sourceStack } from "../../../shared/node/source-stack.ts";
 import { untilAborted } from "../../../shared/node/until-aborted.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
@@ -305,7 +306,7 @@ export class HostConsensus extends WatchedConsensus implements Consensus {
 
   #onLeadLost(): void {
     if (this.leadership() !== undefined) {
-      this.endLead(new ClusterError("UNAVAILABLE", "this manager no longer leads"));
+      this.endLead(noLeader("this manager no longer leads"));
     } else if (this.#inbox.some((message) => message.kind === "lead")) {
       this.#lostInInbox++;
     }
@@ -417,5 +418,8 @@ function cancellable<T>(signal: AbortSignal | undefined, request: () => Promise<
 
 function cancelled(signal: AbortSignal): ClusterError {
   const cause: unknown = signal.reason;
-  return new ClusterError("CANCELLED", "the wait was cancelled: outcome unknown", { cause });
+  return new ClusterError("CANCELLED", "the wait was cancelled: outcome unknown", {
+    reason: { kind: "outcome-unknown" },
+    cause,
+  });
 }

@@ -141,7 +141,9 @@ export class LoopbackConsensus extends WatchedConsensus implements Consensus {
 }
 
 function notLeader(): ClusterError {
-  return new ClusterError("UNAVAILABLE", "this manager does not lead; outcome unknown");
+  return new ClusterError("UNAVAILABLE", "this manager does not lead; outcome unknown", {
+    reason: { kind: "outcome-unknown" },
+  });
 }
 
 function cancelled(signal: AbortSignal): ClusterError {

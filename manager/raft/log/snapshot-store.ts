@@ -2,6 +2,7 @@
  * Stores snapshots on disk. Each is synced as it grows, since one large sync would delay the log's
  * for seconds, and is named INDEX-TERM.snap when complete.
  */
+import { notRunning } from "../../../shared/domain/api/refusals.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Rng } from "../../../shared/util/rng.ts";
 import { crc32 } from "./adapters/crc32.ts";
@@ -80,7 +81,7 @@ export class SnapshotStore {
     const file = await this.#options.disk.open(path, how);
     if (this.#isClosed) {
       await file.close();
-      throw new ClusterError("UNAVAILABLE", "this manager is stopping");
+      throw notRunning("this manager is stopping");
     }
     this.#files.add(file);
     return file;

@@ -2,7 +2,9 @@
  * The loop's membership: applies and proposes changes, promotes learners, and knows which members
  * are reachable.
  */
+
 import { type ConfState, type Entry, isConfChange, type Snapshot } from "raft-ts";
+import { noLeader } from "../../../shared/domain/api/refusals.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { decideChange, decodeChange, toConfChange, VOID_CHANGE } from "../log/member-entry.ts";
 import { newRaftId } from "../log/raft-folders.ts";
@@ -360,7 +362,7 @@ function quorumLoss(): ClusterError {
 }
 
 function notLeader(leaderAddr: string | undefined): ClusterError {
-  return new ClusterError("UNAVAILABLE", "this manager is not the leader", { leaderAddr });
+  return noLeader("this manager is not the leader", leaderAddr);
 }
 
 function assertAgree(confState: ConfState, membership: MemberList): void {

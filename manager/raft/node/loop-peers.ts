@@ -2,7 +2,9 @@
  * Handles other managers' messages. The transport has checked their sender and form; this compares
  * them with this manager's log.
  */
+
 import { type Message, MessageType } from "raft-ts";
+import { notRunning } from "../../../shared/domain/api/refusals.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { peerFault } from "../log/entry-fault.ts";
 import type { TransportEvents } from "../peers/transport.ts";
@@ -50,7 +52,7 @@ export function peerInbox(
       }
     },
     snapshot: async (message, chunks) => {
-      if (signal.aborted) throw new ClusterError("UNAVAILABLE", "this manager is stopping");
+      if (signal.aborted) throw notRunning("this manager is stopping");
       refuseFalse(message);
       await snapshots.receive(message, chunks);
       act(() => node.step(message));

@@ -37,7 +37,11 @@ export class ProposalDriver {
 
   #refusal(packed: Packed): WireError | undefined {
     if (!isLeader(this.#loop)) {
-      return { code: "ABORTED", message: "this manager is not the leader" };
+      return {
+        code: "ABORTED",
+        message: "this manager is not the leader",
+        reason: { kind: "no-leader" },
+      };
     }
     if (this.#loop.diskFull) {
       return {
@@ -79,7 +83,8 @@ export class ProposalDriver {
     this.#proposed.clear();
     if (ids.length === 0) return;
     const message = "the leadership was lost: outcome unknown";
-    this.#loop.emit({ kind: "refused", ids, error: { code: "UNAVAILABLE", message } });
+    const error: WireError = { code: "UNAVAILABLE", message, reason: { kind: "outcome-unknown" } };
+    this.#loop.emit({ kind: "refused", ids, error });
   }
 }
 

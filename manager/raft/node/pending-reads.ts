@@ -11,6 +11,7 @@ const EXPIRE_MS = 5_000;
 const NO_QUORUM: WireError = {
   code: "UNAVAILABLE",
   message: "no quorum of managers answered: reads cannot be served",
+  reason: { kind: "no-leader" },
 };
 
 interface Question {

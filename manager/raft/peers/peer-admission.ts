@@ -20,7 +20,8 @@ import {
 } from "../membership.ts";
 
 /** A removed member that gets this stops its Raft. */
-export const REMOVED_MESSAGE = "this raft member was removed from the cluster";
+/** Part of the protocol: the frame of an error carries only its code and its words. */
+const REMOVED_MESSAGE = "this raft member was removed from the cluster";
 /** Stands for the leader that admitted this manager. */
 const HOST = "";
 
@@ -108,5 +109,7 @@ export class PeerAdmission {
 }
 
 function removedError(): ClusterError {
-  return new ClusterError("FAILED_PRECONDITION", REMOVED_MESSAGE);
+  return new ClusterError("FAILED_PRECONDITION", REMOVED_MESSAGE, {
+    reason: { kind: "member-removed" },
+  });
 }

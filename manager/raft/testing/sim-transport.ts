@@ -1,10 +1,11 @@
 /** The Transport port over a simulated network. */
+
 import type { Message } from "raft-ts";
+import { isBecause } from "../../../shared/util/error-reason.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Rng } from "../../../shared/util/rng.ts";
 import type { SnapshotReader } from "../log/snapshot-store.ts";
 import type { MemberAddress } from "../membership.ts";
-import { REMOVED_MESSAGE } from "../peers/peer-admission.ts";
 import type {
   JoinRequest,
   JoinResponse,
@@ -80,7 +81,7 @@ export class SimTransport implements Transport {
   #enter(there: TransportEvents): boolean {
     const refusal = there.admission.refuse(this.#nodeId, this.#events?.raftId ?? 0);
     if (refusal === undefined) there.admission.named(this.#nodeId, this.#members);
-    else if (refusal.message === REMOVED_MESSAGE) this.#events?.removed(there.raftId);
+    else if (isBecause(refusal, "member-removed")) this.#events?.removed(there.raftId);
     return refusal === undefined;
   }
 

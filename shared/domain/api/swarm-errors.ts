@@ -1,5 +1,9 @@
 /** Swarm's error texts, which scripts match. The status is 503 unless noted. */
+import type { ErrorReason } from "../../util/error-reason.ts";
 import { ClusterError } from "../../util/errors.ts";
+
+export const ON_A_WORKER =
+  "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster state.";
 
 export const SWARM_TEXTS = {
   notInSwarm: "This node is not part of a swarm",
@@ -15,8 +19,7 @@ export const SWARM_TEXTS = {
   /** Swarm goes on with the advice to leave, which erases a manager's state. */
   certificatesExpired: "Swarm certificates have expired.",
   notManager:
-    "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster " +
-    "state. Please run this command on a manager node or promote the current node to a manager.",
+    `${ON_A_WORKER} Please run this command on a manager node or promote the current node to a manager.` as string,
   joining:
     "This node is not a swarm manager. The node is still joining the swarm: please try again.",
   broken: "This node is not a swarm manager. Its part in the swarm has failed:",
@@ -35,8 +38,23 @@ export const SWARM_TEXTS = {
   wrongUnlockKey: "swarm could not be unlocked: invalid key provided",
 } as const;
 
-export function unavailable(text: keyof typeof SWARM_TEXTS): ClusterError {
-  return new ClusterError("UNAVAILABLE", SWARM_TEXTS[text]);
+type SwarmText = keyof typeof SWARM_TEXTS;
+
+const KINDS: Readonly<Partial<Record<SwarmText, ErrorReason>>> = {
+  notInSwarm: { kind: "not-in-swarm" },
+  alreadyInSwarm: { kind: "already-in-swarm" },
+  joinTimeout: { kind: "join-timeout" },
+  notManager: { kind: "is-worker" },
+  joining: { kind: "not-manager" },
+  broken: { kind: "not-manager" },
+  notActive: { kind: "no-swarm" },
+  leaveLocked: { kind: "leave-needs-force" },
+};
+
+/** @param more follows Swarm's text */
+export function unavailable(text: SwarmText, more = "", cause?: unknown): ClusterError {
+  const message = more === "" ? SWARM_TEXTS[text] : `${SWARM_TEXTS[text]} ${more}`;
+  return new ClusterError("UNAVAILABLE", message, { cause, reason: KINDS[text] });
 }
 
 /** Counts this manager too. */
@@ -45,7 +63,7 @@ export interface ManagerCounts {
   readonly unreachable: number;
 }
 
-export const LEAVE_WARNING =
+const LEAVE_WARNING =
   "You are attempting to leave the swarm on a node that is participating as a manager. ";
 
 /**

@@ -126,7 +126,7 @@ export type Entry = "init" | "join" | "restore";
 export function checkBesideSwarm(entry: Entry, node: BesideSwarm, dataPath: DataPath): void {
   const overlaps = findOverlaps(node, dataPath);
   if (overlaps.length === 0) return;
-  const [skepd, own, cluster] = (["skepd", "node", "cluster"] as const).map((of) =>
+  const [skepd, own = "", cluster] = (["skepd", "node", "cluster"] as const).map((of) =>
     flagsOf(overlaps, of),
   );
   const repeat = entry === "init" ? `${own} ${cluster}`.trim() : own;
@@ -141,12 +141,10 @@ export function checkBesideSwarm(entry: Entry, node: BesideSwarm, dataPath: Data
       "Take the engine out of that Swarm, or keep the two apart:",
     ...steps.filter((step) => step !== false),
   ];
-  throw new ClusterError("FAILED_PRECONDITION", lines.join("\n"));
-}
-
-/** Returns the address that `checkBesideSwarm` advises, if nothing else has to change. */
-export function advisedListenAddr(refusal: string): string | undefined {
-  return /apart:\n- repeat this command with: --listen-addr (\S+)$/.exec(refusal)?.[1];
+  const [flag, address, more] = repeat.split(" ");
+  const isOnlyPort = !isFixed && skepd === "" && flag === "--listen-addr" && more === undefined;
+  const reason = isOnlyPort && address ? ({ kind: "swarm-has-port", address } as const) : undefined;
+  throw new ClusterError("FAILED_PRECONDITION", lines.join("\n"), { reason });
 }
 
 export function flagsOf(overlaps: readonly Overlap[], of: Overlap["of"]): string {

@@ -59,7 +59,9 @@ function parseDigits(part: string, digits: string, length: number, bytes: number
 }
 
 function invalidToken(why: string): ClusterError {
-  return new ClusterError("INVALID_ARGUMENT", `invalid join token: ${why}`);
+  return new ClusterError("INVALID_ARGUMENT", `invalid join token: ${why}`, {
+    reason: { kind: "bad-join-token" },
+  });
 }
 
 function toBase36(bytes: Uint8Array): string {

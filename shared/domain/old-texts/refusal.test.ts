@@ -8,10 +8,6 @@ test.each([
   ["page not found", "no-route"],
   ["/skep.v1.Control/ActOnCluster is not known here", "unknown-call"],
   ["action: stop-services: expected one of task-limit, deploy-stack", "unknown-call"],
-  [
-    "the leading manager a runs Skep 0.3.0 and does not know this command: upgrade it to Skep 0.4.0, or demote it",
-    "leader-too-old",
-  ],
   ["service abc does not have a previous spec", "no-previous-spec"],
   ["service web has no schedule", "no-schedule"],
   ["update out of sequence", "out-of-sequence"],
@@ -49,6 +45,7 @@ test.each([
     "This node is not a swarm manager. The node is still joining the swarm: please try again.",
     "not-manager",
   ],
+  ['This node is not a swarm manager. Use "docker swarm init" or', "no-swarm"],
   ["This node is not part of a swarm", "not-in-swarm"],
   [
     'This node is already part of a swarm. Use "docker swarm leave" to leave this swarm',
@@ -124,6 +121,10 @@ test.each([
   [
     'TaskTemplate: expanding ContainerSpec.Env "{{": template: unclosed action',
     { kind: "bad-field", field: "TaskTemplate", part: "ContainerSpec.Env" },
+  ],
+  [
+    "or keep the two apart:\n- repeat this command with: --listen-addr :2378",
+    { kind: "swarm-has-port", address: ":2378" },
   ],
   ["renaming services is not supported", undefined],
 ])("%s gives its values", (text, reason) => {

@@ -53,7 +53,9 @@ export function expandSpec(spec: ServiceSpec, context: TemplateContext): Service
       return expandTemplate(text, { dot });
     } catch (error) {
       if (!(error instanceof TemplateError)) throw error;
-      throw new TemplateError(`expanding ${field} ${JSON.stringify(text)}: ${error.message}`);
+      // A variable has its name after the path.
+      const [path] = field.split(" ");
+      throw new TemplateError(`expanding ${field} ${JSON.stringify(text)}: ${error.message}`, path);
     }
   });
 }

@@ -21,6 +21,13 @@ export interface TemplateScope {
 
 export class TemplateError extends Error {
   override readonly name = "TemplateError";
+  /** The spec's field that has the template, like `ContainerSpec.Env`. */
+  readonly field: string;
+
+  constructor(message: string, field = "") {
+    super(message);
+    this.field = field;
+  }
 }
 
 type Operand =

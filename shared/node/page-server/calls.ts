@@ -1,4 +1,5 @@
 /** The page's HTTP requests. */
+
 import type {
   IncomingHttpHeaders,
   IncomingMessage,
@@ -6,6 +7,7 @@ import type {
   ServerResponse,
 } from "node:http";
 import { pipeline } from "node:stream/promises";
+import { noRoute } from "../../domain/api/refusals.ts";
 import { parseJson, refuse } from "../../util/document.ts";
 import { ClusterError } from "../../util/errors.ts";
 import { abortWith } from "../abort-with.ts";
@@ -94,7 +96,7 @@ export async function sendAsset(
   response: ServerResponse,
 ): Promise<void> {
   const { method = "", url = "", headers } = incoming;
-  if (method !== "GET" && method !== "HEAD") throw new ClusterError("NOT_FOUND", "page not found");
+  if (method !== "GET" && method !== "HEAD") throw noRoute();
   const [path = ""] = url.split("?", 1);
   const name = ASSET.test(path) ? path : "/index.html";
   if (files !== undefined) return files.send(name.slice(1), incoming, response);

@@ -1,10 +1,12 @@
 /** Serves the web page's files. Each is compressed once, at its first request. */
+
 import { createHash } from "node:crypto";
 import { readdir, readFile } from "node:fs/promises";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { extname, join } from "node:path";
 import { promisify } from "node:util";
 import { brotliCompress, constants, gzip } from "node:zlib";
+import { noRoute } from "../../domain/api/refusals.ts";
 import { ClusterError } from "../../util/errors.ts";
 
 const TYPES: Readonly<Record<string, string>> = {
@@ -75,7 +77,7 @@ export class PageFiles {
 
   async #file(name: string): Promise<PageFile> {
     this.#names ??= await listFiles(this.#folder);
-    if (!this.#names.has(name)) throw new ClusterError("NOT_FOUND", "page not found");
+    if (!this.#names.has(name)) throw noRoute();
     const known = this.#files.get(name);
     if (known !== undefined) return known;
     const file = await readPageFile(join(this.#folder, name));

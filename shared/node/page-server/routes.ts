@@ -1,4 +1,5 @@
 /** Decides which calls of the API the web page may make, and who may make them. */
+import { noRoute } from "../../domain/api/refusals.ts";
 import { UI_ROLES, type UiRole } from "../../domain/objects.ts";
 import { routeOf } from "../../domain/routes/route-of.ts";
 import { ClusterError } from "../../util/errors.ts";
@@ -15,7 +16,7 @@ export function requireAllowed(method: string, target: string, role: UiRole): vo
   const segments = path.split("/").slice(1);
   const isPlain = path.startsWith("/") && segments.every((segment) => SEGMENT.test(segment));
   const least = isPlain ? routeOf(method, path)?.page : undefined;
-  if (least === undefined) throw new ClusterError("NOT_FOUND", "page not found");
+  if (least === undefined) throw noRoute();
   requireRole(`${method} ${path}`, role, least);
 }
 

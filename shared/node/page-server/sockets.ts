@@ -1,7 +1,9 @@
 /** The page's WebSockets: streams of the API, and consoles. */
+
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
+import { noRoute } from "../../domain/api/refusals.ts";
 import { ClusterError } from "../../util/errors.ts";
 import { abortWith } from "../abort-with.ts";
 import { openConsole } from "./console.ts";
@@ -79,7 +81,7 @@ export class PageSockets {
       return { work: (signal) => streamTo(page, upstream, path, signal), ends: [login.over] };
     }
     const [path = ""] = url.split("?", 1);
-    if (path !== "/console") throw new ClusterError("NOT_FOUND", "page not found");
+    if (path !== "/console") throw noRoute();
     requireRole("console", login.role, "operator");
     const query = new URLSearchParams(url.slice(path.length));
     const who = { address: socket.remoteAddress, login: login.name };

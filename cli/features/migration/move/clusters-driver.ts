@@ -1,4 +1,5 @@
 /** Reads the facts of a group from both clusters and all engines, and does a step's writes. */
+
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import type {
@@ -16,6 +17,7 @@ import {
   NODES_PATH,
   STAGES_PATH,
 } from "../../../../shared/features/migration/api.ts";
+import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import { framesOf } from "../../../base/frames.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
@@ -277,7 +279,7 @@ async function removeContainer(
     await engine.call(`/containers/${id}`, { method: "DELETE", query: { v: isKeeper } });
   } catch (error) {
     // Its cluster may be removing it too.
-    const isGoing = error instanceof CliError && /already in progress/.test(error.message);
+    const isGoing = isBecause(error, "removal-under-way");
     if (!isGoing && asCliError(error)?.exitCode !== EXIT.notFound) throw error;
   }
 }

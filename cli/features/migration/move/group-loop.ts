@@ -1,6 +1,7 @@
 /** Takes one group to a cluster: looks, decides one step, and does it, until the group is there. */
 
 import { formatAge } from "../../../../shared/util/duration.ts";
+import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { ClusterName, Facts, PlacedContainer } from "./facts.ts";
 import type { Step, Write } from "./steps.ts";
@@ -117,7 +118,7 @@ async function attempt(ports: GroupPorts, decide: (facts: Facts) => Step): Promi
 }
 
 /** As during an election in either cluster, or after a concurrent update. */
-function isPassing({ exitCode, message }: CliError): boolean {
-  const passing = /out of sequence|not have a leader|lost leader|deadline exceeded|not connected/i;
-  return exitCode === EXIT.unavailable || passing.test(message);
+function isPassing(error: CliError): boolean {
+  if (error.exitCode === EXIT.unavailable) return true;
+  return isBecause(error, "out-of-sequence", "no-leader", "deadline", "node-not-connected");
 }

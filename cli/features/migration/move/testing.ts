@@ -121,7 +121,7 @@ export class FakeClusters {
     } else {
       const object = node ?? this.members.find(({ swarm }) => swarm.id === write.id).swarm;
       if (object.version !== write.version)
-        throw new CliError(EXIT.failed, "update out of sequence");
+        throw new CliError(EXIT.failed, "update out of sequence", { kind: "out-of-sequence" });
       Object.assign(object, { spec: write.spec, version: object.version + 1 });
     }
   }

@@ -13,6 +13,7 @@ import type { VolumeReport } from "../../../../shared/domain/api/volume-report.t
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import type { FolderRepository } from "../../../../shared/features/volume-backups/backup-report.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
+import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
 import { surveyCopies } from "../../../api/survey.ts";
 import { CliError, EXIT, RefusalError } from "../../../base/exit.ts";
@@ -84,7 +85,7 @@ async function askEngine<Answer>(
     return await engineOfNode(context.api(), nodeId).call<Answer>(path, { signal: context.signal });
   } catch (error) {
     if (!(error instanceof RefusalError)) throw error;
-    if (error.exitCode === EXIT.notFound || /drives no container engine/.test(error.message)) {
+    if (error.exitCode === EXIT.notFound || isBecause(error, "no-engine")) {
       return undefined;
     }
     throw error;

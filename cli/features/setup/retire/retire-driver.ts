@@ -2,10 +2,12 @@
  * Retires a node. It decides each step from what the cluster shows at that moment, and keeps no
  * record of its own, so a second run goes on where the first one has ended.
  */
+
 import { EDGE_LABEL } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
 import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
+import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { getNode, updateNode } from "../../../api/node-calls.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
@@ -263,7 +265,7 @@ class Run {
     const refusal = await askPatiently(context, AGAIN, () =>
       updateNode(context, this.#id, change).catch((error: unknown) => {
         const isFinal = error instanceof CliError && error.exitCode === EXIT.failed;
-        if (isFinal && !error.message.includes("out of sequence")) return error;
+        if (isFinal && !isBecause(error, "out-of-sequence")) return error;
         throw error;
       }),
     );

@@ -14,9 +14,9 @@ import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts"
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
 import { isLocalDriver } from "../../../../shared/domain/volumes/local-volumes.ts";
+import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { managersLevel } from "../../../api/api-verdict.ts";
 import { isLimited } from "../../../api/is-limited.ts";
-import { CliError } from "../../../base/exit.ts";
 import { type CliContext, filtersQuery } from "../../../context/context.ts";
 import { networkKeysOf, PREDEFINED } from "../../../project/convert/networks.ts";
 import { type ClusterFacts, fullName } from "../../../project/convert/scope.ts";
@@ -127,7 +127,7 @@ async function engineVolumes({ api, signal }: CliContext): Promise<ReadonlyMap<s
       Volumes?.map(({ Name, Driver, Options }) => [Name, isLocalDriver(Driver, Options ?? {})]),
     );
   } catch (error) {
-    if (error instanceof CliError && /no container engine/.test(error.message)) return new Map();
+    if (isBecause(error, "no-engine")) return new Map();
     throw error;
   }
 }

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { reasonInText } from "../../../../shared/domain/old-texts/refusal.ts";
 import { convertProject } from "../../../project/testing.ts";
 import { withoutRefusedLabels } from "./refused-labels.ts";
 
@@ -20,7 +21,8 @@ test.each([
   ],
 ])("%s", (_, service, label, isLost) => {
   const project = { name: "shop", services: { dns: { image: "dns", ...service } } };
-  const refusal = { Kind: "service", Name: "shop_dns", Message: `Labels["${label}"]: in use` };
+  const Reason = { kind: "bad-field", field: `Labels["${label}"]` };
+  const refusal = { Kind: "service", Name: "shop_dns", Message: `${Reason.field}: in use`, Reason };
   const { spec, remarks } = withoutRefusedLabels(project, convertProject(project).spec, [refusal]);
   const lost = { verdict: "lost", path: ["services", "dns", "networks"], message: "in use" };
   expect([label in spec.Services[0].Labels, remarks]).toEqual([!isLost, isLost ? [lost] : []]);
@@ -29,7 +31,8 @@ test.each([
 test("a field that is lost for a missing grant is marked so", () => {
   const project = { name: "shop", services: { dns: { image: "dns", ...FIXED } } };
   const Message = 'Labels["skep.address"]: no grant';
-  const refusal = { Kind: "service", Name: "shop_dns", Message, IsDenied: true };
+  const Reason = reasonInText(Message);
+  const refusal = { Kind: "service", Name: "shop_dns", Message, Reason, IsDenied: true };
   const { remarks } = withoutRefusedLabels(project, convertProject(project).spec, [refusal]);
   expect(remarks).toMatchObject([{ verdict: "lost", isDenied: true }]);
 });

@@ -5,6 +5,7 @@
 
 import type { StackRemark, StackSpec } from "../../../../shared/domain/api/stack.ts";
 import { LABELS } from "../../../../shared/domain/gen/labels.ts";
+import { afterField, labelIn } from "../../../../shared/util/error-reason.ts";
 import type { Project } from "../../../project/read/model.ts";
 import type { Remark } from "../../../project/remark.ts";
 
@@ -27,14 +28,14 @@ export function withoutRefusedLabels(
   const remarks: Remark[] = [];
   const Services = spec.Services.map((service) => {
     const refusal = refusals.find(({ Kind, Name }) => Kind === "service" && Name === service.Name);
-    const [, label = "", message = ""] =
-      /^Labels\["([^"]+)"\]: (.*)$/s.exec(refusal?.Message ?? "") ?? [];
+    const label = labelIn(refusal?.Reason);
     const name = (service.Name ?? "").slice(project.name.length + 1);
     const { labels, deploy } = project.services?.[name] ?? {};
     const field = FIELDS.get(label);
     const { [label]: value, ...others } = service.Labels ?? {};
     const isTheFiles = (labels?.[label] ?? deploy?.labels?.[label]) !== undefined;
     if (field === undefined || value === undefined || isTheFiles) return service;
+    const message = afterField(refusal?.Message ?? "", refusal?.Reason);
     const denied = refusal?.IsDenied && { isDenied: true };
     remarks.push({ verdict: "lost", path: ["services", name, ...field], message, ...denied });
     return { ...service, Labels: others };

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { reasonInText } from "../../../../shared/domain/old-texts/refusal.ts";
 import { fromManager, reportOn } from "./remarks-text.ts";
 
 const placeOf = ([, name]) => (name === "web" ? "compose.yaml:4" : undefined);
@@ -56,9 +57,9 @@ test.each([
   [
     "service",
     "shop_web",
-    "port '80' is in use",
+    "port '80' is already in use by service 'a'",
     ["services", "web", "ports"],
-    "port '80' is in use",
+    "port '80' is already in use by service 'a'",
   ],
   ["secret", "own-name", "too large", ["secrets", "key"], "too large"],
 ])("the manager's words on the %s %s: %s", (Kind, Name, Message, path, message) => {
@@ -67,7 +68,9 @@ test.each([
     services: { web: { labels: { b: "" }, deploy: { labels: { a: "" } } } },
     secrets: { key: { name: "own-name" } },
   };
-  expect(fromManager(project, "refused", { Kind, Name, Message })).toEqual({
+  expect(
+    fromManager(project, "refused", { Kind, Name, Message, Reason: reasonInText(Message) }),
+  ).toEqual({
     verdict: "refused",
     path,
     message,

@@ -2,6 +2,7 @@
 
 import type { StackRemark } from "../../../../shared/domain/api/stack.ts";
 import { listsNextRuns } from "../../../../shared/domain/old-texts/service.ts";
+import { afterField, labelIn } from "../../../../shared/util/error-reason.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { fullName } from "../../../project/convert/scope.ts";
 import type { PlaceOf } from "../../../project/read/lines.ts";
@@ -75,7 +76,7 @@ function fieldOf(path: Remark["path"]): string {
 
 /** The fields of a Compose file that the manager's names of a spec's fields stand for. */
 const SPEC_FIELDS: readonly (readonly [RegExp, readonly string[]])[] = [
-  [/^[\w.]*Ports\b|^port\b/, ["ports"]],
+  [/^[\w.]*Ports\b/, ["ports"]],
   [/^[\w.]*Mounts\b/, ["volumes"]],
   [/^[\w.]*Healthcheck\b/, ["healthcheck"]],
   [/^[\w.]*Ulimits\b/, ["ulimits"]],
@@ -94,7 +95,8 @@ export function fromManager(project: Project, verdict: Verdict, remark: StackRem
   return { verdict, ...placed(project, remark), ...(remark.IsDenied && { isDenied: true }) };
 }
 
-function placed(project: Project, { Kind, Name, Message }: StackRemark): Omit<Remark, "verdict"> {
+function placed(project: Project, remark: StackRemark): Omit<Remark, "verdict"> {
+  const { Kind, Name, Message, Reason } = remark;
   if (Kind !== "service") {
     const kind = `${Kind}s` as const;
     const [key = Name] =
@@ -105,15 +107,16 @@ function placed(project: Project, { Kind, Name, Message }: StackRemark): Omit<Re
   }
   const name = Name.slice(`${project.name}_`.length);
   const service = project.services?.[name];
-  const [, label = "", rest = ""] = /^Labels\["([^"]+)"\]: (.*)$/s.exec(Message) ?? [];
+  const [label, rest] = [labelIn(Reason), afterField(Message, Reason)];
   if (service?.deploy?.labels?.[label] !== undefined) {
     return { path: ["services", name, "deploy", "labels", label], message: rest };
   }
   if (service?.labels?.[label] !== undefined) {
     return { path: ["services", name, "labels", label], message: rest };
   }
-  const [, field = []] = SPEC_FIELDS.find(([pattern]) => pattern.test(Message)) ?? [];
+  const ofSpec = Reason?.kind === "port-taken" ? "EndpointSpec.Ports" : (Reason?.field ?? "");
+  const [, field = []] = SPEC_FIELDS.find(([pattern]) => pattern.test(ofSpec)) ?? [];
   // The file's own field takes the place of the spec's.
-  const message = field.length === 0 ? Message : Message.replace(/^TaskTemplate\.\S+: /, "");
+  const message = field.length > 0 && ofSpec.startsWith("TaskTemplate.") ? rest : Message;
   return { path: ["services", name, ...field], message };
 }

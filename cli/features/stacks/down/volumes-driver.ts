@@ -1,9 +1,11 @@
 /** Lists and deletes a stack's volumes. manager/features/stacks/volumes.ts decides which may go. */
+
 import type {
   StackVolume,
   StackVolumes,
   StackVolumesRequest,
 } from "../../../../shared/domain/api/stack-volumes.ts";
+import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { stackPath } from "../../../api/stack-api.ts";
 import { CliError } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
@@ -17,8 +19,6 @@ const POLL_MS = 50;
 const LISTING_MS = 30_000;
 /** Without `--volumes` the list only informs, so a node that hangs must not hold the command up. */
 const SHORT_LISTING_MS = 3_000;
-/** These refusals say that the volume is somebody else's too. */
-const IN_USE = /a container mounts volume|is in use by service/;
 
 interface Known {
   readonly project: Project | undefined;
@@ -68,7 +68,7 @@ export async function deleteVolumes(
       context.write(`Deleted volume ${volumeText(volume)}\n`);
     } catch (error) {
       if (!(error instanceof CliError) || context.signal.aborted) throw error;
-      kept.push({ ...volume, Kept: error.message, IsOutOfReach: !IN_USE.test(error.message) });
+      kept.push({ ...volume, Kept: error.message, IsOutOfReach: !isBecause(error, "in-use") });
     }
   }
   return kept;

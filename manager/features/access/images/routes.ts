@@ -1,13 +1,14 @@
 /** The manager's routes for uploaded images. skepd itself receives their content. */
+
 import { AGENT_HEADER } from "../../../../shared/domain/api/docker-api.ts";
 import { jsonBytes } from "../../../../shared/domain/api/json-bytes.ts";
+import { noRoute } from "../../../../shared/domain/api/refusals.ts";
 import type { OwnedStack } from "../../../../shared/domain/objects.ts";
 import {
   RECORD_UPLOAD_PATH,
   type StackUploads,
   UPLOADS_PATH,
 } from "../../../../shared/features/access/uploads.ts";
-import { refuse } from "../../../../shared/util/document.ts";
 import { timestamp } from "../../../api/json.ts";
 import { type Handler, idOf, json, type Route, read, write } from "../../../api/route.ts";
 import type { ReadTx } from "../../../store/types.ts";
@@ -41,7 +42,7 @@ function reportOf(tx: ReadTx, { id, owner }: OwnedStack): StackUploads {
 
 /** A client that could call this would make any digest its own. A plan does not pass the header on. */
 const recordUpload: Handler = async (request, { control }) => {
-  if (request.header(AGENT_HEADER) === undefined) refuse("", "page not found", "NOT_FOUND");
+  if (request.header(AGENT_HEADER) === undefined) throw noRoute();
   const asked = { action: "record-upload", subject: idOf(request), argumentsJson: request.body };
   await write(control.actOnCluster(asked, request.signal));
   return json({});

@@ -10,8 +10,10 @@ import type { Need, Scene } from "./rules.ts";
 /** A range may have thousands of ports, and an error has little room. */
 const MAX_NAMED = 6;
 
-export function deny(message: string): never {
-  throw new ClusterError("PERMISSION_DENIED", message);
+/** @param field the path that the message begins with */
+export function deny(message: string, field?: string): never {
+  const reason = field === undefined ? undefined : ({ kind: "bad-field", field } as const);
+  throw new ClusterError("PERMISSION_DENIED", message, { reason });
 }
 
 export function owns({ owners }: Rights, owner: string | undefined): boolean {
@@ -58,5 +60,6 @@ export function refuseLacking({ name }: Rights, lacking: readonly Need[], why = 
     ofAdmin.length > 0
       ? `no grant covers that, and ${name} is no admin`
       : `${name} has no grant for that. An admin gives it with: skep access update ${name} ${[...options].join(" ")}`;
-  deny(`${why}${[...fields].join(", ")}${more}: ${remedy}`);
+  const field = why === "" ? named[0]?.field : undefined;
+  deny(`${why}${[...fields].join(", ")}${more}: ${remedy}`, field);
 }

@@ -3,6 +3,7 @@
  * checks of the writes are not enough for that, because a request may answer without a write.
  */
 
+import { refuseMissing } from "../../../../shared/domain/api/refusals.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
 import { meansFolder, parseFolderName } from "../../../../shared/domain/volumes/folders.ts";
 import { SECRET_ROLES } from "../../../../shared/features/volume-backups/backup-secrets.ts";
@@ -12,7 +13,6 @@ import {
   list,
   object,
   parseJson,
-  refuse,
   type Shape,
   show,
   string,
@@ -42,7 +42,7 @@ export function argumentsOf<Of>({ argumentsJson }: ClientWrite, shape: Shape<Of>
 function ownService({ tx, rights }: Guard, typed: string): Service {
   const service = lookUp(tx, "service", typed);
   if (owns(rights, service.owner)) return service;
-  return refuse("", `service ${typed} not found`, "NOT_FOUND");
+  return refuseMissing("service", typed);
 }
 
 function ownVolume({ tx, rights }: Guard, typed = ""): string {

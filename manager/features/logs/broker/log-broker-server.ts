@@ -1,8 +1,10 @@
 /**
  * Serves service logs. The leader gathers them from agents; other managers read from the leader.
  */
+
 import { logsService } from "../../../../proto/gen/services.ts";
 import type { skep } from "../../../../proto/messages.ts";
+import { noLeader } from "../../../../shared/domain/api/refusals.ts";
 import {
   decodeReadLogsRequest,
   encodeReadLogsRequest,
@@ -255,7 +257,7 @@ export class LogBroker {
     signal: AbortSignal,
   ): Promise<void> {
     const agents = this.#options.agents();
-    if (agents === undefined) throw new ClusterError("UNAVAILABLE", "this manager does not lead");
+    if (agents === undefined) throw noLeader("this manager does not lead");
     for await (const item of this.#readHere(request, agents, signal)) {
       if (!stream.send(encodeItem(item))) await stream.drained();
     }

@@ -1,7 +1,9 @@
 /**
  * Serves join requests on the control port, whose main thread can check the caller in the store.
  */
+
 import { raftService } from "../../../../proto/gen/services.ts";
+import { noLeader } from "../../../../shared/domain/api/refusals.ts";
 import { checkProtocol } from "../../../../shared/domain/version.ts";
 import type { GrpcServer } from "../../../../shared/node/grpc/server.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
@@ -22,7 +24,7 @@ export function serveJoin(
     const { nodeId } = caller;
     if (consensus.leadership() === undefined) {
       const leaderAddr = consensus.status().leader?.addr;
-      throw new ClusterError("UNAVAILABLE", "this manager does not lead", { leaderAddr });
+      throw noLeader("this manager does not lead", leaderAddr);
     }
     checkVersion(skepVersion);
     const addr = request.addr ?? "";

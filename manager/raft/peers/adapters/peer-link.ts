@@ -2,17 +2,18 @@
  * Keeps a connection to one peer open, with a bounded queue. Each snapshot has its own connection,
  * so that messages don't wait.
  */
+
 import type { Message } from "raft-ts";
 import type { skep } from "../../../../proto/messages.ts";
 import type { TlsKeys } from "../../../../shared/node/tls-keys.ts";
 import { type Backoff, backoffMs } from "../../../../shared/util/backoff.ts";
 import type { Clock, Timer } from "../../../../shared/util/clock.ts";
+import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
 import type { Rng } from "../../../../shared/util/rng.ts";
 import type { SnapshotReader } from "../../log/snapshot-store.ts";
 import type { MemberAddress } from "../../membership.ts";
-import { REMOVED_MESSAGE } from "../peer-admission.ts";
 import { toWire } from "../raft-messages.ts";
 import type { TransportCounters, TransportEvents } from "../transport.ts";
 import { dialPeer } from "./peer-dialer.ts";
@@ -250,9 +251,9 @@ export class PeerLink {
       logger.info({ peer: this.peer, reason }, "the connection to a manager failed");
       this.#loggedReason = reason;
     }
-    if (reason.includes(REMOVED_MESSAGE)) events.removed(this.peer.raftId);
+    if (isBecause(error, "member-removed")) events.removed(this.peer.raftId);
     this.#unreachable();
-    if (reason.includes("ECONNREFUSED") && !this.#told) {
+    if (Object(error?.cause).code === "ECONNREFUSED" && !this.#told) {
       this.#told = true;
       events.gone(this.peer.raftId);
     }

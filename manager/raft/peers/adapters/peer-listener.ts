@@ -1,6 +1,8 @@
 /** The Raft port: admits members only, and disconnects removed ones. */
+
 import type { TLSSocket } from "node:tls";
 import type { Caller } from "../../../../shared/domain/api/caller.ts";
+import { notRunning } from "../../../../shared/domain/api/refusals.ts";
 import { formatPeer, type PeerAddress } from "../../../../shared/node/listener/peer-address.ts";
 import { type TlsConnection, TlsListener } from "../../../../shared/node/listener/tls-listener.ts";
 import type { TlsKeys } from "../../../../shared/node/tls-keys.ts";
@@ -91,7 +93,7 @@ export class PeerListener {
     }
     const running = events();
     if (running !== undefined) return running.admission.refuseNode(caller.nodeId);
-    return new ClusterError("UNAVAILABLE", "this manager is starting");
+    return notRunning("this manager is starting");
   }
 
   #welcome({ socket, caller, from }: TlsConnection): void {

@@ -4,9 +4,11 @@
  *
  *     kind u8, length u32, payload: a RaftFrame, an error (code, newline, text), a ping or a pong
  */
+
 import type { Socket } from "node:net";
 import { skep } from "../../../../proto/messages.ts";
 import { everyField } from "../../../../proto/wire-fields.ts";
+import { reasonInText } from "../../../../shared/domain/old-texts/refusal.ts";
 import { ClusterError, isErrorCode, messageOf } from "../../../../shared/util/errors.ts";
 
 export type Frame = skep.v1.RaftFrame.$Properties;
@@ -281,5 +283,7 @@ function parseError(text: string): ClusterError {
   const [code = "", ...message] = text.split("\n");
   const printable = message.join(" ").replace(/[^\x20-\x7e]/g, "?");
   const known = isErrorCode(code) ? code : "UNKNOWN";
-  return new ClusterError(known, printable.slice(0, MAX_ERROR_LENGTH));
+  const words = printable.slice(0, MAX_ERROR_LENGTH);
+  // The frame is that of 0.4.0, and has no place for a reason.
+  return new ClusterError(known, words, { reason: reasonInText(words) });
 }

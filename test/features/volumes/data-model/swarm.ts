@@ -75,7 +75,7 @@ export class Swarm {
     const [path = ""] = url.split("?");
     if (method === "POST" && path === `/services/${SWARM_SERVICE_ID}/update`) {
       if (query?.["version"] !== this.#version) {
-        throw new CliError(EXIT.failed, "update out of sequence");
+        throw new CliError(EXIT.failed, "update out of sequence", { kind: "out-of-sequence" });
       }
       this.spec = JSON.parse(JSON.stringify(body));
       this.#version++;
