@@ -89,8 +89,6 @@ export class ContainerNames {
       if (names.join() !== known) await tell(taskId, names, signal);
     } catch (error) {
       const code = error instanceof ClusterError ? error.code : undefined;
-      // A manager of release 0.2.0 keeps the first names. The next pass asks again.
-      if (code === "UNIMPLEMENTED") return;
       if (code !== "INVALID_ARGUMENT") throw error;
       logger.warn({ taskId, err: messageOf(error) }, "the managers refuse a container's names");
     }

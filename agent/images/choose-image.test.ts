@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Digest } from "../../shared/util/ids.ts";
 import { chooseImage, dependsOnRegistry, type RegistryWord, surveyOf } from "./choose-image.ts";
-import { ageOf, type NameReport, parseReport } from "./name-report.ts";
+import { type NameReport, parseReport } from "./name-report.ts";
 import type { NameRecord, Origin } from "./origin.ts";
 
 const HOSTED = "registry.example/app:1";
@@ -169,13 +169,4 @@ test("a clock that is an hour ahead does not make a build the newest", () => {
 test("refuses a malformed report", () => {
   const report = { record: { image: { origin: "found" } } };
   expect(() => parseReport(report, "m2", 0)).toThrow('report.record.image.origin: "found"');
-});
-
-test("a manager of 0.2.0 learns of builds, and of no copy from a registry", () => {
-  const ages = (from: string): unknown[] =>
-    [BUILT, UNKNOWN, pulled("m1", 5, 1)].map((report) => ageOf(report, from));
-  expect([ages("build"), ages("any")]).toEqual([
-    [5, null, null],
-    [5, 5, null],
-  ]);
 });

@@ -48,7 +48,7 @@ export class Copies {
       try {
         await nodes.ask(node.ID, "PUT", target, withTimeout(signal, WORK_TIMEOUT_MS), body);
       } catch (error) {
-        // Engines begin uploads that they give up, and a manager of 0.2.0 does not have the call.
+        // Engines begin uploads that they give up.
         logger.debug({ manager: hostOf(node), error: messageOf(error) }, "a layer was not sent");
       } finally {
         body.destroy();

@@ -12,7 +12,7 @@ import {
   string,
 } from "../../shared/util/document.ts";
 import type { Digest } from "../../shared/util/ids.ts";
-import { isLocal, type NameRecord, parseRecord } from "./origin.ts";
+import { type NameRecord, parseRecord } from "./origin.ts";
 
 /** An image that a node made under the name, and that the managers keep. */
 interface KeptBuild {
@@ -67,26 +67,4 @@ export function parseReport(value: unknown, host: string, nowMs: Instant): NameR
       return digest ? [{ digest, host: build.host ?? "", atMs: here(build.atMs ?? 0) }] : [];
     }),
   };
-}
-
-/**
- * Answers a manager of 0.2.0, which takes any copy when a registry refuses. So it learns of no
- * image that a registry had.
- */
-export function ageOf({ record: { image, registryMs } }: NameReport, from: string): Instant | null {
-  if (image === undefined) return null;
-  const isUsable = from !== "build" && image.origin === "unknown" && registryMs === undefined;
-  return isLocal(image.origin) || isUsable ? image.atMs : null;
-}
-
-/** Reads the answers of a node of 0.2.0: the age of its build, and that of any image. */
-export function reportOfAges(
-  host: string,
-  nowMs: Instant,
-  { build, any }: { readonly build: unknown; readonly any: unknown },
-): NameReport {
-  const origin = typeof build === "number" ? "local" : "unknown";
-  const record: NameRecord =
-    typeof any === "number" ? { image: { id: "", origin, atMs: any } } : {};
-  return { host, nowMs, record, builds: [] };
 }

@@ -2,14 +2,13 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { parseDigest } from "../../shared/domain/images/image-manifest.ts";
-import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import { sendError, serveContent } from "../../shared/node/images/content-server.ts";
 import { conform, object, refuse, string } from "../../shared/util/document.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { readDocument, sendJson } from "../http/messages-driver.ts";
 import type { Images } from "./images-driver.ts";
-import { ageOf, skewOf } from "./name-report.ts";
+import { skewOf } from "./name-report.ts";
 
 type Answer = (
   images: Images,
@@ -23,12 +22,6 @@ const VOLUMES_QUESTION = object({ pull: object({ credentials: string }) });
 /** Managers ask them through `nodes-driver.ts`. */
 const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
   ["GET /report", async (images, query, _, signal) => images.report(nameOf(query), signal)],
-  [
-    // Managers of 0.2.0 ask this instead.
-    "GET /age",
-    async (images, query, _, signal) =>
-      ageOf(await images.report(taggedImage(nameOf(query)), signal), query.get("from") ?? ""),
-  ],
   [
     "POST /publish",
     async (images, query, _, signal) =>

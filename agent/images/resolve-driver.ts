@@ -9,7 +9,7 @@ import { BUILDER_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { refuse } from "../../shared/util/document.ts";
-import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 import {
@@ -22,7 +22,7 @@ import {
 } from "./choose-image.ts";
 import { Copies, WORK_TIMEOUT_MS } from "./copies-driver.ts";
 import type { Images, KeptImage } from "./images-driver.ts";
-import { type NameReport, parseReport, reportOfAges } from "./name-report.ts";
+import { type NameReport, parseReport } from "./name-report.ts";
 import { type ClusterNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
 import { applySighting, isLocal } from "./origin.ts";
 import { type DistributionAnswer, type Resolution, wordOf } from "./resolution.ts";
@@ -121,7 +121,7 @@ export class Resolver {
       node === undefined
         ? images.progressOf(name)
         : nodes.ask(node.ID, "GET", target, withTimeout(signal, PROGRESS_TIMEOUT_MS));
-    // A node of 0.2.0 does not have the call, and the work itself reports a node that is gone.
+    // The work itself reports a node that is gone.
     const { bytes, size } = Object(await asked.catch(() => undefined));
     const Node = node === undefined ? ownHost : hostOf(node);
     return { Name: name, Step: step, Node, Bytes: Number(bytes) || 0, Size: Number(size) || 0 };
@@ -151,16 +151,9 @@ export class Resolver {
     const { nodes, clock, signal } = this.#options;
     if (!isReady(node)) return undefined;
     const bounded = withTimeout(signal, ASK_TIMEOUT_MS);
-    const ask = (path: string, more = {}): Promise<unknown> =>
-      nodes.ask(node.ID, "GET", `${path}?${new URLSearchParams({ name, ...more })}`, bounded);
-    const report = ask("/report").then(
-      (value) => parseReport(value, hostOf(node), clock.now()),
-      async (error: unknown) => {
-        if (!(error instanceof ClusterError && error.code === "NOT_FOUND")) throw error;
-        const [build, any] = await Promise.all([ask("/age", { from: "build" }), ask("/age")]);
-        return reportOfAges(hostOf(node), clock.now(), { build, any });
-      },
-    );
+    const report = nodes
+      .ask(node.ID, "GET", `/report?${new URLSearchParams({ name })}`, bounded)
+      .then((value) => parseReport(value, hostOf(node), clock.now()));
     return this.#orNone(hostOf(node), report);
   }
 

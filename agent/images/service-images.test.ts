@@ -37,8 +37,8 @@ class World {
   record: NameRecord = {};
   kept: KeptImage[] = [];
   isDiskFull = false;
-  /** The age of a build on a manager of 0.2.0. */
-  oldManagersBuild: number | undefined;
+  /** When another manager has built the image. */
+  otherBuildMs: number | undefined;
   /** What the tag has been, the present image last. */
   pushed: Digest[] = [];
   isRegistryDown = false;
@@ -109,12 +109,14 @@ class World {
 
   async others({ role }: Readonly<Record<string, readonly string[]>>): Promise<ClusterNode[]> {
     if (!this.hasLeader) throw new ClusterError("UNAVAILABLE", "the swarm has no leader");
-    return role?.[0] === "manager" && this.oldManagersBuild !== undefined ? [M2] : [];
+    return role?.[0] === "manager" && this.otherBuildMs !== undefined ? [M2] : [];
   }
 
   async ask(_node: NodeId, _method: string, target: string): Promise<unknown> {
-    if (target.startsWith("/report")) throw new ClusterError("NOT_FOUND", "page not found");
-    return target.startsWith("/age") ? this.oldManagersBuild : { digest: V3 };
+    const record = { image: { id: V3, origin: "local", atMs: this.otherBuildMs } };
+    return target.startsWith("/report")
+      ? { nowMs: this.nowMs, record, builds: [] }
+      : { digest: V3 };
   }
 
   async read(): Promise<undefined> {}
@@ -319,9 +321,9 @@ describe("after an upgrade from 0.2.0, a service runs v2, which the managers kee
     expect(await world.deploy(LOGIN)).toMatchObject(result(V3, /^$/));
   });
 
-  test("a newer build on a manager that is not upgraded yet replaces it", async () => {
+  test("a newer build on another manager replaces it", async () => {
     world.runs(`shop:7@${V2}`);
-    world.oldManagersBuild = world.nowMs;
+    world.otherBuildMs = world.nowMs;
     expect(await world.deploy("", "shop:7")).toMatchObject(result(V3, /^$/, "shop:7"));
   });
 });

@@ -202,7 +202,7 @@ export class ServiceVolumes {
     return Array.isArray(paths) ? parseVolumePaths(paths) : undefined;
   }
 
-  /** A node may be away, or of 0.3.0. The deploy says what it could not find out. */
+  /** A node may be away. The deploy says what it could not find out. */
   async #orNone<Answer>(asked: string, answer: Promise<Answer>): Promise<Answer | undefined> {
     try {
       return await answer;

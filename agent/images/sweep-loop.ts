@@ -56,7 +56,7 @@ async function sweepAll(options: SweepsOptions): Promise<void> {
     try {
       await nodes.ask(node.ID, "POST", "/sweep", withTimeout(signal, SWEEP_TIMEOUT_MS), list.body);
     } catch (error) {
-      // A node of 0.2.0 does not have the call. Any other logs its own failure.
+      // The node logs its own failure.
       logger.debug({ node: hostOf(node), error: messageOf(error) }, "a node keeps its images");
     }
   }

@@ -92,7 +92,7 @@ export interface NetworkMember {
 export interface NetworkService {
   readonly id: ServiceId;
   readonly name: string;
-  /** Absent outside a stack, and from managers of 0.3.0. */
+  /** Absent outside a stack. */
   readonly stack?: string;
   /** Empty for dnsrr services. */
   readonly virtualIps: readonly { readonly networkId: NetworkId; readonly addr: IpAddress }[];

@@ -37,8 +37,6 @@ export interface TaskStreamClientOptions {
 interface Line {
   readonly channel: GrpcChannel;
   calls: number;
-  /** The manager runs 0.3.0, which takes a stream's bytes only in messages. */
-  isOld: boolean;
   /** `reaches` has waited in vain. The channel goes on trying, so only a new line waits again. */
   isSilent: boolean;
   idle: Timer | undefined;
@@ -124,13 +122,12 @@ export class TaskStreamClient {
     try {
       let stream: Duplex | undefined;
       let isBlocked = this.#detours.has(address);
-      if (!line.isOld && !isBlocked) {
+      if (!isBlocked) {
         const call = this.#call(address, key, taskStreamsService.connect);
         breakOff = (why) => call.fail(why);
         const attempt = await connectDirectly(call, address, purpose);
         if (attempt.kind === "open") stream = attempt.stream;
         else if (signal?.aborted) throw asClusterError(signal.reason);
-        line.isOld = attempt.kind === "unsupported";
         isBlocked = attempt.kind === "blocked";
       }
       if (isBlocked) void this.#probe(address);
@@ -162,7 +159,6 @@ export class TaskStreamClient {
         return;
       }
       this.#detours.delete(address);
-      if (attempt.kind !== "open") return;
       attempt.stream.destroy();
       if (detour.isConfirmed) logger.info({ manager: address }, "streams connect directly again");
     } catch (error) {
@@ -194,7 +190,6 @@ export class TaskStreamClient {
         windowBytes: WINDOW_BYTES,
       }),
       calls: 0,
-      isOld: false,
       isSilent: false,
       idle: undefined,
     };
@@ -230,6 +225,6 @@ function inMessages(call: ChunkStream, purpose: Purpose): Duplex {
   call.onMessage((chunk) => stream.receive(chunk));
   // The server's errors end the stream; "close" follows.
   stream.on("error", () => {});
-  call.send({ ...purpose, isFallback: true });
+  call.send(purpose);
   return stream;
 }

@@ -7,8 +7,8 @@ import { nodeCaService } from "../../proto/gen/services.ts";
 import type { skep } from "../../proto/messages.ts";
 import { noLeader } from "../../shared/domain/api/refusals.ts";
 import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
-import { levelOfVersion } from "../../shared/domain/feature-level.ts";
 import { decodeNodeDescription } from "../../shared/domain/gen/objects.ts";
+import { parseVersion } from "../../shared/domain/live-peers.ts";
 import { dataPathIn } from "../../shared/domain/network/beside-swarm.ts";
 import { certifiedRole } from "../../shared/domain/nodes/certified-role.ts";
 import type { Cluster, NodeDescription } from "../../shared/domain/objects.ts";
@@ -25,10 +25,10 @@ import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { newId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
-import { parseHostname, plainLine } from "../../shared/util/plain-text.ts";
+import { parseHostname } from "../../shared/util/plain-text.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import type { Consensus } from "../raft/consensus.ts";
-import { checkMayManage, managersLevel } from "../store/managers-level.ts";
+import { checkMayManage } from "../store/managers-level.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, Store, WriteTx } from "../store/types.ts";
 import { settleAddresses } from "./address-claim.ts";
@@ -44,7 +44,7 @@ import {
 import { type NodeAddresses, nodeAddresses } from "./node-address.ts";
 import { issueTime, nodeToReadmit, refuseOwnManager } from "./readmission.ts";
 import { signingRoot, trustedRoots } from "./root-rotation.ts";
-import { forgetFormerManager, SUCCESSION_LEVEL } from "./succession.ts";
+import { forgetFormerManager } from "./succession.ts";
 import { rotationBasis } from "./wanted-root.ts";
 
 export interface NodeCaOptions {
@@ -63,9 +63,6 @@ interface Issuer extends NodeCaOptions {
 /** The node's first session names its network host, and settles its address again. */
 const JOINING = { node: undefined, networkHost: undefined };
 const MAX_CSR_BYTES = 8_192;
-const MAX_VERSION_CHARACTERS = 64;
-/** From this level on, nodes read when a certificate was issued: see `IssueRequest.issuedMs`. */
-const ISSUE_TIME_LEVEL = 4;
 const RENEWALS_AT_ONCE = 20;
 const RENEWALS_PER_SECOND = 0.1;
 
@@ -113,7 +110,6 @@ async function issue(
     token: request.token ?? "",
     availability: request.availability ?? "",
     freshId: newId<NodeId>(options.rng),
-    heedsSuccession: levelOfVersion(context.skepVersion) >= SUCCESSION_LEVEL,
     hasSteppedDown: context.certified.kind === "node" && context.certified.role === "worker",
   };
   const claim = nodeAddresses(request.addr ?? "", context.peer);
@@ -123,7 +119,7 @@ async function issue(
   // Before any signing, so that callers without a token can't keep this manager busy.
   if (decided.kind === "refused") throw decided.error;
   if (decided.kind === "renewal") checkPace(options, decided.nodeId);
-  const skepVersion = plainLine(context.skepVersion, MAX_VERSION_CHARACTERS);
+  const skepVersion = parseVersion(context.skepVersion);
   if (decided.kind === "new" && decided.role === "manager") {
     options.store.view((tx) => checkMayManage(tx, "this node", skepVersion));
   }
@@ -182,7 +178,7 @@ async function readmit(
 }
 
 interface Signing extends Omit<IssueRequest, "root" | "now"> {
-  readonly context: Pick<CallContext, "signal" | "skepVersion">;
+  readonly context: Pick<CallContext, "signal">;
   readonly write: (tx: WriteTx, certPem: string) => void;
 }
 
@@ -192,21 +188,19 @@ interface Signing extends Omit<IssueRequest, "root" | "now"> {
  */
 async function signAndWrite(
   { store, clock }: Issuer,
-  { context: { signal, skepVersion }, write: writeIt, ...who }: Signing,
+  { context: { signal }, write: writeIt, ...who }: Signing,
 ): Promise<{ readonly certPem: string; readonly rootPem: string }> {
   for (;;) {
     const ca = knownCluster(store).rootCa;
     const now = clock.now();
     const begins = store.view((tx) => issueTime(tx, who.nodeId, now));
     const lifeMs = who.lifeMs + begins - now;
-    const level = Math.min(levelOfVersion(skepVersion), store.view(managersLevel));
-    const issuedMs = level >= ISSUE_TIME_LEVEL ? begins : undefined;
     const certPem = await issueCertificate({
       ...who,
       root: signingRoot(ca),
       now,
       lifeMs,
-      issuedMs,
+      issuedMs: begins,
     });
     let current = false;
     await store.update((tx) => {

@@ -20,8 +20,6 @@ export interface IssuanceRequest {
   readonly addresses: NodeAddresses;
   /** The id for a new node, passed in to keep this pure. */
   readonly freshId: NodeId;
-  /** The caller's release stops its manager for a new cluster, and keeps that manager's state. */
-  readonly heedsSuccession?: boolean;
   /** The caller's certificate is a worker's, so it has given up any manager's state already. */
   readonly hasSteppedDown?: boolean;
 }
@@ -63,7 +61,7 @@ export function decideIssuance(
   }
   const role = certifiedRole(node);
   // With a worker's certificate, the node would delete the old cluster's state without being asked.
-  const keepsState = request.heedsSuccession === true && request.hasSteppedDown !== true;
+  const keepsState = request.hasSteppedDown !== true;
   if (role === "worker" && keepsState && isFormerManager(cluster, nodeId)) {
     const message = `node ${nodeId} was a manager of the cluster that this one has replaced: it needs a join token`;
     return refused("FAILED_PRECONDITION", message);

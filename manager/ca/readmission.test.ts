@@ -77,19 +77,16 @@ test("only a manager certifies itself", async () => {
   await expect(certifySelf(stateOf(first.certPem), request)).rejects.toThrow("is no manager");
 });
 
-test("a former manager gets no worker's certificate without a token, unless its release is old", () => {
+test("a former manager gets no worker's certificate without a token", () => {
   const state = stateOf(first.certPem, "worker", { succession: { former: [{ nodeId: "n" }] } });
   const caller = { kind: "node", nodeId: "n", role: "manager", clusterId: "c1" };
-  const kinds = [true, false].map(
-    (heedsSuccession) => decideIssuance({ caller, token: "", heedsSuccession }, state, 1).kind,
-  );
-  expect(kinds).toEqual(["refused", "renewal"]);
+  expect(decideIssuance({ caller, token: "" }, state, 1).kind).toBe("refused");
 });
 
 test("a former manager that was demoted after the restored backup renews like any worker", () => {
   const state = stateOf(first.certPem, "worker", { succession: { former: [{ nodeId: "n" }] } });
   const caller = { kind: "node", nodeId: "n", role: "worker", clusterId: "c1" };
-  const request = { caller, token: "", heedsSuccession: true, hasSteppedDown: true };
+  const request = { caller, token: "", hasSteppedDown: true };
   expect(decideIssuance(request, state, 1)).toMatchObject({ kind: "renewal", role: "worker" });
 });
 

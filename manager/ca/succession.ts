@@ -6,7 +6,6 @@ import type { Cluster, Node, Succession } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { RaftMember } from "../raft/consensus.ts";
-import { managersLevel } from "../store/managers-level.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 
@@ -41,7 +40,7 @@ function droppedManagers(tx: ReadTx, members: readonly RaftMember[]): readonly N
 /** Each new leader asks before its role loop starts, which erases the former managers' addresses. */
 export function isForceUnrecorded(tx: ReadTx, members: readonly RaftMember[]): boolean {
   const isNew = ({ id }: Node): boolean => !isFormerManager(theCluster(tx), id);
-  return droppedManagers(tx, members).some(isNew) && managersLevel(tx) >= SUCCESSION_LEVEL;
+  return droppedManagers(tx, members).some(isNew);
 }
 
 export function recordForcedCluster(tx: WriteTx, founderId: NodeId, atMs: Instant): void {

@@ -96,8 +96,7 @@ async function hold(
     const name = store.view((tx) => managerName(tx, nodeId));
     return { nodeId, index, ask: naming(name, ask) };
   } catch (error) {
-    const isOlder = error instanceof ClusterError && error.code === "UNIMPLEMENTED";
-    return { nodeId, reason: isOlder ? "it runs an older Skep" : messageOf(error) };
+    return { nodeId, reason: messageOf(error) };
   }
 }
 

@@ -109,7 +109,6 @@ export class Consistency {
       const name = this.#nameOf(member.nodeId);
       const { code, message } = asClusterError(cause);
       if (code === "FAILED_PRECONDITION") throw cause;
-      if (code === "UNIMPLEMENTED") throw refused(`${name} runs an older Skep: upgrade it first`);
       const outcome = request.dryRun ? "nothing was repaired" : "the repair may be unfinished";
       throw new ClusterError("UNAVAILABLE", `${outcome}: ${name}: ${message}`, { cause });
     });

@@ -232,7 +232,7 @@ describe("a comparison", () => {
   test("does not ask a manager of an older level, and compares the others", async () => {
     await write((tx) => {
       const { meta } = tx.get("node", m1.nodeId) as Node;
-      tx.update("node", { ...manager("m1", "0.2.0"), meta });
+      tx.update("node", { ...manager("m1", "0.4.0"), meta });
     });
     await m1.alter(dropFields);
     m1.onQuestion = unreachable;
@@ -241,20 +241,20 @@ describe("a comparison", () => {
       skipped: [
         {
           nodeId: "m1",
-          reason: `it runs Skep 0.2.0, of feature level 2 instead of ${FEATURE_LEVEL}`,
+          reason: `it runs Skep 0.4.0, of feature level 4 instead of ${FEATURE_LEVEL}`,
         },
       ],
       differenceCount: 0,
     });
   });
 
-  test("skips a manager that lacks the call, and one that stays silent", async () => {
-    m2.onQuestion = () => Promise.reject(new ClusterError("UNIMPLEMENTED", "not known here"));
+  test("skips a manager that fails, and one that stays silent", async () => {
+    m2.onQuestion = () => Promise.reject(new ClusterError("UNAVAILABLE", "it stops"));
     m3.onQuestion = () => new Promise(() => {});
     const checked = check();
     await pass(5_000);
     expect((await checked).skipped).toEqual([
-      { nodeId: "m2", reason: "it runs an older Skep" },
+      { nodeId: "m2", reason: "it stops" },
       { nodeId: "m3", reason: "no answer within 5 s" },
     ]);
   });

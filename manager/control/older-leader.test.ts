@@ -18,7 +18,7 @@ function ledBy(skepVersion: string): State {
   const state = new State();
   const { description = expect.unreachable(), ...rest } = node(LEADER);
   state.put("node", { ...rest, role: "manager", description: { ...description, skepVersion } });
-  state.put("service", service("db", { Labels: { "skep.volume": "ssd" } }));
+  state.put("service", service("db", { Labels: { "skep.http.auth.except": "10.0.0.0/8" } }));
   return state;
 }
 
@@ -29,48 +29,52 @@ function forward(state: State, document: object, id?: string): () => void {
 }
 
 test("a label that the leader does not know is not forwarded, however the spec is spelt", () => {
-  const document = { labels: { "skep.failover": "never" } };
-  expect(forward(ledBy("0.2.0"), document)).toThrow(
-    "the label skep.failover needs feature level 3 on every manager, but the manager host-a runs",
+  const document = { labels: { "skep.http.auth.except": "192.0.2.0/24" } };
+  expect(forward(ledBy("0.4.0"), document)).toThrow(
+    "the label skep.http.auth.except needs feature level 5 on every manager, but the manager host-a runs",
   );
-  const typed = { Labels: { "Skep.Failover": "Never" } };
-  expect(forward(ledBy("0.2.0"), typed)).toThrow("the label skep.failover needs feature level 3");
-  expect(forward(ledBy("0.3.0"), document)).not.toThrow();
+  const typed = { Labels: { "Skep.Http.Auth.Except": "192.0.2.0/24" } };
+  expect(forward(ledBy("0.4.0"), typed)).toThrow(
+    "the label skep.http.auth.except needs feature level 5",
+  );
+  expect(forward(ledBy(SKEP_VERSION), document)).not.toThrow();
 });
 
 test("a stack with such a label is not forwarded either", () => {
   const deploy = (Labels: object) => () => {
     const body = { Spec: { Services: [{ Name: "shop_db" }, { Name: "shop_web", Labels }] } };
     const request = { action: "deploy-stack", argumentsJson: Buffer.from(JSON.stringify(body)) };
-    checkLeaderKnows(ledBy("0.3.0"), LEADER, "b" as NodeId, request, SERVICE_LABELS);
+    checkLeaderKnows(ledBy("0.4.0"), LEADER, "b" as NodeId, request, SERVICE_LABELS);
   };
-  expect(deploy({ "skep.http.auth": "secret:users" })).toThrow(
-    "skep.http.auth needs feature level 4",
+  expect(deploy({ "skep.http.auth.except": "192.0.2.0/24" })).toThrow(
+    "skep.http.auth.except needs feature level 5",
   );
   expect(deploy({ "skep.http": "shop.test:80" })).not.toThrow();
 });
 
 test("other labels, and those that the service has already, are left to the leader", () => {
-  expect(forward(ledBy("0.2.0"), { Labels: { "skep.cron": "* * * * *" } })).not.toThrow();
-  expect(forward(ledBy("0.2.0"), { Labels: { "skep.volume": "ssd" } }, "db")).not.toThrow();
+  expect(forward(ledBy("0.4.0"), { Labels: { "skep.cron": "* * * * *" } })).not.toThrow();
+  expect(
+    forward(ledBy("0.4.0"), { Labels: { "skep.http.auth.except": "10.0.0.0/8" } }, "db"),
+  ).not.toThrow();
 });
 
 test("an unknown call names the older leader, and other errors stay as they are", () => {
-  expect(explainRefusal(ledBy("0.2.0"), LEADER, UNKNOWN_CALL)).toMatchObject({
+  expect(explainRefusal(ledBy("0.4.0"), LEADER, UNKNOWN_CALL)).toMatchObject({
     code: "FAILED_PRECONDITION",
-    message: expect.stringContaining("manager host-a runs Skep 0.2.0 (level 2) and does not know"),
+    message: expect.stringContaining("manager host-a runs Skep 0.4.0 (level 4) and does not know"),
   });
   expect(explainRefusal(ledBy(SKEP_VERSION), LEADER, UNKNOWN_CALL)).toBe(UNKNOWN_CALL);
   const other = new ClusterError("UNIMPLEMENTED", "cluster volumes are not supported");
-  expect(explainRefusal(ledBy("0.2.0"), LEADER, other)).toBe(other);
+  expect(explainRefusal(ledBy("0.4.0"), LEADER, other)).toBe(other);
 });
 
 test("an unknown action names the older leader", () => {
   const unknown = new ClusterError("NOT_FOUND", "action: use-copies: expected one of move-volume", {
     reason: { kind: "unknown-call" },
   });
-  expect(explainRefusal(ledBy("0.3.0"), LEADER, unknown).message).toContain(
-    "host-a runs Skep 0.3.0 (level 3) and does not know this command",
+  expect(explainRefusal(ledBy("0.4.0"), LEADER, unknown).message).toContain(
+    "host-a runs Skep 0.4.0 (level 4) and does not know this command",
   );
   expect(explainRefusal(ledBy(SKEP_VERSION), LEADER, unknown)).toBe(unknown);
 });

@@ -44,7 +44,7 @@ const at = (id: string, state: Task["status"]["state"], more: Partial<Task> = {}
   ...more,
 });
 
-test("a task's bound host-mode port is not among the ports that a 0.2.0 agent opens", () => {
+test("a task's bound host-mode port is not among the ports that are open to all", () => {
   const Ports = [80, 81].map((n) => ({ TargetPort: n, PublishedPort: n, PublishMode: "host" }));
   const Labels = { "skep.publish.bind": "127.0.0.1:81:81" };
   const web = service("web", { Labels, EndpointSpec: { Ports } });

@@ -4,6 +4,8 @@
  */
 
 import type { skep } from "../../proto/messages.ts";
+import { isTooOld, parseVersion, tooOldText } from "../../shared/domain/live-peers.ts";
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import { checkProtocol, PROTOCOL_VERSION } from "../../shared/domain/version.ts";
 import { type Clock, every, type Timer } from "../../shared/util/clock.ts";
@@ -140,6 +142,12 @@ export class LeaderLoop {
     checkProtocol(wire.protocolVersion);
     const node = store.view((tx) => tx.get("node", nodeId));
     if (node === undefined) throw removed(nodeId);
+    // This manager may have begun to lead after the control port has admitted the call.
+    if (wire.skepVersion && isTooOld(wire.skepVersion)) {
+      const version = parseVersion(wire.skepVersion);
+      this.awaitUpgrade(node, version);
+      throw new ClusterError("FAILED_PRECONDITION", tooOldText(hostnameOf(node), version));
+    }
     const earlier = this.#sessions.get(nodeId);
     // First, so that a refused node loses its old session too.
     if (earlier !== undefined) this.#replace(earlier, wire.previousSession ?? "");
@@ -161,6 +169,13 @@ export class LeaderLoop {
     logger.debug({ node: nodeId, session: session.id, peer: stream.peer }, "agent connected");
     for (const listener of this.#listeners) listener(nodeId, true);
     return session;
+  }
+
+  /** A node that is too old gets no session. Its containers run on, so its tasks stay too. */
+  awaitUpgrade(node: Node, version: string): void {
+    const earlier = this.#sessions.get(node.id);
+    if (earlier !== undefined) this.#replace(earlier, earlier.id);
+    this.#watch.tooOld(node, version);
   }
 
   #welcome(node: Node, stream: AgentStream): DispatcherSession {

@@ -123,7 +123,6 @@ export function serviceRow(service: Service, networkIds: readonly NetworkId[]): 
   };
 }
 
-/** Sends the ports that have addresses apart, because a 0.2.0 agent would open them to all. */
 function portsOfRow(service: Service): Pick<ServiceRow, "ports" | "boundPorts"> {
   if (leavesPortsToSwarm(service)) return { ports: [], boundPorts: [] };
   const [spec, { endpoint }] = [publishedSpec(service), service];

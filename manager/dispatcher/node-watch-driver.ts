@@ -8,7 +8,7 @@ import { ownNode, type ViewOptions } from "./agent-view.ts";
 import { Liveness, RunningTime } from "./liveness.ts";
 import { restarting, shutDown } from "./node-writes.ts";
 import type { ReportLoop } from "./report-loop.ts";
-import { furtherWait, type Wait, waitAfterMove } from "./stranded.ts";
+import { furtherWait, type Wait, waitAfterMove, waitForUpgrade } from "./stranded.ts";
 import { type Timing, timingIn } from "./timing.ts";
 
 export interface NodeWatchOptions extends ViewOptions {
@@ -93,6 +93,14 @@ export class NodeWatch {
     else this.#liveness.forget(nodeId);
     const at = clock.now();
     reports.node(nodeId, { state: tasksRunOn ? restarting(at, restartMs) : shutDown(at) });
+  }
+
+  tooOld(node: Node, version: string): void {
+    const { reports, clock } = this.#options;
+    const { restartMs } = this.#timing;
+    if (node.status.state !== "down") this.#liveness.restarts(node.id, restartMs, this.#now());
+    const update = waitForUpgrade(node, version, clock.now(), restartMs);
+    if (update !== undefined) reports.node(node.id, update);
   }
 
   forget(nodeId: NodeId): void {

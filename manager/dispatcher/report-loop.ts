@@ -95,7 +95,7 @@ export class ReportLoop {
     this.#nodeWriter.wake();
   }
 
-  /** Storing a node's devices would raise the level in use, and end the way back to 0.2.0 unasked. */
+  /** Storing a node's devices would raise the level in use unasked. */
   #storable(nodeId: NodeId, update: NodeUpdate): NodeUpdate {
     if (update.description === undefined) return update;
     this.#withheld.delete(nodeId);

@@ -1,8 +1,10 @@
 /**
  * Decides how long to wait for workers that can't find their only manager, because its address has
- * changed or is gone. Their silence says nothing about them, so their tasks are not replaced.
+ * changed or is gone, and for nodes that are refused for their version. That they have no session
+ * says nothing about their containers, so their tasks are not replaced.
  */
 
+import { PEER_LEVEL, releasesWith } from "../../shared/domain/feature-level.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import { nodeReasonIn } from "../../shared/domain/old-texts/node.ts";
 import type { Instant } from "../../shared/util/clock.ts";
@@ -52,6 +54,32 @@ export function furtherWait(
   if (reason?.kind !== "address-gone" || addr === undefined || reason.address !== bareHost(addr))
     return;
   return wait(`the only manager has lost its address ${reason.address}`, now, now + WHILE_GONE_MS);
+}
+
+/**
+ * What to store of a node that is too old, and has just called. Undefined if the store has all of
+ * it. A node that is down stays down, because its tasks may have been replaced.
+ */
+export function waitForUpgrade(
+  { status, description, awaitedUntilMs = 0 }: Node,
+  skepVersion: string,
+  now: Instant,
+  waitMs: number,
+): NodeUpdate | undefined {
+  const message = `it runs Skep ${skepVersion}, which is too old: upgrade it to ${releasesWith(PEER_LEVEL)}`;
+  const isDown = status.state === "down";
+  const isAwaited = status.state === "disconnected" && awaitedUntilMs > now + waitMs / 2;
+  if (
+    description?.skepVersion === skepVersion &&
+    (isDown || isAwaited) &&
+    status.message === message
+  ) {
+    return undefined;
+  }
+  const state = isDown
+    ? { ...status, message, at: now, refused: true }
+    : wait(message, now, now + waitMs);
+  return { state, ...(description && { description: { ...description, skepVersion } }) };
 }
 
 /** By the store, since after `--force-new-cluster` the lost managers' tasks must be replaced. */

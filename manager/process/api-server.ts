@@ -1,11 +1,17 @@
 /** Offers a manager's services: over gRPC to other nodes, and over HTTP to the skepd beside it. */
+
 import { rm } from "node:fs/promises";
 import { createServer } from "node:http";
 import { createServer as createSocketServer, type Socket } from "node:net";
+import { dispatcherService } from "../../proto/gen/services.ts";
+import type { Caller } from "../../shared/domain/api/caller.ts";
+import { isTooOld, parseVersion, tooOldText } from "../../shared/domain/live-peers.ts";
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import { GrpcServer } from "../../shared/node/grpc/server.ts";
 import { issuerFacts } from "../../shared/node/pki.ts";
 import { listenOnSocket } from "../../shared/node/unix-socket.ts";
 import { writeSocketOf } from "../../shared/node/write-channel.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { GatewayPorts, IssuerInfo } from "../api/ports.ts";
 import { accessRules } from "../ca/authorization.ts";
 import { authorizationFacts, registerNodeCa } from "../ca/ca-server.ts";
@@ -20,12 +26,14 @@ import { serveJoin } from "../raft/peers/adapters/join-server.ts";
 import { checkMayManage } from "../store/managers-level.ts";
 import { createStreamGateway } from "../task-streams/stream-gateway-server.ts";
 import type { ControlPort } from "./control-port-server.ts";
+import type { FirstStart } from "./first-start-loop.ts";
 import type { ManagerBase, ManagerServices } from "./services-driver.ts";
 
 export async function serveApis(
   base: ManagerBase,
   services: ManagerServices,
   port: ControlPort,
+  firstStart: FirstStart,
 ): Promise<void> {
   const { common, control, plans, consistency, logs, telemetry, metrics } = services;
   const ports: GatewayPorts = {
@@ -42,7 +50,7 @@ export async function serveApis(
     issuerOf,
     now: () => base.clock.now(),
   };
-  port.serve(createGrpcServer(base, services, ports));
+  port.serve(createGrpcServer(base, services, ports, firstStart));
   const router = createRouter(ports, base.start.requiresCaller);
   await serveHttp(base, services, ports, router);
   await serveWriteChannel(base, ports, router);
@@ -52,11 +60,31 @@ function createGrpcServer(
   { identity, store, consensus, clock, logger, signal }: ManagerBase,
   services: ManagerServices,
   ports: GatewayPorts,
+  firstStart: FirstStart,
 ): GrpcServer {
-  const { common, metrics } = services;
+  const { common, metrics, dispatcher } = services;
+  const rules = accessRules(authorizationFacts(store, consensus));
+  const admit = (path: string, caller: Caller, claimed: string): void => {
+    // A removed node must learn that it was removed, whatever it runs.
+    if (claimed === "" || rules.authorize(path, caller) !== undefined) return;
+    const version = parseVersion(claimed);
+    const node =
+      caller.kind === "node" ? store.view((tx) => tx.get("node", caller.nodeId)) : undefined;
+    const name = node === undefined ? "this node" : hostnameOf(node);
+    if (node !== undefined) firstStart.hear(node.id, { name, version });
+    if (isTooOld(version)) {
+      if (node !== undefined) dispatcher.leading?.awaitUpgrade(node, version);
+      // A follower sends the node on to the leader, which keeps its tasks only while it calls.
+      const isSentOn = path === dispatcherService.session.path && dispatcher.leading === undefined;
+      if (!isSentOn) throw new ClusterError("FAILED_PRECONDITION", tooOldText(name, version));
+    }
+    if (!firstStart.hasBegun)
+      throw new ClusterError("UNAVAILABLE", "this manager is still starting");
+  };
   const server = new GrpcServer({
     identity: identity.tls,
-    ...accessRules(authorizationFacts(store, consensus)),
+    ...rules,
+    admit,
     log: logger,
     onCall: (path, status, elapsedMs) => metrics.onCall(path, status, elapsedMs),
   });

@@ -38,13 +38,11 @@ import { VOLUME_MOVES } from "../features/volume-moves/feature.ts";
 import { VOLUMES } from "../features/volumes/feature.ts";
 import { noNodeWarnings } from "../orchestrator/global.ts";
 import { ORCHESTRATOR_LABELS } from "../orchestrator/labels.ts";
-import { slowStartWarnings } from "../orchestrator/slow-start.ts";
 
 /** The labels that the orchestrator and the nodes' networks read. */
 const CORE: ManagerFeature = {
   labels: [...NETWORK_LABELS, ...ORCHESTRATOR_LABELS],
-  check: (tx, spec, stored) =>
-    [slowStartWarnings, noNodeWarnings].flatMap((warn) => warn(tx.all("node"), spec, stored?.spec)),
+  check: (tx, spec, stored) => noNodeWarnings(tx.all("node"), spec, stored?.spec),
 };
 
 /** Checks run, and warnings appear, in this order. */

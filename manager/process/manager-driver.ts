@@ -36,6 +36,7 @@ import { CertificateReloads } from "./certificate-loop.ts";
 import { type ControlPort, openControlPort } from "./control-port-server.ts";
 import { runDutiesWhileLeading } from "./duties-loop.ts";
 import { SERVICE_LABELS } from "./features.ts";
+import { FirstStart } from "./first-start-loop.ts";
 import { establishIdentity, type ManagerIdentity } from "./identity-driver.ts";
 import { followUnlockKey } from "./lock-loop.ts";
 import { followLogPolicy } from "./log-policy-loop.ts";
@@ -96,6 +97,8 @@ class Manager implements RunningManager {
   #consensus: RunningConsensus | undefined;
   #succession: SuccessionLoop | undefined;
   #commitAtStart = 0;
+  /** Resolves if the manager must not begin, although it answers its own node already. */
+  readonly #refused = Promise.withResolvers<ManagerEnd>();
   #live: LiveFeed | undefined;
   #backups: LocalBackups | undefined;
   #metrics: ManagerMetrics | undefined;
@@ -135,6 +138,7 @@ class Manager implements RunningManager {
   get stopped(): Promise<ManagerEnd> {
     const { consensus, succession } = this;
     return Promise.race([
+      this.#refused.promise,
       succession.superseded.then((by): ManagerEnd => ({ kind: "superseded", by })),
       consensus.stopped.then(async (cause): Promise<ManagerEnd> => {
         if (cause.kind !== "removed") return cause;
@@ -241,7 +245,15 @@ class Manager implements RunningManager {
     this.#succession = services.succession;
     this.#live?.answerUsage((request) => services.control.liveUsage(request, signal));
     this.#live?.followProblems(services.problems);
-    await serveApis(base, services, port);
+    const firstStart = new FirstStart(base);
+    await serveApis(base, services, port, firstStart);
+    await this.#beginWhenAllowed(firstStart, () => {
+      this.#backups?.keepTooOld();
+      runDutiesWhileLeading(base, services);
+    });
+    const { common, control, problems } = services;
+    const standing = { ...common, control, problems, stateDir: start.stateDir };
+    for (const { standingDuty } of standing.features) standingDuty?.(standing, signal);
     const changeKeys = async (change: KeyChange): Promise<void> => {
       this.#live?.changeKeys(change);
       await this.#backups?.changeKeys(change);
@@ -251,11 +263,24 @@ class Manager implements RunningManager {
     const keys = { store, consensus: { changeKeys }, clock, logger, onUnlockKey, unlockKey };
     this.#sealed = followUnlockKey(keys, signal);
     followLogPolicy(store, consensus, signal);
-    runDutiesWhileLeading(base, services);
-    const { common, control, problems } = services;
-    const standing = { ...common, control, problems, stateDir: start.stateDir };
-    for (const { standingDuty } of standing.features) standingDuty?.(standing, signal);
     this.#live?.start();
+  }
+
+  /** Resolves before `begin` if the manager waits for its peers: it must answer without a quorum. */
+  #beginWhenAllowed(firstStart: FirstStart, begin: () => void): Promise<void> {
+    const { signal } = this.#life;
+    return new Promise((resolve, reject) => {
+      firstStart
+        .run(resolve)
+        .then(() => {
+          if (!signal.aborted) begin();
+          resolve();
+        })
+        .catch((error: Error) => {
+          reject(error);
+          if (!signal.aborted) this.#refused.resolve({ kind: "failed", error });
+        });
+    });
   }
 
   async whenReadable(signal: AbortSignal): Promise<Successor | undefined> {

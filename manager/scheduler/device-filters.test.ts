@@ -48,12 +48,6 @@ test("a task waits until a node reports its device", () => {
   expect(scheduling.nodeOf("t0")).toBe("a");
 });
 
-test("a privileged task stays off workers of 0.2.0", () => {
-  expect(
-    placed(asking({ Privileged: true }), [host("a", { skepVersion: "0.2.0" })]).errOf("t0"),
-  ).toBe("no suitable node (Skep is too old for this task on 1 node)");
-});
-
 test("a process gets no options of a container", () => {
   expect(
     placed(asking({ ShmSize: 1 }, "host"), [host("a", { runtime: "process" })]).errOf("t0"),

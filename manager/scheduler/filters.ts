@@ -42,14 +42,6 @@ export interface Context {
   readonly networkDrivers: readonly string[];
   /** At least one of its networks is. */
   readonly encrypted: boolean;
-  /** True if the service has the label `skep.api=read`. */
-  readonly readsApi?: boolean;
-  /** True if the label `skep.publish.bind` names one of the service's host-mode ports. */
-  readonly bindsHostPort?: boolean;
-  /** True if the service has the label `skep.http`. */
-  readonly isSite?: boolean;
-  /** True if a label says who may enter the site. */
-  readonly isProtected?: boolean;
 }
 
 export interface Filter<Demand> {

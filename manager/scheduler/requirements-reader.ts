@@ -1,12 +1,8 @@
 /** Reads a task's requirements from its specs and from the networks that they name. */
 
-import { apiAccessOf } from "../../shared/domain/labels/api-access.ts";
 import { isEncrypted } from "../../shared/domain/network/encrypted.ts";
-import { boundHostPorts } from "../../shared/domain/network/port-bindings.ts";
 import type { Network, Task } from "../../shared/domain/objects.ts";
 import type { NetworkSpec, ServiceSpec, TaskSpec } from "../../shared/domain/spec.ts";
-import { hasRoutes } from "../../shared/features/sites/labels.ts";
-import { hasRules } from "../../shared/features/sites/rule-labels.ts";
 import { portsOf } from "../allocator/allocation.ts";
 import { joinsIngress } from "../allocator/needs.ts";
 import { hostPortsOf, parseRequirements, type Requirements } from "./requirements.ts";
@@ -37,10 +33,6 @@ export class RequirementsReader {
       ],
       encrypted:
         networks.some(isEncrypted) || (usesIngress && isEncrypted(this.#networkSpec(INGRESS))),
-      readsApi: service !== undefined && apiAccessOf(service) === "read",
-      isSite: service !== undefined && hasRoutes(service),
-      isProtected: service !== undefined && hasRules(service),
-      bindsHostPort: service !== undefined && boundHostPorts(service).length > 0,
     });
   }
 

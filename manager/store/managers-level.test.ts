@@ -9,12 +9,7 @@ import { clusterForTest } from "../gateway/testing/gateway.ts";
 import { isStoreBatch, whyLater } from "./entry-form.ts";
 import { raisedLevel, raisingEntry } from "./entry-level.ts";
 import { imageChunks, readImage } from "./image.ts";
-import {
-  checkManagersKnow,
-  checkMayManage,
-  levelWarnings,
-  managersLevel,
-} from "./managers-level.ts";
+import { checkMayManage, levelWarnings, managersLevel } from "./managers-level.ts";
 import { encodeStoreObject } from "./schema.ts";
 import { State } from "./state.ts";
 import { type StoreForTest, storeForTest } from "./testing.ts";
@@ -52,24 +47,21 @@ const HOME = {
 };
 const labelled = (Labels: Record<string, string>) => service("db", { Labels });
 
+const EXCEPT = "skep.http.auth.except";
+const addException = (tx: WriteTx): void =>
+  tx.create("service", labelled({ [EXCEPT]: "192.0.4.0/24" }));
 const WRITES: readonly (readonly [string, (tx: WriteTx) => void])[] = [
-  ["the home of a volume", (tx) => tx.create("volumeHome", HOME)],
-  ["the label skep.failover", (tx) => tx.create("service", labelled({ "skep.failover": "5m" }))],
-  ["the label skep.volume", (tx) => tx.create("service", labelled({ "skep.volume": "home" }))],
+  [`the label ${EXCEPT}`, addException],
   [
-    "the field Cluster.maxTasks",
-    (tx) => tx.create("cluster", { ...clusterForTest(), maxTasks: 9 }),
-  ],
-  [
-    "the field Cluster.waitsForVolumes",
-    (tx) => tx.create("cluster", { ...clusterForTest(), waitsForVolumes: true }),
+    "the field Service.hasAuthExceptions",
+    (tx) => tx.create("service", { ...service("db"), hasAuthExceptions: true }),
   ],
 ];
 const addHome = (tx: WriteTx): void => tx.create("volumeHome", HOME);
 
 describe.each(WRITES)("%s", (name, write) => {
   test("is refused beside an older manager, and the rest of its batch is stored", async () => {
-    const { store, entries } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.2.0"));
+    const { store, entries } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.4.0"));
     const [before, refused, after] = await Promise.allSettled([
       store.update((tx) => tx.create("task", task("t1", "web"))),
       store.update(write),
@@ -80,8 +72,8 @@ describe.each(WRITES)("%s", (name, write) => {
       reason: {
         code: "FAILED_PRECONDITION",
         message:
-          `${name} needs feature level 3 on every manager, but the manager host-b runs ` +
-          "Skep 0.2.0 (level 2): upgrade it to Skep 0.3.0 or later, or demote it",
+          `${name} needs feature level 5 on every manager, but the manager host-b runs ` +
+          "Skep 0.4.0 (level 4): upgrade it to Skep 0.5.0 or later, or demote it",
       },
     });
     expect(store.view((tx) => [tx.count("task"), tx.level])).toEqual([2, 2]);
@@ -94,58 +86,56 @@ describe.each(WRITES)("%s", (name, write) => {
     const follower = storeForTest().store;
     follower.apply(entries);
     expect([...follower.image().chunks()]).toEqual([...store.image().chunks()]);
-    expect((await readImage(streamOf(follower.image().chunks()))).level).toBe(3);
+    expect((await readImage(streamOf(follower.image().chunks()))).level).toBe(5);
   });
 });
 
 test.each([
   [
     "a manager that is down",
-    running("b", "0.2.0", { state: "down" }),
-    "0.2.0 (level 2) and is down",
+    running("b", "0.4.0", { state: "down" }),
+    "0.4.0 (level 4) and is down",
   ],
   ["a manager without a description", running("b", undefined), "b has not reported its version"],
   ["a manager with any text for a version", running("b", "next"), "runs Skep next (level 2)"],
-  ["a promoted worker", running("b", "0.2.0", { role: "worker", wanted: "manager" }), "host-b"],
-  ["a demoted manager in Raft", running("b", "0.2.0", { wanted: "worker" }), "host-b"],
+  ["a promoted worker", running("b", "0.4.0", { role: "worker", wanted: "manager" }), "host-b"],
+  ["a demoted manager in Raft", running("b", "0.4.0", { wanted: "worker" }), "host-b"],
 ])("%s holds the level back", async (_what, other, words) => {
   const { store } = await clusterOf(running("a", SKEP_VERSION), other);
-  expect(store.view(managersLevel)).toBe(2);
-  await expect(store.update(addHome)).rejects.toThrow(words);
+  expect(store.view(managersLevel)).toBe(4);
+  await expect(store.update(addException)).rejects.toThrow(words);
 });
 
 test.each([
-  ["an older worker", running("b", "0.2.0", { role: "worker" })],
+  ["an older worker", running("b", "0.4.0", { role: "worker" })],
   ["a manager of a later release", running("b", "1.0.0")],
   ["a manager of a release candidate", running("b", "0.10.0-rc.1")],
 ])("%s does not hold the level back", async (_what, other) => {
   const { store } = await clusterOf(running("a", SKEP_VERSION), other);
   expect(store.view(managersLevel)).toBe(FEATURE_LEVEL);
-  await store.update(addHome);
+  await store.update(addException);
 });
 
-test("a manager of 0.3.0 allows level 3, and nothing above it", async () => {
+test("a manager that is stored as 0.3.0 counts as 0.4.0, with which it may come back", async () => {
   const { store } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.3.0"));
   await store.update(addHome);
-  expect(store.view(managersLevel)).toBe(3);
-  expect(() => store.view((tx) => checkManagersKnow(tx, { name: "this", level: 4 }))).toThrow(
-    "host-b runs Skep 0.3.0 (level 3): upgrade it to Skep 0.4.0 or later",
-  );
+  expect(store.view((tx) => [tx.level, managersLevel(tx)])).toEqual([3, 4]);
+  await expect(store.update(addException)).rejects.toThrow("host-b runs Skep 0.3.0");
 });
 
 test("the leader's own outdated description refuses nothing", async () => {
-  const { store } = await clusterOf(running("loopback", "0.2.0"));
-  await store.update(addHome);
-  expect(store.view(managersLevel)).toBe(3);
+  const { store } = await clusterOf(running("loopback", "0.4.0"));
+  await store.update(addException);
+  expect(store.view(managersLevel)).toBe(5);
 });
 
 test("the level stays in use after the last such object has gone", async () => {
   const { store, entries } = await clusterOf(running("a", SKEP_VERSION));
-  await store.update(addHome);
-  await store.update((tx) => tx.remove("volumeHome", HOME.id));
+  await store.update(addException);
+  await store.update((tx) => tx.remove("service", "db"));
   await store.update((tx) => tx.create("node", running("joining", undefined)));
-  expect(store.view(managersLevel)).toBe(3);
-  await store.update(addHome);
+  expect(store.view(managersLevel)).toBe(5);
+  await store.update(addException);
   expect(entries.filter(({ data }) => raisedLevel(data) > 0)).toHaveLength(1);
 });
 
@@ -153,14 +143,14 @@ test("only a node of the level in use may manage, and `docker info` names one be
   const { store } = await clusterOf(running("a", SKEP_VERSION));
   const admit = (version: string) => () =>
     store.view((tx) => checkMayManage(tx, "node b", version));
-  expect(admit("0.2.0")).not.toThrow();
-  await store.update(addHome);
-  expect(admit("0.4.1")).not.toThrow();
-  expect(admit("0.2.0")).toThrow("node b runs Skep 0.2.0 (level 2) and cannot be a manager");
+  expect(admit("0.4.0")).not.toThrow();
+  await store.update(addException);
+  expect(admit("0.5.1")).not.toThrow();
+  expect(admit("0.4.0")).toThrow("node b runs Skep 0.4.0 (level 4) and cannot be a manager");
   expect(admit("")).toThrow("node b has not reported its version");
   expect(store.view(levelWarnings)).toEqual([]);
-  await store.update((tx) => tx.create("node", running("b", "0.2.0")));
-  expect(store.view(levelWarnings)).toEqual([expect.stringContaining("host-b runs Skep 0.2.0")]);
+  await store.update((tx) => tx.create("node", running("b", "0.4.0")));
+  expect(store.view(levelWarnings)).toEqual([expect.stringContaining("host-b runs Skep 0.4.0")]);
 });
 
 test("a closure that throws raises no level", async () => {
@@ -174,7 +164,7 @@ test("a closure that throws raises no level", async () => {
 });
 
 test("fields without a value need no level", async () => {
-  const { store } = await clusterOf(running("b", "0.2.0"));
+  const { store } = await clusterOf(running("b", "0.4.0"));
   const cluster = { ...clusterForTest(), waitsForVolumes: false, maxTasks: 0 };
   await store.update((tx) => tx.create("cluster", cluster));
   expect(store.view((tx) => tx.level)).toBe(2);
@@ -182,8 +172,8 @@ test("fields without a value need no level", async () => {
 
 test("a label that 0.1.0 stored keeps its service changeable, but gets no new value", async () => {
   const state = new State();
-  state.put("node", running("b", "0.2.0"));
-  state.put("service", labelled({ "skep.volume": "ssd" }));
+  state.put("node", running("b", "0.4.0"));
+  state.put("service", labelled({ [EXCEPT]: "ssd" }));
   const { store } = storeForTest();
   await store.restore(0 as LogIndex, streamOf(imageChunks(state.freeze())));
   const relabel = (Labels: Record<string, string>): Promise<void> =>
@@ -191,10 +181,10 @@ test("a label that 0.1.0 stored keeps its service changeable, but gets no new va
       const db = tx.get("service", "db" as ServiceId) ?? expect.unreachable();
       tx.update("service", { ...db, spec: { ...db.spec, Labels } });
     });
-  await relabel({ "skep.volume": "ssd", tier: "1" });
+  await relabel({ [EXCEPT]: "ssd", tier: "1" });
   await relabel({});
-  await relabel({ "skep.volume": "ssd" }); // as a rollback does
-  await expect(relabel({ "skep.volume": "home" })).rejects.toThrow("the label skep.volume needs");
+  await relabel({ [EXCEPT]: "ssd" }); // as a rollback does
+  await expect(relabel({ [EXCEPT]: "192.0.2.0/24" })).rejects.toThrow(`the label ${EXCEPT} needs`);
 });
 
 describe("what a later release wrote", () => {

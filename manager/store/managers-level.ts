@@ -5,6 +5,7 @@ import {
   type Feature,
   levelOf,
   levelOfVersion,
+  PEER_LEVEL,
   releasesWith,
   runsVersion,
 } from "../../shared/domain/feature-level.ts";
@@ -22,12 +23,17 @@ function managers(tx: ReadTx): readonly Node[] {
   return tx.by("node", "certifiedRole", "manager");
 }
 
+/** A manager that is stored with a version before the previous release can't come back with it. */
+function leastLevelOf(node: Node): number {
+  return Math.max(PEER_LEVEL, levelOf(node));
+}
+
 /**
  * The highest feature level that the leader may store. It never falls below the level in use,
  * since no manager of a lower level gets the log.
  */
 export function managersLevel(tx: ReadTx): number {
-  return Math.max(tx.level, Math.min(FEATURE_LEVEL, ...managers(tx).map(levelOf)));
+  return Math.max(tx.level, Math.min(FEATURE_LEVEL, ...managers(tx).map(leastLevelOf)));
 }
 
 /**
@@ -39,7 +45,7 @@ export function checkManagersKnow(
   { name, level }: Pick<Feature, "name" | "level">,
   self?: NodeId,
 ): void {
-  const older = managers(tx).filter((node) => node.id !== self && levelOf(node) < level);
+  const older = managers(tx).filter((node) => node.id !== self && leastLevelOf(node) < level);
   if (older.length === 0) return;
   const said = older.map((node) => {
     const down = node.status.state === "down" ? " and is down" : "";

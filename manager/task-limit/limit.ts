@@ -12,7 +12,7 @@ export interface Memory {
   readonly totalBytes: number;
 }
 
-/** What managers have told each other. It is never stored, because 0.2.0 would drop it. */
+/** What managers have told each other. It is never stored. */
 export interface ManagersMemory {
   readonly reported: ReadonlyMap<NodeId, Memory>;
   /** Absent if `reported` never changes. */

@@ -7,7 +7,7 @@ import { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import type { GrpcServer } from "../../shared/node/grpc/server.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
-import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import { messageOf } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { Consensus, RaftMember } from "../raft/consensus.ts";
@@ -93,8 +93,7 @@ export class MemoryExchange implements ManagersMemory {
       return true;
     } catch (error) {
       logger.debug({ node: nodeId, err: messageOf(error) }, "a manager did not tell its memory");
-      // A manager of 0.2.0 calls this one when it has been upgraded.
-      return error instanceof ClusterError && error.code === "UNIMPLEMENTED";
+      return false;
     } finally {
       channel.close();
     }

@@ -11,8 +11,6 @@ import type { HandOver } from "./hand-over-driver.ts";
 export type ConnectCall = MessageStream<never, skep.v1.ConnectStep.$Properties>;
 
 export interface NodeStream {
-  /** False for a node of 0.3.0, which also breaks a stream off when a command leaves input unread. */
-  readonly endsCleanly: boolean;
   /** Lets this process read and write the stream. */
   open(): Promise<Duplex>;
   close(): void;
@@ -20,9 +18,8 @@ export interface NodeStream {
 }
 
 /** For a node whose bytes come in the messages of its call. */
-export function inMessages(stream: Duplex, endsCleanly: boolean): NodeStream {
+export function inMessages(stream: Duplex): NodeStream {
   return {
-    endsCleanly,
     open: async () => stream,
     close: () => stream.destroy(),
     onClose: (listener) => stream.once("close", listener),
@@ -36,7 +33,6 @@ export function inMessages(stream: Duplex, endsCleanly: boolean): NodeStream {
  * The node says nothing until it has the key, so no byte is lost while the socket changes hands.
  */
 export class NodeConnection implements NodeStream {
-  readonly endsCleanly = true;
   readonly #call: ConnectCall;
   readonly #socket: Socket;
   readonly #handOver: HandOver;

@@ -56,7 +56,7 @@ export function createStreamGateway(options: StreamGatewayOptions): UpgradeListe
           return;
         }
         const bytes = await stream.open();
-        const isFramed = id !== null && stream.endsCleanly;
+        const isFramed = id !== null;
         socket.write(`${upgraded}${isFramed ? `${FRAMED_HEADER}: 1\r\n` : ""}\r\n`);
         if (head.length > 0) bytes.write(head);
         joinStreams(isFramed ? new DirectStream(socket) : socket, bytes);

@@ -34,7 +34,7 @@ export interface TaskStreamsOptions {
   readonly serveImages: (nodeId: NodeId) => RequestListener;
   readonly handOver: HandOver;
   readonly transferEnds: TransferEnds;
-  /** A follower refuses the streams of a transfer, except those of a node of 0.3.0. */
+  /** A follower refuses the streams of a transfer. */
   readonly isFollower: () => boolean;
 }
 
@@ -141,12 +141,12 @@ export class TaskStreams {
     stream.onMessage((chunk) => {
       if (bytes !== undefined) return bytes.receive(chunk);
       const opened = this.#expected(chunk, caller);
-      if (chunk.isFallback) this.#requireLeaderFor(chunk);
+      this.#requireLeaderFor(chunk);
       widenWindow?.();
       bytes = new ByteStream(stream, "server");
       // The node may break off before the client's connection is joined. "close" follows.
       bytes.on("error", () => {});
-      opened(this.#count(inMessages(bytes, chunk.isFallback === true)));
+      opened(this.#count(inMessages(bytes)));
     });
   }
 

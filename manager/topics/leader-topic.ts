@@ -21,9 +21,6 @@ export interface LeaderTopic<Order, Report> {
    * as before is not even encoded.
    */
   order(byNode: ReadonlyMap<NodeId, Rows<Order>>): void;
-  /**
-   * Undefined while the node has no session, or has not yet sent its reports in this one. A node
-   * with Skep 0.2.0 never sends any.
-   */
+  /** Undefined while the node has no session, or has not yet sent its reports in this one. */
   reportsOf(nodeId: NodeId): Rows<Report> | undefined;
 }

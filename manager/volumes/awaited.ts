@@ -11,15 +11,14 @@ import { shownName } from "../../shared/domain/volumes/folders.ts";
 import { localVolumesOf, withPlainVolumes } from "../../shared/domain/volumes/local-volumes.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { WriteTx } from "../store/types.ts";
-import { reportsCopies } from "./copies.ts";
 import { binds, isAt } from "./home.ts";
 import { keeperOf, type VolumeRecords } from "./records.ts";
 import type { VolumeView } from "./volume-view.ts";
 
-/** True if the node is up, and has told the restored managers what it has, as far as it can. */
+/** True if the node is up, and has told the restored managers what it has. */
 export function isHeard({ restored }: VolumeRecords, node: Node | undefined): boolean {
   if (node?.status.state !== "ready") return false;
-  return node.heardRestoreMs === restored?.atMs || !reportsCopies(node);
+  return node.heardRestoreMs === restored?.atMs;
 }
 
 /** True if the volume is restored, and waits for a person to deal with its dump. */

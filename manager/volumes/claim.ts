@@ -1,17 +1,14 @@
 /** What a placement does to the homes of the task's volumes. Both are written in one entry. */
 
-import { levelOf } from "../../shared/domain/feature-level.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { runOf } from "../../shared/domain/labels/run-label.ts";
-import { ownerOfStep, STEP_LEVEL } from "../../shared/domain/labels/step-label.ts";
+import { ownerOfStep } from "../../shared/domain/labels/step-label.ts";
 import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { succeeds } from "../../shared/domain/tasks/successor.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
-import { managersLevel } from "../store/managers-level.ts";
-import { KINDS } from "../store/schema.ts";
-import type { ReadTx, WriteTx } from "../store/types.ts";
+import type { WriteTx } from "../store/types.ts";
 import { canAnswer } from "./copies.ts";
 import { currentHome, isLive } from "./current-home.ts";
 import { binds, checkOf, homeAt, isAt, isReachable, type Rules, writeHome } from "./home.ts";
@@ -19,10 +16,6 @@ import { VOLUME_LABEL } from "./labels.ts";
 import { type Storage, sharesData, writtenBy } from "./mounts/storage.ts";
 import { keeperOf } from "./records.ts";
 import type { Use, VolumeView } from "./volume-view.ts";
-
-export function storesHomes(tx: ReadTx): boolean {
-  return managersLevel(tx) >= KINDS.volumeHome.level;
-}
 
 /** A volume that a task needs. */
 export interface Need extends Rules {
@@ -83,7 +76,7 @@ export function earlierWriter(view: VolumeView, task: Task, need: Need): Task | 
     // The task is only prepared. The orchestrator starts it when its predecessor has ended.
     if (canReport && succeeds(task, other)) return false;
     if (binds(home) && isAt(home, other.nodeId, view.nodeOf)) {
-      if (canReport) return !(isStepOf && !isRemoved && need.waits && stopsLater(view, other));
+      if (canReport) return !(isStepOf && !isRemoved && need.waits && stopsLater(other));
       return need.waits && !isLeftToAgent(view, home, task, other);
     }
     return canReport && isSameSlot(task, other) && !isWanted(other);
@@ -113,9 +106,8 @@ export function renamedWriter(
 }
 
 /** True if the task may run on until its service's step is prepared beside it. */
-function stopsLater(view: VolumeView, task: Task): boolean {
-  const isAble = levelOf(view.nodeOf(task.nodeId) ?? {}) >= STEP_LEVEL;
-  return isAble && isWanted(task) && task.status.state === "running";
+function stopsLater(task: Task): boolean {
+  return isWanted(task) && task.status.state === "running";
 }
 
 /** A step of `pre_start` writes in its service's name, and so does a run in place of its tasks. */
@@ -175,7 +167,6 @@ export function commitClaims(tx: WriteTx, task: Task, claims: readonly Claim[]):
     return { claim, stored, next };
   });
   if (homes.some(({ next }) => next === undefined)) return undefined;
-  if (!storesHomes(tx)) return task;
   for (const { stored, next } of homes) writeHome(tx, stored, next);
   const volumes = homes.map(({ claim, next }) =>
     checkOf(claim.after.id, isHere(next) ? next : undefined, claim),

@@ -1,6 +1,5 @@
 /** The records of a volume's copies besides the one at its home (../features/volume-copies). */
 
-import { levelOf } from "../../shared/domain/feature-level.ts";
 import type {
   CopyHolder,
   MovedVolume,
@@ -13,26 +12,15 @@ import { oldCopyName } from "../../shared/domain/volumes/copy-names.ts";
 import { isSameVolume, markedIdentity } from "../../shared/domain/volumes/volume-identity.ts";
 import { migrationObstacle } from "../../shared/features/migration/swarm-volumes.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
-import { managersLevel } from "../store/managers-level.ts";
 import { newMeta } from "../store/new-meta.ts";
-import { KINDS } from "../store/schema.ts";
-import type { ReadTx, WriteTx } from "../store/types.ts";
+import type { WriteTx } from "../store/types.ts";
 import { binds, engineOf, isAt, type NodeOf } from "./home.ts";
 import type { VolumeRecords } from "./records.ts";
 
 const COPY_ID_LENGTH = 12;
 
-export function storesCopies(tx: ReadTx): boolean {
-  return managersLevel(tx) >= KINDS.volumeCopy.level;
-}
-
-/** False for a node of 0.3.0, which ignores the topic of copies. */
-export function reportsCopies(node: Node | undefined): boolean {
-  return node !== undefined && levelOf(node) >= KINDS.volumeCopy.level;
-}
-
 export function canAnswer(node: Node | undefined): node is Node {
-  return node?.status.state === "ready" && reportsCopies(node);
+  return node?.status.state === "ready";
 }
 
 export function shortCopyId(id: string): string {
@@ -105,7 +93,7 @@ export function isHomesCopy(
   return identity === home.identity || isSameVolume(home.identity, identity);
 }
 
-/** A move has its old copies until they are set aside, and while a node or a manager runs 0.3.0. */
+/** A move has its old copies until they are set aside and have records. */
 export function copiesOf(records: VolumeRecords, name: string): readonly VolumeCopy[] {
   const { nodeOf } = records;
   const ofMoves = records

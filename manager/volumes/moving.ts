@@ -11,7 +11,7 @@ import { type NodeId, specRevisionId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 import { disputeAdvice } from "./advice.ts";
 import { awaitedReason } from "./awaited.ts";
-import { isDisputed, reportsCopies } from "./copies.ts";
+import { isDisputed } from "./copies.ts";
 import { isAt, isReachable } from "./home.ts";
 import { recordsOf, type VolumeRecords } from "./records.ts";
 import { isUnderWay, STOPPED } from "./under-way.ts";
@@ -125,10 +125,8 @@ export function isHeldByMove(tx: ReadTx, task: Task): boolean {
 export function awaitsNodesUntil(view: VolumeView, now: Instant): Instant | undefined {
   const atMs = view.restored?.atMs;
   if (atMs === undefined || now < atMs || now >= atMs + HEARING_MS) return undefined;
-  const isAwaited = (node: Node): boolean => {
-    if (node.heardRestoreMs === atMs || node.status.state === "down") return false;
-    return node.status.state !== "ready" || reportsCopies(node);
-  };
+  const isAwaited = (node: Node): boolean =>
+    node.heardRestoreMs !== atMs && node.status.state !== "down";
   return [...view.nodes()].some(isAwaited) ? atMs + HEARING_MS : undefined;
 }
 

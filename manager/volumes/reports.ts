@@ -20,17 +20,11 @@ import {
   isSameVolume,
   SHARED,
 } from "../../shared/domain/volumes/volume-identity.ts";
-import { managersLevel } from "../store/managers-level.ts";
 import type { WriteTx } from "../store/types.ts";
-import { storesHomes } from "./claim.ts";
 import { newVolumeWarning } from "./current-home.ts";
 import { binds, engineOf, hasRun, isAt } from "./home.ts";
 import { endSpread } from "./mounts/records.ts";
 
-/** This feature level brought `VolumeHome.isBound`. */
-const BOUND_LEVEL = 4;
-
-/** @param found empty from agents of 0.2.0, which check nothing */
 export function noteVolumes(
   tx: WriteTx,
   before: Task,
@@ -39,7 +33,7 @@ export function noteVolumes(
 ): void {
   const node = tx.get("node", after.nodeId);
   const isOver = hasRun(before) || isTerminal(before.status.state);
-  if (node === undefined || isOver || !storesHomes(tx)) return;
+  if (node === undefined || isOver) return;
   for (const check of after.volumes ?? []) {
     const home = tx.get("volumeHome", check.name);
     if (!binds(home)) continue;
@@ -51,7 +45,7 @@ export function noteVolumes(
         ? afterStart(home, after, node, volume)
         : afterStartElsewhere(home, after, node);
     } else if (isHome && volume !== undefined) next = afterCheck(home, check, volume);
-    if (next.identity === EXTERNAL && volume?.isBound && managersLevel(tx) >= BOUND_LEVEL) {
+    if (next.identity === EXTERNAL && volume?.isBound) {
       next = { ...next, isBound: true };
     }
     if (!isSameHome(home, next)) tx.update("volumeHome", next);

@@ -9726,8 +9726,6 @@ export namespace skep {
 
             transferId: string;
 
-            isFallback: boolean;
-
             end: boolean;
 
             static encode(message: skep.v1.TaskStreamChunk.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
@@ -9746,8 +9744,6 @@ export namespace skep {
                 images?: (boolean|null);
 
                 transferId?: (string|null);
-
-                isFallback?: (boolean|null);
 
                 end?: (boolean|null);
 

@@ -29207,8 +29207,6 @@ export const skep = $root.skep = (() => {
 
             TaskStreamChunk.prototype.transferId = "";
 
-            TaskStreamChunk.prototype.isFallback = false;
-
             TaskStreamChunk.prototype.end = false;
 
             TaskStreamChunk.encode = function (message, writer, _depth) {
@@ -29228,8 +29226,6 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.images);
                 if (message.transferId != null && $Object.hasOwnProperty.call(message, "transferId") && message.transferId !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.transferId);
-                if (message.isFallback != null && $Object.hasOwnProperty.call(message, "isFallback") && message.isFallback !== false)
-                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.isFallback);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -29297,15 +29293,6 @@ export const skep = $root.skep = (() => {
                                 message.transferId = value;
                             else
                                 delete message.transferId;
-                            continue;
-                        }
-                    case 6: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.bool())
-                                message.isFallback = value;
-                            else
-                                delete message.isFallback;
                             continue;
                         }
                     case 3: {

@@ -2,6 +2,7 @@
  * A build runs beside nodes of the previous release, and of no older one. A version that is only
  * stored says nothing about that, because a whole cluster may be stopped and then upgraded.
  */
+import { plainLine } from "../util/plain-text.ts";
 import { levelOfVersion, PEER_LEVEL, releaseOf } from "./feature-level.ts";
 import { SKEP_VERSION } from "./version.ts";
 
@@ -20,4 +21,11 @@ export function tooOldText(name: string, version: string): string {
     `Upgrade every node to ${PREVIOUS_RELEASE} first, one release at a time, or stop skepd on ` +
     `all nodes and install ${SKEP_VERSION} on each`
   );
+}
+
+const MAX_VERSION_CHARACTERS = 64;
+
+/** Makes the version that a node claims fit to be stored and shown. */
+export function parseVersion(claimed: string): string {
+  return plainLine(claimed, MAX_VERSION_CHARACTERS);
 }

@@ -109,10 +109,7 @@ export interface IssueRequest {
   readonly clusterId: ClusterId;
   readonly now: Instant;
   readonly lifeMs: number;
-  /**
-   * Makes the certificate valid since ever, and states this as the start of its life. Skep 0.3.0
-   * can't read that, and would renew such a certificate again and again.
-   */
+  /** Makes the certificate valid since ever, and states this as the start of its life. */
   readonly issuedMs?: Instant | undefined;
 }
 

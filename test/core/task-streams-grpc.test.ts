@@ -12,7 +12,6 @@ import { TaskStreams } from "../../manager/task-streams/task-streams-server.ts";
 import { taskStreamsService } from "../../proto/gen/services.ts";
 import { SERVER_NAMES } from "../../shared/domain/api/caller.ts";
 import { systemClock, systemRng } from "../../shared/node/clock.ts";
-import { ByteStream } from "../../shared/node/grpc/byte-stream.ts";
 import { CALLER_LIMITS } from "../../shared/node/grpc/caller-limits.ts";
 import { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import { GrpcServer } from "../../shared/node/grpc/server.ts";
@@ -76,7 +75,7 @@ async function startProxy(port: number, habit: string) {
  *
  * @param proxies by node: the habit of a proxy between that node and the manager
  */
-async function start({ isOldManager = false, isFollower = false, proxies = {} } = {}) {
+async function start({ isFollower = false, proxies = {} } = {}) {
   const removed = new Set<string>();
   const facts = {
     clusterId: () => "c",
@@ -99,9 +98,7 @@ async function start({ isOldManager = false, isFollower = false, proxies = {} } 
     transferEnds: () => ({ source: "a", target: "b" }),
     isFollower: () => isFollower,
   });
-  streams.register(
-    isOldManager ? { stream: server.stream.bind(server), serverStream: () => {} } : server,
-  );
+  streams.register(server);
   const port = await server.listen("127.0.0.1:0");
   const addr = `127.0.0.1:${port}`;
   const proxyOf = {};
@@ -146,14 +143,6 @@ async function start({ isOldManager = false, isFollower = false, proxies = {} } 
     },
     move: () =>
       Promise.all(["a", "b"].map((name) => nodes[name].toTransfer(addrOf(name), "x", signal))),
-    /** As a node of 0.3.0 does it. */
-    oldTransfer(nodeId: string): Duplex {
-      const call = channels[nodeId].open(taskStreamsService.open);
-      const stream = new ByteStream(call, "client").on("error", () => {});
-      call.onMessage((chunk) => stream.receive(chunk));
-      call.send({ transferId: "x" });
-      return stream;
-    },
   };
 }
 
@@ -169,23 +158,9 @@ describe("a stream carries data both ways, and ends,", () => {
     await expect.poll(() => cluster.streams.counts).toEqual({ open: 0, opened: 1 });
   });
 
-  test("between a manager of 0.3.0 and a node", async () => {
-    const { streams } = await start({ isOldManager: true });
-    for (const _ of [1, 2]) {
-      expect(await isEchoed(await streams.open({ nodeId: "a" }, signal))).toBe(true);
-    }
-    await expect.poll(() => streams.counts).toEqual({ open: 0, opened: 2 });
-  });
-
-  test.each([
-    ["between two nodes", {}, false],
-    ["between two nodes, through a manager of 0.3.0", { isOldManager: true }, false],
-    ["between a node of 0.3.0 and a newer one", {}, true],
-  ])("%s", async (_between, options, hasOldNode) => {
-    const cluster = await start(options);
-    const [a, b] = hasOldNode
-      ? [cluster.oldTransfer("a"), await cluster.nodes.b.toTransfer(cluster.addr, "x", signal)]
-      : await cluster.move();
+  test("between two nodes", async () => {
+    const cluster = await start();
+    const [a, b] = await cluster.move();
     b.pipe(b);
     expect(await isEchoed(a)).toBe(true);
     await expect.poll(() => cluster.streams.counts).toEqual({ open: 0, opened: 2 });
@@ -307,12 +282,9 @@ describe("the manager refuses", () => {
     await expect(nodes.b.toImages(addr, signal)).rejects.toThrow("node b was removed");
   });
 
-  test("a move at a follower, except for nodes of 0.3.0", async () => {
-    const { move, oldTransfer } = await start({ isFollower: true });
+  test("a move at a follower", async () => {
+    const { move } = await start({ isFollower: true });
     await expect(move()).rejects.toThrow("must reach the leader's advertised address");
-    const [a, b] = ["a", "b"].map(oldTransfer);
-    b.pipe(b);
-    expect(await isEchoed(a)).toBe(true);
   });
 
   test("a ticket that is wrong, and one that was used", async () => {

@@ -5,12 +5,11 @@ import { existsSync, readdirSync, statSync, truncateSync, writeFileSync } from "
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { addressFlags, SKEP, wipe } from "../lib/cluster.ts";
+import { SKEP } from "../lib/cluster.ts";
 import { BUSYBOX_IMAGE, buildTestImages } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
 import { findCommand, unavailable } from "../lib/machine.ts";
-import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 
 const WAIT_MS = 90_000;
@@ -314,29 +313,4 @@ describe.skipIf(unavailable(...HOSTS_NEED))("kept logs", { ...LONG, timeout: TES
     expect(keptFiles(processes)).toEqual([]);
     await manager.dockerOk("node", "rm", "--force", NodeID);
   });
-
-  test.skipIf(releaseUnavailable("0.3.0"))(
-    "a node of 0.3.0 sends its tasks' logs as before, and fails a search with a pattern",
-    async () => {
-      await processes.stop();
-      wipe(processes);
-      processes.program = await releaseProgram("0.3.0");
-      const { flags } = processes.plan;
-      flags.splice(flags.indexOf("--kept-logs-size"), 2);
-      await processes.start();
-      const token = await manager.dockerOk("swarm", "join-token", "-q", "worker");
-      const join = ["swarm", "join", "--token", token, ...addressFlags(processes)];
-      await processes.dockerOk(...join, manager.controlAddr);
-      await create("older", processes, "echo paid");
-      expect(await logs("older", "--since", "1h")).toMatchObject({
-        code: 0,
-        stdout: "older.1@host-3 | paid\nolder.1@host-3 | ready\n",
-      });
-      const { code, stdout, stderr } = await logs("older", "--grep", "paid", "--raw");
-      expect([code, stdout]).toEqual([4, "paid\n"]);
-      expect(stderr).toContain("node host-3: it runs Skep 0.3.0, which can't search logs");
-      // The node has no line of a service that has no task there.
-      expect(await logs("shop_web", "--grep", "up 1")).toMatchObject({ code: 0, stderr: "" });
-    },
-  );
 });

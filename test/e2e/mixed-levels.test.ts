@@ -6,20 +6,24 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { addressFlags, SKEPD, TestCluster, type TestNode } from "../lib/cluster.ts";
-import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 
 const WAIT_MS = 30_000;
 const CREATE = ["service", "create", "--detach", "--no-resolve-image", "--name", "db"];
-const LABELLED = [...CREATE, "--label", "skep.failover=5m", "--constraint", "node.role==worker"];
-const SLEEP = ["host", "sleep", "1000"];
+const LABELS = {
+  "skep.http": "db.example.com:80",
+  "skep.http.auth": "secret:users",
+  "skep.http.auth.except": "192.0.4.0/24",
+};
+const LABELLED = [...CREATE, ...Object.entries(LABELS).map((pair) => `--label=${pair.join("=")}`)];
+const IDLE = ["--replicas=0", "busybox"];
 const NO_MANAGER =
-  "runs Skep 0.2.0 (level 2) and cannot be a manager of this swarm, which uses feature level 3";
-const NEEDS_NEW = "uses feature level 3: this manager needs Skep 0.3.0 or later";
+  "runs Skep 0.4.0 (level 4) and cannot be a manager of this swarm, which uses feature level 5";
+const NEEDS_NEW = "uses feature level 5";
 
-const skipped = unavailable("docker") || releaseUnavailable("0.2.0");
+const skipped = unavailable("docker") || releaseUnavailable("0.4.0");
 
 async function restart(node: TestNode, program: string): Promise<void> {
   await node.stop();
@@ -30,15 +34,17 @@ async function restart(node: TestNode, program: string): Promise<void> {
 const logs = (node: TestNode, words: string): Promise<boolean> =>
   eventually(`${node.name} logs "${words}"`, WAIT_MS, () => node.log().includes(words));
 
-describe.skipIf(skipped)("mixed levels", { ...LONG, timeout: 120_000 }, () => {
+describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
   let cluster: TestCluster;
   let release: string;
   const manager = (number: number): TestNode => cluster.named(`manager-${number}`);
   const worker = (): TestNode => cluster.named("worker-1");
 
   beforeAll(async () => {
-    release = await releaseProgram("0.2.0");
+    release = await releaseProgram("0.4.0");
     cluster = await TestCluster.start({ managers: 3, workers: 1, program: release });
+    const users = { Name: "users", Data: btoa("ada:a long password of hers\n") };
+    await cluster.first.api("/secrets/create", { method: "POST", body: users });
   }, 600_000);
   afterAll(() => cluster?.stop());
 
@@ -58,26 +64,21 @@ describe.skipIf(skipped)("mixed levels", { ...LONG, timeout: 120_000 }, () => {
   test("a new follower refuses a new label for an old leader, and names the old managers", async () => {
     await upgrade(manager(2));
     expect(await cluster.leader()).not.toBe(manager(2));
-    expect(await levels()).toContain("manager-1 Ready 0.2.0 2");
-    const { stderr } = await manager(2).docker(...LABELLED, ...SLEEP);
-    expect(stderr).toContain("the label skep.failover needs feature level 3 on every manager");
-    expect(stderr).toContain("the manager manager-1 runs Skep 0.2.0 (level 2)");
-    expect(stderr).toContain("the manager manager-3 runs Skep 0.2.0 (level 2)");
-  });
-
-  test("a command that the old leader lacks is refused with the leader's version", async () => {
-    const call = { method: "POST", body: { Policy: "home" } } as const;
-    await expect(manager(2).api("/skep/v1/volumes/policy", call)).rejects.toThrow(
-      "runs Skep 0.2.0 (level 2) and does not know this command",
+    expect(await levels()).toContain("manager-1 Ready 0.4.0 4");
+    const { stderr } = await manager(2).docker(...LABELLED, ...IDLE);
+    expect(stderr).toContain(
+      "the label skep.http.auth.except needs feature level 5 on every manager",
     );
+    expect(stderr).toContain("the manager manager-1 runs Skep 0.4.0 (level 4)");
+    expect(stderr).toContain("the manager manager-3 runs Skep 0.4.0 (level 4)");
   });
 
   test("a new leader refuses it while an old manager is down", async () => {
     await upgrade(manager(1));
     await manager(3).stop();
     await cluster.leader();
-    const { stderr } = await manager(2).docker(...LABELLED, ...SLEEP);
-    expect(stderr).toContain("but the manager manager-3 runs Skep 0.2.0 (level 2)");
+    const { stderr } = await manager(2).docker(...LABELLED, ...IDLE);
+    expect(stderr).toContain("but the manager manager-3 runs Skep 0.4.0 (level 4)");
     expect(await manager(2).dockerOk("service", "ls", "--quiet")).toBe("");
   });
 
@@ -85,44 +86,30 @@ describe.skipIf(skipped)("mixed levels", { ...LONG, timeout: 120_000 }, () => {
     await upgrade(manager(3));
     await manager(3).stop();
     await cluster.leader();
-    await manager(2).dockerOk(...LABELLED, ...SLEEP);
+    await manager(2).dockerOk(...LABELLED, ...IDLE);
     await restart(manager(3), release);
-    await logs(manager(3), "can't be read");
+    await logs(manager(3), "needs feature level 5");
     await manager(2).dockerOk("service", "update", "--detach", "--label-add", "a=b", "db");
     expect(manager(3).log()).not.toContain("every manager skips it");
     await eventually("docker info warns", WAIT_MS, async () => {
       const warnings = await manager(2).dockerOk("info", "--format", "{{.Swarm.Warnings}}");
-      return warnings.includes("WARNING: The manager manager-3 runs Skep 0.2.0");
+      return warnings.includes("WARNING: The manager manager-3 runs Skep 0.4.0");
     });
     await upgrade(manager(3));
     const labels = ["service", "inspect", "--format", "{{json .Spec.Labels}}", "db"];
     expect(JSON.parse(await manager(3).dockerOk(...labels))).toEqual({
       a: "b",
-      "skep.failover": "5m",
+      ...LABELS,
     });
   });
 
-  test("an old worker gets no task with skep.api=read", async () => {
-    const read = ["--label", "skep.api=read", "--constraint", "node.role==worker"];
-    await manager(2).dockerOk(...CREATE.slice(0, -1), "proxy", ...read, ...SLEEP);
-    const errors = ["service", "ps", "--no-trunc", "--format", "{{.Error}}", "proxy"];
-    await eventually("the task says why it waits", WAIT_MS, async () =>
-      (await manager(2).dockerOk(...errors)).includes("Skep is too old for this task on 1 node"),
-    );
-    await manager(2).dockerOk("service", "rm", "proxy");
-  });
-
-  test("an old worker runs the service, and is not promoted", async () => {
-    expect(await manager(2).skepOk("info")).toMatch(/^Level: +3$/m);
-    const tasks = ["service", "ps", "--format", "{{.Node}} {{.CurrentState}}", "db"];
-    await eventually("db runs", WAIT_MS, async () =>
-      (await manager(2).dockerOk(...tasks)).startsWith("worker-1 Running"),
-    );
+  test("an old worker is not promoted", async () => {
+    expect(await manager(2).skepOk("info")).toMatch(/^Level: +5$/m);
     const { stderr } = await manager(2).docker("node", "promote", "worker-1");
     expect(stderr).toContain(`node worker-1 ${NO_MANAGER}`);
   });
 
-  test("0.2.0 refuses a manager's data, says why, and changes nothing", async () => {
+  test("0.4.0 refuses a manager's data, says why, and changes nothing", async () => {
     const node = manager(1);
     await node.stop();
     const before = digests(join(node.plan.dataRoot, "swarm", "raft"));
@@ -152,77 +139,18 @@ describe.skipIf(skipped)("mixed levels", { ...LONG, timeout: 120_000 }, () => {
     expect(await levels()).toHaveLength(4);
   });
 
-  test("0.2.0 refuses the backup, and the data that this build restores from it", async () => {
-    const file = join(cluster.folder, "level-3.backup");
+  test("0.4.0 refuses the backup, and the data that this build restores from it", async () => {
+    const file = join(cluster.folder, "level-5.backup");
     await manager(2).skepOk("backup", "create", file);
     const restore = ["backup", "restore", file, ...addressFlags(worker())];
     const { stderr } = await worker().skep(...restore);
-    expect(stderr).toContain("of a kind that this version does not know");
+    expect(stderr).toContain("this state needs feature level 5");
     await restart(worker(), SKEPD);
     await worker().skepOk(...restore);
     await restart(worker(), release);
-    await logs(worker(), "uses feature level 4: this manager needs Skep 0.4.0 or later");
+    await logs(worker(), NEEDS_NEW);
   });
 });
-
-describe.skipIf(unavailable("docker", "rsync") || releaseUnavailable("0.3.0"))(
-  "levels 3 and 4",
-  { timeout: 120_000 },
-  () => {
-    let cluster: TestCluster;
-    let release: string;
-    const [first, second] = [(): TestNode => cluster.node(0), (): TestNode => cluster.node(1)];
-    const level = async (): Promise<string | undefined> =>
-      /^Level: +(\d+)$/m.exec(await first().skepOk("info"))?.[1];
-
-    async function install(node: TestNode, program: string): Promise<void> {
-      await restart(node, program);
-      const line = `${node.name} Ready ${program === SKEPD ? SKEP_VERSION : "0.3.0"}`;
-      const format = "{{.Hostname}} {{.Status}} {{.SkepVersion}}";
-      await eventually(`${line} is listed`, WAIT_MS, async () =>
-        (await first().skepOk("node", "ls", "--format", format)).includes(line),
-      );
-    }
-
-    beforeAll(async () => {
-      release = await releaseProgram("0.3.0");
-      cluster = await TestCluster.start({ managers: 2, workers: 0, program: release });
-      await first().dockerOk("node", "update", "--availability", "pause", second().name);
-      const create = CREATE.filter((word) => word !== "--detach");
-      const flags = ["--quiet", "--update-monitor", "100ms", "--mount", "source=rows,target=/data"];
-      await first().dockerOk(...create, ...flags, ...SLEEP);
-      await first().dockerOk("node", "update", "--availability", "active", second().name);
-    }, 600_000);
-    afterAll(() => cluster?.stop());
-
-    test("a volume and commands pass between the versions, and the cluster stays at level 3", async () => {
-      await install(first(), SKEPD);
-      const exec = (from: TestNode): Promise<string> => from.dockerOk("exec", "db.1", "echo", "hi");
-      expect(await exec(second())).toBe("hi");
-      await first().skepOk("volume", "move", "rows", second().name);
-      expect(await exec(first())).toBe("hi");
-      const { stderr } = await first().skep("volume", "use", "rows", first().name);
-      expect(stderr).toMatch(/manager-2 runs Skep 0\.3\.0 \(level 3\)/);
-      expect(await level()).toBe("3");
-    });
-
-    test("the upgrade of the last manager records the old copy, which needs level 4", async () => {
-      await install(second(), SKEPD);
-      await eventually("the level rises", WAIT_MS, async () => (await level()) === "4");
-      await first().skepOk("volume", "use", "rows", first().name);
-    });
-
-    test("0.3.0 refuses a manager's data, says why, and changes nothing", async () => {
-      const node = second();
-      await node.stop();
-      const before = digests(join(node.plan.dataRoot, "swarm", "raft"));
-      await restart(node, release);
-      await logs(node, "uses feature level 4");
-      await node.stop();
-      expect(digests(join(node.plan.dataRoot, "swarm", "raft"))).toEqual(before);
-    });
-  },
-);
 
 function digests(folder: string): Readonly<Record<string, string>> {
   const files = readdirSync(folder, { recursive: true, withFileTypes: true })

@@ -97,7 +97,7 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
     backup = join(hosts.folder, "backup");
     await oldSkep(release, manager, "backup", "create", backup);
 
-    // The order of docs/guides/upgrades.md for 0.1.0, which speaks with no later version.
+    // A whole cluster that was stopped can be upgraded from any release.
     for (const host of [manager, worker]) await host.stop();
     for (const host of [worker, manager]) {
       host.program = SKEPD;

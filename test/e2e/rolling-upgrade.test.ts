@@ -1,6 +1,7 @@
-/** Upgrades and downgrades a cluster under load. */
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { SKEPD } from "../lib/cluster.ts";
+/** Upgrades and downgrades a cluster under load, and refuses an upgrade that would skip a release. */
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import { addressFlags, SKEPD, TestCluster, type TestNode } from "../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { buildHttpImage, HTTP_HEALTH, HTTP_IMAGE } from "../lib/http-image/image.ts";
@@ -10,31 +11,21 @@ import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { askSteadily } from "../lib/requests/steady-requests.ts";
 import { eventually } from "../lib/wait.ts";
 
-/** The upgrade from 0.3.0 closes the ingress network under a connection. */
-const RELEASES = [
-  { from: "0.4.0", wasClosed: true, options: {} },
-  { from: "0.3.0", wasClosed: false, options: LONG },
-] as const;
+const PREVIOUS = "0.4.0";
 const REPLICAS = 6;
 const READY_MS = 30_000;
 const PAUSE_MS = 20;
 
 const ASKING = "while sleep 0.2; do nslookup -type=a asker > /dev/null; echo $?; done";
 
-const skipped =
-  unavailable(...HOSTS_NEED) || releaseUnavailable(...RELEASES.map(({ from }) => from));
+const skipped = unavailable(...HOSTS_NEED) || releaseUnavailable(PREVIOUS);
 
-for (const one of RELEASES) {
-  const options = { timeout: 400_000, ...one.options };
-  describe.skipIf(skipped)(`rolling upgrade from ${one.from}`, options, () => upgradeTests(one));
-}
-
-function upgradeTests({ from, wasClosed }: (typeof RELEASES)[number]): void {
+describe.skipIf(skipped)(`rolling upgrade from ${PREVIOUS}`, { timeout: 400_000 }, () => {
   let hosts: Hosts;
   let release: string;
 
   beforeAll(async () => {
-    release = await releaseProgram(from);
+    release = await releaseProgram(PREVIOUS);
     hosts = await startHosts({ count: 4, managers: 3, program: release });
     buildHttpImage(hosts.nodes.map(({ engineAddress }) => engineAddress));
     await hosts.init();
@@ -118,9 +109,9 @@ function upgradeTests({ from, wasClosed }: (typeof RELEASES)[number]): void {
   }
 
   test.each([
-    { name: "to this build", to: () => SKEPD, isClosed: true },
-    { name: "and back", to: () => release, isClosed: wasClosed },
-  ])("$name", async ({ to, isClosed }) => {
+    { name: "to this build", to: () => SKEPD },
+    { name: "and back", to: () => release },
+  ])("$name", async ({ to }) => {
     const before = await containers();
     const asked = (await lookups()).length;
     const urls = hosts.nodes.map(({ address }) => `http://${address}:8000/`);
@@ -142,7 +133,7 @@ function upgradeTests({ from, wasClosed }: (typeof RELEASES)[number]): void {
       const pid = await worker.engine("inspect", "--format", "{{.State.Pid}}", holder);
       const list = ["nft", "list", "set", "inet", "skep", "all_v4"];
       const virtual = await worker.runOk("nsenter", `--net=/proc/${pid}/ns/net`, ...list);
-      return virtual.includes("elements") !== isClosed;
+      return !virtual.includes("elements");
     });
     const echoed = await echoes();
     await eventually("the connection goes on", READY_MS, async () => (await echoes()) > echoed + 3);
@@ -158,4 +149,126 @@ function upgradeTests({ from, wasClosed }: (typeof RELEASES)[number]): void {
     });
     expect(new Set((await lookups()).slice(asked))).toEqual(new Set(["0"]));
   });
-}
+});
+
+const lacksOlder = unavailable("docker") || releaseUnavailable("0.3.0", PREVIOUS);
+
+describe.skipIf(lacksOlder)("by hand, beside a node of 0.3.0", { timeout: 300_000 }, () => {
+  const STEP = `runs Skep 0.3.0, and Skep ${SKEP_VERSION} works only with 0.4.0 or later. Upgrade every node to 0.4.0 first`;
+  const SOON_MS = 60_000;
+
+  const install = async (node: TestNode, program: string): Promise<void> => {
+    await node.stop();
+    node.program = program;
+    await node.start();
+  };
+  const tasksAt = (manager: TestNode): Promise<string> =>
+    manager.dockerOk("service", "ps", "--format", "{{.ID}} {{.Node}} {{.DesiredState}}", "db");
+  const shows = (manager: TestNode, line: string): Promise<boolean> =>
+    eventually(line, SOON_MS, async () => {
+      const format = "{{.Hostname}} {{.Status}} {{.SkepVersion}}";
+      return (await manager.skepOk("node", "ls", "--format", format)).includes(line);
+    });
+  const refuses = (manager: TestNode, other: RegExp): Promise<boolean> =>
+    eventually(`${manager.name} names the step`, SOON_MS, async () => {
+      const error = await manager.dockerOk("info", "--format", "{{.Swarm.Error}}");
+      return error.includes(STEP) && other.test(error);
+    });
+
+  /** A cluster of 0.3.0 whose worker has a task that could run anywhere. */
+  async function oldCluster(managers: number) {
+    const old = await releaseProgram("0.3.0");
+    const cluster = await TestCluster.start({ managers, workers: 1, program: old });
+    onTestFinished(() => cluster.stop());
+    const { first } = cluster;
+    const names = cluster.nodes.slice(0, managers).map(({ name }) => name);
+    for (const name of names) await first.dockerOk("node", "update", "--availability=pause", name);
+    const create = ["service", "create", "--quiet", "--no-resolve-image", "--name=db"];
+    await first.dockerOk(...create, "--update-monitor=100ms", "host", "sleep", "1000");
+    for (const name of names) await first.dockerOk("node", "update", "--availability=active", name);
+    return { cluster, old, worker: cluster.named("worker-1"), tasks: await tasksAt(first) };
+  }
+
+  test("the only manager names the step, and its earlier package can be put back", async () => {
+    const { cluster, old, tasks } = await oldCluster(1);
+    const manager = cluster.first;
+    expect(await manager.skep("service", "ls")).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining(STEP),
+    });
+    await install(manager, SKEPD);
+    await refuses(manager, /worker-1 runs/);
+    await install(manager, old);
+    await shows(manager, "worker-1 Ready 0.3.0");
+    expect(await tasksAt(manager)).toBe(tasks);
+  });
+
+  test(
+    "a follower names an old manager, and under a leader of 0.4.0 an old worker",
+    LONG,
+    async () => {
+      const { cluster, old, tasks } = await oldCluster(3);
+      const managers = cluster.nodes.slice(0, 3);
+      const follower = async (): Promise<TestNode> => {
+        const leader = await cluster.leader();
+        return managers.find((one) => one !== leader);
+      };
+      const early = await follower();
+      await install(early, SKEPD);
+      await refuses(early, /manager-\d runs/);
+      await install(early, old);
+      await shows(early, `${early.name} Ready 0.3.0`);
+
+      for (const manager of managers) {
+        await install(manager, await releaseProgram(PREVIOUS));
+        await shows(manager, `${manager.name} Ready ${PREVIOUS}`);
+      }
+      const late = await follower();
+      await install(late, SKEPD);
+      await refuses(late, /worker-1 runs/);
+      expect(await tasksAt(managers.find((one) => one !== late))).toBe(tasks);
+    },
+  );
+
+  test("a stopped cluster's managers come back one by one, and then its worker", LONG, async () => {
+    const { cluster, tasks } = await oldCluster(3);
+    await Promise.all(cluster.nodes.map((node) => node.stop()));
+    const [first, ...others] = cluster.nodes;
+    await install(first, SKEPD);
+    await eventually("it answers without a quorum", SOON_MS, () =>
+      first.api("/skep/v1/raft/status"),
+    );
+    for (const node of others) {
+      await install(node, SKEPD);
+      await shows(first, `${node.name} Ready ${SKEP_VERSION}`);
+    }
+    expect(await tasksAt(first)).toBe(tasks);
+  });
+
+  test("a node that comes back old is refused, keeps its task, and stops no manager", async () => {
+    const { cluster, old, worker, tasks } = await oldCluster(1);
+    const manager = cluster.first;
+    await worker.stop();
+    await install(manager, SKEPD);
+    await shows(manager, `${manager.name} Ready ${SKEP_VERSION}`);
+    await install(worker, old);
+    const isRefused = (): Promise<boolean> =>
+      eventually("the worker's status says why", SOON_MS, async () => {
+        const format = "--format={{.Status.State}}: {{.Status.Message}}";
+        const status = await manager.dockerOk("node", "inspect", format, worker.name);
+        return status.startsWith("disconnected: it runs Skep 0.3.0, which is too old");
+      });
+    await isRefused();
+    await install(manager, SKEPD);
+    await isRefused();
+    await install(worker, SKEPD);
+    await shows(manager, `worker-1 Ready ${SKEP_VERSION}`);
+    expect(await tasksAt(manager)).toBe(tasks);
+
+    await worker.dockerOk("swarm", "leave");
+    await install(worker, old);
+    const token = await manager.dockerOk("swarm", "join-token", "--quiet", "worker");
+    const join = ["swarm", "join", "--token", token, ...addressFlags(worker), manager.controlAddr];
+    expect((await worker.docker(...join)).stderr).toContain(`this node ${STEP}`);
+  });
+});

@@ -32,7 +32,7 @@ const CONFIG = '{ "hosts": ["unix:///run/skep/skep.sock"], "metrics-addr": "127.
 /** The manager a leads, so b is the first to be upgraded. Only d's address can't be guessed. */
 const UPGRADE = "skep -H ssh://root@b upgrade root@a admin@d";
 
-const isMissing = unavailable(...HOSTS_NEED) || releaseUnavailable("0.3.0", "0.4.0", RELEASE);
+const isMissing = unavailable(...HOSTS_NEED) || releaseUnavailable(RELEASE);
 
 async function expectBackup(laptop: Laptop, file: string, version: string): Promise<void> {
   expect(statSync(laptop.file(file)).mode & 0o777).toBe(0o600);
@@ -267,38 +267,3 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
     expect(names.split("\n").toSorted()).toEqual(["b", "c", "d"]);
   });
 });
-
-test.skipIf(isMissing)(
-  "a cluster of 0.3.0 goes only to 0.4.0, and gets a backup first",
-  { ...LONG, timeout: 900_000 },
-  async ({ onTestFinished }) => {
-    const servers = await startServers({
-      machines: ["a", "b"].map((name) => ({ name, system: "prepared" })),
-    });
-    onTestFinished(() => servers.stop());
-    const { laptop, machines, folder } = servers;
-    const [a, b] = machines;
-    const old = await releasedPackage(folder, "0.3.0");
-    await Promise.all(machines.map((machine) => installByHand(machine, old)));
-    await loadSiteImage(machines);
-    await a.runOk("skep", "init", "--autolock", "--advertise-addr", a.station.address);
-    await joinByHand(b, a, "manager");
-    const flags = ["--quiet", "--no-resolve-image", "--name", "shop", "--mode", "global"];
-    await a.runOk("docker", "service", "create", ...flags, SITE_IMAGE);
-    const containers = () => Promise.all(machines.map(containersOn));
-    const before = await containers();
-    expect(before.join("\n").match(/\/shop\./g)).toHaveLength(2);
-
-    const upgrade = ["upgrade", "--yes", a.login];
-    expect(await laptop.run("skep", ...upgrade)).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining("would skip a version. Upgrade it to 0.4 first"),
-    });
-    const next = await releasedPackage(folder, "0.4.0");
-    const shown = await laptop.runOk("skep", ...upgrade, "--package", next);
-    expect(shown).toContain("Upgraded 2 nodes to Skep 0.4.0.");
-    expect(await containers()).toEqual(before);
-    for (const machine of machines) await expectBundledRuntime(machine);
-    await expectBackup(laptop, /The backup is (\S+)/.exec(shown)[1], "0.3.0");
-  },
-);

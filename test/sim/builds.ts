@@ -11,7 +11,6 @@ import {
   TABLE_NAMES,
 } from "../../manager/store/schema.ts";
 import { skep } from "../../proto/messages.ts";
-import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { FIELD_FEATURES } from "../../shared/domain/gen/levels.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 
@@ -30,23 +29,6 @@ export const THIS_BUILD: Build = {
   readSnapshot: (chunks) => chunks,
 };
 
-/**
- * Drops the fields that it does not know, and skips a whole entry with an unknown kind. From a peer
- * it refuses a snapshot with such a kind, and an entry that is no protobuf message.
- */
-export const LEVEL_2: Build = {
-  version: "0.2.0",
-  format: {
-    level: BASE_LEVEL,
-    isEntry: (data) => raisedLevel(data) === 0 && STORE_FORMAT.isEntry(data),
-    whyLater: () => undefined,
-    raisedLevel: () => 0,
-    checkImage: () => new OldImageCheck(BASE_LEVEL),
-  },
-  ...readersAt(BASE_LEVEL),
-};
-
-export const LEVEL_3: Build = releaseAt(3, "0.3.0");
 export const LEVEL_4: Build = releaseAt(4, "0.4.0");
 
 /** Knows the mark on the entry that raises the level, and refuses that entry. */
@@ -64,7 +46,7 @@ function readersAt(level: number): Pick<Build, "readEntry" | "readSnapshot"> {
   return {
     readEntry(data) {
       if (data.length === 0) return data;
-      const raised = level > BASE_LEVEL ? raisedLevel(data) : 0;
+      const raised = raisedLevel(data);
       const batch = skep.v1.StoreBatch.decode(raised > 0 ? batchOf(data) : data);
       const actions: skep.v1.StoreAction.$Properties[] = [];
       for (const action of batch.actions) {

@@ -2,22 +2,17 @@
 import { describe, expect, test, vi } from "vitest";
 import { OverlayTx } from "../../manager/store/overlay.ts";
 import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
-import { type Build, LEVEL_2, LEVEL_3, LEVEL_4 } from "./builds.ts";
+import { LEVEL_4 } from "./builds.ts";
 import { Upgrader } from "./mixed-levels.ts";
 import { testSeeds } from "./seeds.ts";
 import { type Outcome, simulate } from "./simulation.ts";
 
 const FAULTS = ["kill-leader", "crash", "partition", "transfer", "lossy", "full-disk", "replace"];
 const FAULTS_MS = 20_000;
-const RELEASES = [
-  { old: LEVEL_2, groups: { early: [1], later: [5] } },
-  { old: LEVEL_3, groups: { early: [1], later: [] } },
-  { old: LEVEL_4, groups: { early: [1], later: [] } },
-];
 
 const fourFrom = (first: number): readonly number[] => [first, first + 1, first + 2, first + 3];
 
-async function upgrade(seed: number, old: Build): Promise<Outcome & Pick<Upgrader, "counts">> {
+async function upgrade(seed: number): Promise<Outcome & Pick<Upgrader, "counts">> {
   let upgrader: Upgrader | undefined;
   const outcome = await simulate({
     seed,
@@ -27,21 +22,21 @@ async function upgrade(seed: number, old: Build): Promise<Outcome & Pick<Upgrade
     managers: seed % 4 === 0 ? 5 : 3,
     workers: 0,
     plant: (simulation) => {
-      upgrader = new Upgrader(simulation, old);
+      upgrader = new Upgrader(simulation, LEVEL_4);
       upgrader.start(FAULTS_MS);
     },
   });
   return { ...outcome, counts: upgrader?.counts ?? expect.unreachable() };
 }
 
-describe.each(RELEASES)("beside $old.version", ({ old, groups }) => {
+describe(`beside ${LEVEL_4.version}`, () => {
   testSeeds(
     "upgrades and downgrades amid faults split no state and lose no write, four seeds from %i",
-    groups,
+    { early: [1], later: [5] },
     async (first) => {
       const total = { stored: 0, refused: 0, lateDowngrades: 0 };
       for (const seed of fourFrom(first)) {
-        const { violation, trace, counts } = await upgrade(seed, old);
+        const { violation, trace, counts } = await upgrade(seed);
         expect(
           violation && [...trace, violation.message, `seed ${seed}`].join("\n"),
         ).toBeUndefined();
@@ -58,8 +53,7 @@ test("the checker finds the split if the leader does not mark the entry that rai
   const unmarked = vi.spyOn(OverlayTx.prototype, "level", "get").mockReturnValue(BASE_LEVEL);
   try {
     let found: string | undefined;
-    for (const seed of [1, 5].flatMap(fourFrom))
-      found ??= (await upgrade(seed, LEVEL_2)).violation?.message;
+    for (const seed of [1, 5].flatMap(fourFrom)) found ??= (await upgrade(seed)).violation?.message;
     expect(found).toContain("equal states");
   } finally {
     unmarked.mockRestore();

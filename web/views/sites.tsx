@@ -181,7 +181,6 @@ const EDGE_STATES: Readonly<Record<EdgeStatus["State"], readonly [word: string, 
   missing: ["No HAProxy", "critical"],
   "port-taken": ["Port taken", "critical"],
   failed: ["Failed", "critical"],
-  "too-old": ["Skep is too old", "critical"],
 };
 
 /** The warnings above the routes have each edge's problem. */

@@ -50,8 +50,7 @@ export class ManagerReads {
         return await this.#ask(channel, target, signal);
       } catch (cause) {
         const { code, message } = asClusterError(cause);
-        // A manager of Skep 0.2.0 does not know the call.
-        if (code !== "UNAVAILABLE" && code !== "UNIMPLEMENTED") throw cause;
+        if (code !== "UNAVAILABLE") throw cause;
         if (this.#channel === channel) this.#channel = undefined;
         channel.close();
         if (clock.now() >= untilMs) {

@@ -61,22 +61,12 @@ export async function fetchDataPath(
   token: string,
   signal: AbortSignal,
 ): Promise<DataPath> {
-  try {
-    const { port, addressPools, ingressSubnets } = await atSomeManager(
-      addresses,
-      credentials,
-      (channel) =>
-        channel.call(nodeCaService.getDataPath, { token }, { signal, timeoutMs: CALL_MS }),
-    );
-    return { port: port ?? 0, pools: addressPools ?? [], ingress: ingressSubnets ?? [] };
-  } catch (error) {
-    if (!(error instanceof ClusterError) || error.code !== "UNIMPLEMENTED") throw error;
-    const message =
-      "this node's engine is in a Docker Swarm, and that manager is too old to say which ports " +
-      "and addresses its cluster uses: join through a manager of Skep 0.3.0 or later, or take " +
-      "the engine out of that Swarm";
-    throw new ClusterError("FAILED_PRECONDITION", message, { cause: error });
-  }
+  const { port, addressPools, ingressSubnets } = await atSomeManager(
+    addresses,
+    credentials,
+    (channel) => channel.call(nodeCaService.getDataPath, { token }, { signal, timeoutMs: CALL_MS }),
+  );
+  return { port: port ?? 0, pools: addressPools ?? [], ingress: ingressSubnets ?? [] };
 }
 
 /** Throws unless a manager of this node's cluster answers there. */

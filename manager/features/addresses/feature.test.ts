@@ -52,7 +52,7 @@ describe("skep.publish.bind", () => {
   }
   const LOCAL = publishing("127.0.0.1:8081:8080", "80:80", "8081:8080");
 
-  test("a 0.2.0 agent finds no bound port in the service's row", async () => {
+  test("the service's row keeps the bound ports apart", async () => {
     await create(LOCAL);
     expect(serviceRow(stored(), [])).toMatchObject({
       ports: [{ publishedPort: 80 }],
@@ -106,10 +106,10 @@ describe("skep.publish.bind", () => {
 
   test("names the nodes on which the ports stay closed, and an address that none has", async () => {
     const old = node("old");
-    const description = { ...old.description, skepVersion: "0.2.0", hostNetworks: ["10.9.0.0/24"] };
+    const description = { ...old.description, runtime: "process", hostNetworks: ["10.9.0.0/24"] };
     await gateway.store.update((tx) => tx.create("node", { ...old, description }));
     expect(await create(publishing("10.9.0.1:80:80,192.0.2.1:80:80", "80:80"))).toEqual([
-      expect.stringContaining("stay closed on host-old (it runs Skep 0.2.0"),
+      expect.stringContaining("stay closed on host-old (it has no container engine"),
       expect.stringContaining("no node has 192.0.2.1,"),
     ]);
   });

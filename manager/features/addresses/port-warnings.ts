@@ -1,6 +1,5 @@
 /** Warns where a published port answers at more or at fewer places than its user may expect. */
 
-import { levelOf, runsVersion } from "../../../shared/domain/feature-level.ts";
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { type BindAddress, isWildcard } from "../../../shared/domain/network/bind-address.ts";
 import { ADDRESS_LABEL } from "../../../shared/domain/network/labels.ts";
@@ -85,7 +84,6 @@ function closedOnNodes(tx: ReadTx, spec: ServiceSpec): readonly string[] {
 
 function whyUnserved(node: Node): string | undefined {
   if (node.description === undefined) return undefined;
-  if (levelOf(node) < (BIND_LABEL.level ?? 0)) return runsVersion(node.description.skepVersion);
   return node.description.runtime === "process" ? "has no container engine" : undefined;
 }
 

@@ -10,7 +10,6 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { ActingPorts } from "../../api/feature.ts";
 import { runDuty } from "../../store/duty.ts";
-import { managersLevel } from "../../store/managers-level.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { updateInParts } from "../../store/update-in-parts.ts";
 import { reasonOf } from "./describe.ts";
@@ -20,8 +19,6 @@ import { LeaderSignals } from "./signals-loop.ts";
 import { whyNotSeveral } from "./writes.ts";
 
 const TICK_MS = 1_000;
-/** The feature level of `Service.scale`. */
-const SCALE_LEVEL = 3;
 /** After a pass, the duty rests this many times as long as the pass took. */
 const REST_PER_PASS = 5;
 
@@ -89,8 +86,7 @@ export class ScaleLoop {
     if (now < this.#restsUntil && !clockWentBack) return undefined;
     const isTick = now >= this.#tickAt || clockWentBack || this.#services.size === 0;
     const ids = [...(isTick ? this.#services.keys() : this.#asleep)];
-    const mayStore = ids.length > 0 && managersLevel(tx) >= SCALE_LEVEL;
-    const services = mayStore ? ids.flatMap((id) => tx.get("service", id) ?? []) : [];
+    const services = ids.flatMap((id) => tx.get("service", id) ?? []);
     if (isTick) {
       this.#signals.order(tx, services);
       this.#tickAt = now + TICK_MS;

@@ -1,4 +1,6 @@
 /** Makes this manager's local backups, and keeps them under the key of its log. Needs no quorum. */
+import { levelOfVersion } from "../../../shared/domain/feature-level.ts";
+import { isTooOld } from "../../../shared/domain/live-peers.ts";
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import {
   localBackupName,
@@ -109,15 +111,26 @@ export class LocalBackups {
   }
 
   /**
-   * Nothing of a new feature level is stored before each manager's node has the new version. So the
-   * state at that entry has all writes of the old release, and that release can still restore it.
+   * Call it before this manager can write. After an upgrade that skips a release, the leader may
+   * store what the old release can't restore, before any node has reported its new version.
+   */
+  keepTooOld(): void {
+    const version = this.#version;
+    if (version === undefined || !isTooOld(version)) return;
+    if (this.#options.store.view((tx) => tx.level) <= levelOfVersion(version))
+      this.#retrying(this.#freeze(0, version));
+  }
+
+  /**
+   * Nothing of this release's level is stored before each manager's node has the new version. So the
+   * state at that entry has all writes of the previous release, which can still restore it.
    */
   #noteVersion({ term }: ChangeBatch): void {
     const { store, nodeId } = this.#options;
     const node = store.view((tx) => tx.get("node", nodeId));
     const before = this.#version;
     this.#version = node?.description?.skepVersion || before;
-    const isUpgrade = before !== undefined && before !== SKEP_VERSION;
+    const isUpgrade = before !== undefined && before !== SKEP_VERSION && !isTooOld(before);
     if (isUpgrade && this.#version === SKEP_VERSION && node?.role === "manager")
       this.#retrying(this.#freeze(term, before));
   }

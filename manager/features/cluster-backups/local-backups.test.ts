@@ -77,20 +77,24 @@ test.each([
   await expect(read(keyOf(gone))).rejects.toThrow("the unlock key is wrong");
 });
 
-test("the backup from before an upgrade lacks what the new version writes next", async () => {
-  const { store, files, backups, read } = await managerForTest();
-  for (const skepVersion of ["0.3.0", SKEP_VERSION]) {
-    await store.update((tx) => {
-      const node = tx.get("node", "n");
-      tx.update("node", { ...node, description: { ...EMPTY, skepVersion } });
-    });
-  }
-  await store.update((tx) => tx.remove("secret", "s"));
-  await expect.poll(() => files.list()).toHaveLength(2);
-  await backups.close();
-  const [, { Name, UpgradeFrom }] = await files.list();
-  expect([UpgradeFrom, (await read(NONE, Name)).count("secret")]).toEqual(["0.3.0", 1]);
-});
+test.each(["0.4.0", "0.3.0"])(
+  "the backup from before an upgrade from %s lacks what the new version writes next",
+  async (from) => {
+    const { store, files, backups, read } = await managerForTest();
+    for (const skepVersion of [from, SKEP_VERSION]) {
+      await store.update((tx) => {
+        const node = tx.get("node", "n");
+        tx.update("node", { ...node, description: { ...EMPTY, skepVersion } });
+      });
+      backups.keepTooOld();
+    }
+    await store.update((tx) => tx.remove("secret", "s"));
+    await expect.poll(() => files.list()).toHaveLength(2);
+    await backups.close();
+    const [, { Name, UpgradeFrom }] = await files.list();
+    expect([UpgradeFrom, (await read(NONE, Name)).count("secret")]).toEqual([from, 1]);
+  },
+);
 
 test("a second restore, of an earlier backup, goes on after the backups of the first", async () => {
   const stateDir = tempFolder();

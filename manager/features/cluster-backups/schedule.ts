@@ -11,9 +11,8 @@ import { bareText } from "../../../shared/util/typed-text.ts";
 import type { ClusterAction } from "../../api/action.ts";
 import type { SecretWrite } from "../../api/feature.ts";
 import { cleanValue } from "../../control/respell-labels.ts";
-import { checkManagersKnow } from "../../store/managers-level.ts";
 import { newMeta } from "../../store/new-meta.ts";
-import { KINDS, nameKey } from "../../store/schema.ts";
+import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { secretsOfService } from "../../volumes/repository-access.ts";
 import { parseCron } from "../cron/cron-times.ts";
@@ -72,8 +71,6 @@ export const setSchedule: ClusterAction = (document) => {
   const { expression, timezone } = cleanTimes(BACKUP_LABEL, given.Schedule, given.Timezone);
   const keep = cleanOption("Keep", KEEP_LABEL, given.Keep);
   return (tx, now) => {
-    const { level, noun } = KINDS.clusterBackup;
-    checkManagersKnow(tx, { name: noun, level });
     const stored = backupOf(tx);
     const before = stored && partsOf(stored.schedule);
     const times = {

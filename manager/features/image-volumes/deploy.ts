@@ -1,7 +1,6 @@
 /** Gives a service of `skep up` or `skep stack deploy` its lasting mounts. */
 
 import type { SeenVolumes } from "../../../shared/domain/api/stack.ts";
-import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
@@ -16,7 +15,6 @@ import {
   isEngineName,
   isLasting,
   isSingleReplica,
-  keepsImageVolumes,
   originOf,
 } from "../../../shared/domain/volumes/image-volumes.ts";
 import {
@@ -89,7 +87,7 @@ export function keepVolumes(tx: WriteTx, keeping: Keeping): Kept {
   return {
     spec,
     stored,
-    notices: keeps ? [...noticesOf(spec, added), ...olderHomes(tx, added)] : [],
+    notices: keeps ? noticesOf(spec, added) : [],
   };
 }
 
@@ -183,20 +181,6 @@ function noticesOf(spec: ServiceSpec, added: readonly Mount[]): readonly string[
     ...(added.some((mount) => originOf(mount) === "image") ? [DISCARD_ADVICE] : []),
   ];
   return [sentences.join(". ")];
-}
-
-/** An older agent removes a container with the anonymous volumes that no other one mounts. */
-export function olderHomes(tx: ReadTx, added: readonly Mount[]): readonly string[] {
-  return added.flatMap((mount) => {
-    const name = firstNameOf(mount);
-    const home = isEngineName(name) ? tx.get("volumeHome", name) : undefined;
-    const node = home && tx.get("node", home.nodeId);
-    if (node === undefined || keepsImageVolumes(levelOf(node))) return [];
-    return (
-      `the older Skep on ${hostnameOf(node)} deletes the data at ${targetOf(mount)} with the ` +
-      "service's last container. Upgrade that node before you remove the service or scale it to 0"
-    );
-  });
 }
 
 /** `volumes_from` names a lender's anonymous volume by its usual name, which it may not have. */

@@ -1,26 +1,17 @@
 /** Adopts a container's anonymous volumes without a deploy, before a command ends that container. */
 
 import { isSingleReplica, parseVolumePaths } from "../../../shared/domain/volumes/image-volumes.ts";
-import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { map, object, refuse, string } from "../../../shared/util/document.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { type ServiceAction, serviceAction } from "../../api/action.ts";
 import { isUpToDate } from "../../orchestrator/up-to-date.ts";
-import { checkManagersKnow } from "../../store/managers-level.ts";
-import { KINDS } from "../../store/schema.ts";
 import { adoptVolumes } from "./adopt.ts";
-import { olderHomes } from "./deploy.ts";
 
 const CONTAINER = object({ TaskID: string, Volumes: map(string) });
 
-/** Warns if the volume's node would still delete it with the service's last container. */
 export const keepAnonymousVolumes: ServiceAction = serviceAction(
   CONTAINER,
   (tx, service, _context, { TaskID = "", Volumes = {} }) => {
-    checkManagersKnow(tx, {
-      name: "keeping an anonymous volume",
-      level: KINDS.lastingVolume.level,
-    });
     const deny = (why: string): never => refuse("", why, "FAILED_PRECONDITION");
     const paths = Object.keys(Volumes);
     if (paths.length === 0 || parseVolumePaths(paths).length !== paths.length)
@@ -32,6 +23,5 @@ export const keepAnonymousVolumes: ServiceAction = serviceAction(
       deny("its update has not finished");
     const { spec } = adoptVolumes(tx, service, service.spec, { TaskID, Volumes });
     if (spec === service.spec) deny("its task has changed meanwhile");
-    return olderHomes(tx, mountsOf(spec));
   },
 );

@@ -2,13 +2,8 @@
 
 import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import {
-  firstNameOf,
-  isLasting,
-  keepsImageVolumes,
-} from "../../../shared/domain/volumes/image-volumes.ts";
+import { firstNameOf, isLasting } from "../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf, targetOf } from "../../../shared/domain/volumes/kept-mounts.ts";
-import { managersLevel } from "../../store/managers-level.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { WriteTx } from "../../store/types.ts";
 import { usualNameOf } from "../../volumes/lasting-mounts.ts";
@@ -22,7 +17,6 @@ export function noteLastingVolumes(tx: WriteTx, spec: ServiceSpec): void {
     if (name === id) {
       if (before !== undefined) tx.remove("lastingVolume", id);
     } else if (before !== undefined) tx.update("lastingVolume", { ...before, name });
-    else if (keepsImageVolumes(managersLevel(tx)))
-      tx.create("lastingVolume", { id, meta: newMeta(), name });
+    else tx.create("lastingVolume", { id, meta: newMeta(), name });
   }
 }

@@ -9,7 +9,6 @@ import { volumesOfSlots } from "../../../shared/features/migration/swarm-volumes
 import { refuse, show } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { WriteTx } from "../../store/types.ts";
-import { storesHomes } from "../../volumes/claim.ts";
 import { currentHome } from "../../volumes/current-home.ts";
 import { binds, homeAt, writeHome } from "../../volumes/home.ts";
 import { hasOutdatedCopy } from "../../volumes/moving.ts";
@@ -49,7 +48,7 @@ export function adoptVolumes(tx: WriteTx, view: VolumeView, found: readonly Foun
     const node = tx.get("node", NodeID as NodeId);
     if (node === undefined) refuse("Found", `${show(NodeID)}: expected the id of a node`);
     const stored = tx.get("volumeHome", Name);
-    if (!storesHomes(tx) || binds(stored) || binds(currentHome(view, Name))) continue;
+    if (binds(stored) || binds(currentHome(view, Name))) continue;
     writeHome(tx, stored, { ...homeAt(Name, node.id, view.nodeOf, undefined), used: true });
   }
 }

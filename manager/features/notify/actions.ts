@@ -14,9 +14,7 @@ import {
   string,
 } from "../../../shared/util/document.ts";
 import type { ClusterAction } from "../../api/action.ts";
-import { checkManagersKnow } from "../../store/managers-level.ts";
 import { newMeta } from "../../store/new-meta.ts";
-import { KINDS } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { readCertificates } from "../sites/certificates/pem-bundle.ts";
 import { SECRET_PREFIX } from "./formats.ts";
@@ -52,7 +50,6 @@ export const addReceiver: ClusterAction = (document) => {
   }
   const caPem = CA === undefined ? undefined : parseRoots(CA, url);
   return (tx, _now, { newId }) => {
-    checkManagersKnow(tx, { name: KINDS.receiver.noun, level: KINDS.receiver.level });
     const others = [...tx.all("receiver")];
     const name = Name ?? freeName(others, format);
     checkIsNew(others, name, url);

@@ -13,7 +13,6 @@ import { formatMinute } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
-import { reportsCopies } from "../../volumes/copies.ts";
 import { binds } from "../../volumes/home.ts";
 import { backupOf } from "../cluster-backups/record.ts";
 import { overdueMs } from "../volume-backups/due.ts";
@@ -117,7 +116,7 @@ function dropFinding(scene: Scene, record: VolumeBackup): Finding | undefined {
 function isRemoved({ tx }: Scene, name: string, copies: CopiesView | undefined): boolean {
   const home = tx.get("volumeHome", name);
   if (!binds(home) || parseFolderName(name) !== undefined) return false;
-  const list = reportsCopies(tx.get("node", home.nodeId)) && copies?.holdings.get(home.nodeId);
+  const list = copies?.holdings.get(home.nodeId);
   return !!list && !list.get(name)?.copies.some(({ role }) => role === "other");
 }
 

@@ -55,7 +55,7 @@ const MAX_PAUSE_MS = 5_000;
 const ASK_MS = 2_000;
 /** An election takes a second or two. */
 const LEADERLESS_MS = 8_000;
-/** A follower judges by itself if the leader does not answer for this long, as 0.2.0 never does. */
+/** A follower judges by itself if the leader does not answer for this long. */
 const UNANSWERED_MS = 10_000;
 /** The live thread reads the stored ledger. The loop does not wait longer for that. */
 const RESTORE_MS = 5_000;

@@ -50,8 +50,8 @@ function successorFindings({ views, now }: Scene): readonly Finding[] {
 }
 
 /**
- * The old managers whose nodes the cluster still has. While a manager runs 0.3.0 there is no record
- * of them, and they show only as managers that are down and outside Raft.
+ * The old managers whose nodes the cluster still has. Skep 0.3.0 kept no record of them, so
+ * they may show only as managers that are down and outside Raft.
  */
 export function isOldManager(tx: ReadTx, node: Node): boolean {
   const { id, role, spec, manager, status } = node;

@@ -6,7 +6,6 @@ import { withReplicasOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { rollbackOf } from "../../orchestrator/next-spec.ts";
 import { nameOf, stackOf } from "../stacks/members.ts";
 import { versionBefore } from "../stacks/rollback-target.ts";
-import { storesVersions } from "../stacks/version-writes.ts";
 import { isDeployed, runsAsIn, type StackHistory, specIn } from "../stacks/versions.ts";
 import type { Scene } from "./finding.ts";
 
@@ -30,7 +29,7 @@ export interface StackOrigin {
 /** Returns undefined for a service without a stack, and for a change made outside its stack. */
 export function stackOriginOf(scene: StackScene, revision: SpecRevision): StackOrigin | undefined {
   const stack = stackOf(revision);
-  if (stack === undefined || !storesVersions(scene.tx)) return undefined;
+  if (stack === undefined) return undefined;
   const history = scene.historyOf(stack);
   const has = (version: StackVersion | undefined): boolean => hasSpec(version, revision.spec);
   const deploys = deploysOf(history, revision);

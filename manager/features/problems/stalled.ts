@@ -154,7 +154,7 @@ function nextForWait(scene: ServiceScene, task: Task): NextStep {
   const move = task.nodeId === "" ? moveOf(scene, task)?.move : undefined;
   const [volume] = move?.volumes ?? [];
   // Without its source, a task that is let go has no data to start with.
-  if (!move || !volume || move.isSourceLost || !canGiveUp(move, scene.volumes.nodeOf))
+  if (!move || !volume || move.isSourceLost || !canGiveUp(move))
     return { text: "See what it waits for.", command: sh`skep why ${scene.name}` };
   const what = volume.snapshot === undefined ? "move" : "restore";
   return {

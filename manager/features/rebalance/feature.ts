@@ -14,7 +14,6 @@ import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import { type ActionContext, serviceAction } from "../../api/action.ts";
 import { changeOf } from "../../api/event.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
-import { managersLevel } from "../../store/managers-level.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { REBALANCE_LABEL } from "./labels.ts";
 import { RebalanceLoop } from "./rebalance-loop.ts";
@@ -23,8 +22,6 @@ import { REBALANCE_ROUTES } from "./routes.ts";
 
 const MOVES = list(object({ TaskID: string, ToID: string }));
 const ARGUMENTS = object({ Stop: boolean, Moves: MOVES });
-/** The feature level of `Rebalance.chosen`. */
-const CHOSEN_LEVEL = 3;
 
 export const REBALANCE: ManagerFeature = {
   labels: [REBALANCE_LABEL],
@@ -55,7 +52,7 @@ function startOrStop(
     refuse("", `${service.spec.Name}: ${obstacle}`, "FAILED_PRECONDITION");
   }
   const chosen = moves && parseMoves(tx, service, moves);
-  const rebalance = newRebalance(now, managersLevel(tx) >= CHOSEN_LEVEL ? chosen : undefined);
+  const rebalance = newRebalance(now, chosen);
   tx.update("service", { ...service, rebalance });
 }
 

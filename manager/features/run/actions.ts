@@ -37,7 +37,6 @@ import { askedBy } from "../../control/service-writes.ts";
 import { keepRevision } from "../../orchestrator/history.ts";
 import { ANY_NODE, taskWithId } from "../../orchestrator/new-task.ts";
 import { newService } from "../../orchestrator/next-spec.ts";
-import { checkManagersKnow, managersLevel } from "../../store/managers-level.ts";
 import type { WriteTx } from "../../store/types.ts";
 import { withinTaskLimit } from "../../task-limit/limit-writes.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
@@ -56,7 +55,6 @@ import { type Origin, runSpecOf } from "./run-spec.ts";
 import { CLIENTS } from "./runs-loop.ts";
 import { requireRun } from "./stored-runs.ts";
 
-const FEATURE = { name: "skep run", level: 4 };
 const TEXTS = list(string);
 const REQUEST = object({
   End: choice(...RUN_ENDS),
@@ -88,7 +86,6 @@ function createRun(
   request: RunRequest,
   { now, newId, features, memory, client }: ClusterActionContext,
 ): CreatedRun {
-  if (managersLevel(tx) < FEATURE.level) checkManagersKnow(tx, FEATURE);
   refuseUnfit(tx, origin);
   const data = runDataOf(tx, origin, request);
   const id = newId() as ServiceId;

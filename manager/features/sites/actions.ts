@@ -1,12 +1,11 @@
 /** The leader's actions behind the routes below /skep/v1/http. */
-import { parseTrust, TRUST_LEVEL } from "../../../shared/features/sites/trust.ts";
+import { parseTrust } from "../../../shared/features/sites/trust.ts";
 import { boolean, conform, list, object, refuse, string } from "../../../shared/util/document.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import type { ClusterAction } from "../../api/action.ts";
-import { checkManagersKnow } from "../../store/managers-level.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
 import { reportHttp } from "./report.ts";
-import { trustedNodeWarnings, trustWarnings } from "./rules/report.ts";
+import { trustedNodeWarnings } from "./rules/report.ts";
 
 /** Only the leader has the edges' reports. This action writes nothing. */
 export const listRoutes: ClusterAction =
@@ -40,7 +39,6 @@ export const setTrust: ClusterAction = (document) => {
   return (tx) => {
     const { httpTrust, ...cluster } = onlyCluster(tx);
     const wanted = trust.networks.length === 0 ? undefined : trust;
-    if (wanted) checkManagersKnow(tx, { name: "skep http trust", level: TRUST_LEVEL });
     if (!isSame(wanted, httpTrust)) {
       tx.update("cluster", wanted ? { ...cluster, httpTrust: wanted } : cluster);
     }
@@ -49,6 +47,6 @@ export const setTrust: ClusterAction = (document) => {
     );
     const lost =
       wanted && dropped.length > 0 ? [`the edges no longer trust ${dropped.join(", ")}`] : [];
-    return [...lost, ...trustedNodeWarnings(tx), ...trustWarnings(tx)];
+    return [...lost, ...trustedNodeWarnings(tx)];
   };
 };

@@ -18,7 +18,6 @@ import { refuse } from "../../../shared/util/document.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import type { ServiceWrite } from "../../api/feature.ts";
 import { fieldOf } from "../../control/respell-labels.ts";
-import { managersLevel } from "../../store/managers-level.ts";
 import { shown, type Viewer } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 
@@ -96,6 +95,5 @@ export function grantPlaces(tx: ReadTx, { service, stored }: ServiceWrite): Serv
     (place) => !before.has(place) || ownerOf(tx, place)?.id === service.id,
   );
   if (granted.length === 0) return httpPlaces === undefined ? service : rest;
-  // A label that 0.2.0 stored must not end the cluster's way back.
-  return managersLevel(tx) < 3 ? service : { ...rest, httpPlaces: granted };
+  return { ...rest, httpPlaces: granted };
 }

@@ -1,15 +1,12 @@
 /** Says which edges serve, and what keeps the others from it. */
 
-import { levelOf, releasesWith, runsVersion } from "../../../shared/domain/feature-level.ts";
 import { EDGE_LABEL } from "../../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { EdgeStatus } from "../../../shared/features/sites/http-report.ts";
-import { HTTP_LABEL } from "../../../shared/features/sites/labels.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { EdgeReports } from "./edge-reports.ts";
 
-const EDGE_LEVEL = HTTP_LABEL.level ?? 0;
 const MAX_NAMED_NODES = 3;
 
 /** These words stand in for a report without a problem. */
@@ -20,16 +17,10 @@ const PROBLEMS: Readonly<Record<EdgeStatus["State"], string>> = {
   "port-taken": "another program has port 80 or 443",
   failed: "HAProxy does not start. See skepd's log",
   unknown: "",
-  "too-old": "",
 };
 
 export function statusOfEdge(node: Node, reports: EdgeReports | undefined): EdgeStatus {
   const named = { Node: hostnameOf(node), NodeID: node.id, Addr: node.status.addr, Version: "" };
-  if (node.description !== undefined && levelOf(node) < EDGE_LEVEL) {
-    const runs = runsVersion(node.description.skepVersion);
-    const Problem = `it ${runs}, and an edge needs ${releasesWith(EDGE_LEVEL)}`;
-    return { ...named, State: "too-old", Problem };
-  }
   const report = reports?.stateOf(node.id);
   if (report === undefined) {
     const { state } = node.status;

@@ -28,7 +28,6 @@ import {
   shownRules,
   silentEdgeWarnings,
   trustOf,
-  trustWarnings,
   usersProblem,
 } from "./rules/report.ts";
 import { planSite } from "./site-order.ts";
@@ -50,7 +49,6 @@ export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): HttpRep
   const Warnings = [
     ...edgeWarnings(Edges),
     ...portConflicts(tx),
-    ...trustWarnings(tx),
     ...(sites.some((site) => isProtected(tx, site)) ? silentEdgeWarnings(Edges) : []),
     ...sites.flatMap((service) => ruleWarnings(tx, service)),
   ];

@@ -1,14 +1,12 @@
 /** Keeps the edges' orders, and plans only the services that a change concerns. */
 
-import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { isEdge } from "../../../shared/domain/nodes/edge-nodes.ts";
 import { isUnreachable } from "../../../shared/domain/nodes/node-absence.ts";
-import type { Node, Service } from "../../../shared/domain/objects.ts";
+import type { Service } from "../../../shared/domain/objects.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
 import { placesOf } from "../../../shared/features/sites/labels.ts";
 import { placeOf } from "../../../shared/features/sites/route-text.ts";
-import { RULES_LEVEL } from "../../../shared/features/sites/rule-labels.ts";
 import {
   SETTINGS_KEY,
   type SiteOrder,
@@ -21,7 +19,6 @@ import { isSame } from "../../../shared/util/is-same.ts";
 import { edgesIn, sitesIn } from "../../store/sites.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
-import { forOlderEdge } from "./rules/older-edges.ts";
 import { planSite } from "./site-order.ts";
 
 export interface SitesPlan {
@@ -32,8 +29,6 @@ export interface SitesPlan {
 
 const servedPlaces = (order: SiteOrder | undefined): readonly string[] =>
   order === undefined ? [] : order.routes.map(placeOf);
-
-const knowsRules = (node: Node): boolean => levelOf(node) >= RULES_LEVEL;
 
 export class SiteTable {
   readonly #sites = new Map<ServiceId, SiteOrder>();
@@ -64,8 +59,8 @@ export class SiteTable {
         return this.#sites.has(serviceId);
       }
       case "node": {
-        const [was, is] = [change.before, change.after].map((node) =>
-          node && isEdge(node) ? knowsRules(node) : undefined,
+        const [was, is] = [change.before, change.after].map(
+          (node) => node !== undefined && isEdge(node),
         );
         const hasFallen = isUnreachable(change.before) !== isUnreachable(change.after);
         if (hasFallen) this.#fallen.add((change.after ?? change.before).id);
@@ -146,10 +141,6 @@ export class SiteTable {
       ...(cluster?.httpTrust && { trust: parseTrust(cluster.httpTrust) }),
     };
     const rows = new Map<string, SitesOrder>(this.#sites).set(SETTINGS_KEY, settings);
-    const edges = edgesIn(tx);
-    const older = edges.every(knowsRules) ? [] : forOlderEdge([...this.#sites.values()]);
-    const olderRows = new Map<string, SitesOrder>(older.map((site) => [site.id, site]));
-    olderRows.set(SETTINGS_KEY, settings);
-    return new Map(edges.map((node) => [node.id, knowsRules(node) ? rows : olderRows]));
+    return new Map(edgesIn(tx).map(({ id }) => [id, rows]));
   }
 }

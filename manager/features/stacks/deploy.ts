@@ -10,7 +10,6 @@ import {
   withFileIds,
 } from "../../../shared/domain/specs/spec-parts.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
-import { keepsImageVolumes } from "../../../shared/domain/volumes/image-volumes.ts";
 import { withMounts } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { conform, refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
@@ -23,8 +22,7 @@ import { parseNetworkSpec } from "../../control/network-rules.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
 import { parseServiceSpec } from "../../control/service-spec.ts";
 import { isOneOffJob, modeOf } from "../../orchestrator/policy.ts";
-import { checkManagersKnow, managersLevel } from "../../store/managers-level.ts";
-import { KINDS, nameKey } from "../../store/schema.ts";
+import { nameKey } from "../../store/schema.ts";
 import { keepVolumes, withBorrowedVolumes } from "../image-volumes/deploy.ts";
 import { failingIn } from "./failing.ts";
 import { ensureFile } from "./file-writes.ts";
@@ -68,9 +66,6 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   const files = FILE_KINDS.flatMap((kind) =>
     forEachObject(write, deploy, kind, (one) => ensureFile(write, kind, parseFile(one))),
   );
-  if (deploy.anonymousVolumes === "renew") {
-    checkManagersKnow(tx, { name: "--renew-anon-volumes", level: KINDS.lastingVolume.level });
-  }
   const given = forEachObject(write, deploy, "service", (document, name) =>
     wantedService(write, deploy, document, name),
   ).flat();
@@ -148,8 +143,7 @@ export function wantedService(
   if (stored !== undefined) checkUpdate(stored.spec, complete);
   const spec = stored === undefined ? complete : asUpdateOf(stored.spec, complete);
   const login = deploy.logins.get(name) ?? stored?.registryAuth;
-  if (deploy.anonymousVolumes === undefined || !keepsImageVolumes(managersLevel(tx)))
-    return [{ spec, stored, login }];
+  if (deploy.anonymousVolumes === undefined) return [{ spec, stored, login }];
   const renewal = renews ? write.newId().slice(0, RENEWAL_LENGTH) : undefined;
   const kept = keepVolumes(tx, { spec, stored, seen: deploy.seen.get(name) ?? {}, renewal });
   return [{ ...kept, login, isAdopted: kept.stored !== stored }];

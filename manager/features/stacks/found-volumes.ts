@@ -1,10 +1,8 @@
 /** Gives a home to the volumes that a deploy has found on a node, as after `docker compose up`. */
 
 import type { FoundVolumes } from "../../../shared/domain/api/stack.ts";
-import { BASE_LEVEL } from "../../../shared/domain/feature-level.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { managersLevel } from "../../store/managers-level.ts";
 import type { WriteTx } from "../../store/types.ts";
 import { homeAt, writeHome } from "../../volumes/home.ts";
 import { homedVolumesOf } from "../../volumes/policy.ts";
@@ -21,7 +19,7 @@ export function adoptVolumes(
   services?: readonly Service[],
 ): void {
   const node = tx.get("node", NodeID as NodeId);
-  if (node === undefined || managersLevel(tx) <= BASE_LEVEL) return;
+  if (node === undefined) return;
   const volumes = (services ?? membersOf(tx, "service", stack)).flatMap((service) =>
     homedVolumesOf(service),
   );

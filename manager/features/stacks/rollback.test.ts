@@ -2,7 +2,6 @@ import { Readable } from "node:stream";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
-import { nodeForTest } from "../../gateway/testing/gateway.ts";
 import { finished, withStatus } from "../../orchestrator/update-status.ts";
 import { storeForTest } from "../../store/testing.ts";
 import { forgetRemovedStacks } from "./forget-loop.ts";
@@ -283,17 +282,4 @@ describe("a stack that docker has deployed", () => {
     await changed.update("shop_web", (spec) => ({ ...spec, ...replicas(2) }));
     await expect(changed.rollBack()).rejects.toThrow("no earlier version");
   });
-});
-
-test("beside a manager of 0.2.0, a deploy stores no version, and a rollback names that manager", async () => {
-  const shop = await shopForTest();
-  const { description, ...node } = nodeForTest("old", { role: "manager" });
-  const old = { ...node, description: { ...description, skepVersion: "0.2.0" } };
-  await shop.store.update((tx) => tx.create("node", { ...old, spec: { Role: "manager" } }));
-  for (const v of [1, 2]) expect(await shop.deploy(withFiles(v))).not.toHaveProperty("Version");
-  expect(shop.store.view((tx) => [tx.level, tx.count("stackVersion")])).toEqual([2, 0]);
-  for (const call of [shop.rollBack, shop.history]) {
-    await expect(call()).rejects.toThrow("the manager host-old runs Skep 0.2.0");
-  }
-  expect(await shop.ok("GET", "/skep/v1/stacks")).toEqual([{ Name: "shop" }]);
 });

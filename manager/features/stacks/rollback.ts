@@ -23,8 +23,6 @@ import { conform, object, uint64 } from "../../../shared/util/document.ts";
 import type { ClusterAct, ClusterAction } from "../../api/action.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
 import { modeOf } from "../../orchestrator/policy.ts";
-import { checkManagersKnow } from "../../store/managers-level.ts";
-import { KINDS } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { withPresentVolumes } from "../../volumes/lasting-mounts.ts";
 import { sitesWithUsersIn, usersSecretOf } from "../sites/rules/in-force.ts";
@@ -43,7 +41,7 @@ import {
   type WantedService,
   writeServices,
 } from "./service-writes.ts";
-import { finishWrite, storesVersions } from "./version-writes.ts";
+import { finishWrite } from "./version-writes.ts";
 import { historyOfStack, isOwnFile, type StackHistory, specIn } from "./versions.ts";
 
 const ARGUMENTS = object({ To: uint64 });
@@ -55,7 +53,6 @@ function rollingBack(document: unknown, isCheck: boolean): ClusterAct {
   const { To } = conform(document, ARGUMENTS, "");
   const steps = isCheck ? check : apply;
   return (tx, _now, context) => {
-    checkStoresVersions(tx);
     return { answer: allOrNothing(tx, context, isCheck, (write) => steps(write, To)) };
   };
 }
@@ -67,12 +64,6 @@ function check(write: StackWrite, to: number | undefined): StackRollback {
   const before = running();
   const result = apply(write, to);
   return { ...result, Difference: differenceOf(tx, before, running()) };
-}
-
-/** Throws FAILED_PRECONDITION, naming each manager that is too old. */
-export function checkStoresVersions(tx: ReadTx): void {
-  if (storesVersions(tx)) return;
-  checkManagersKnow(tx, { name: "the history of a stack", level: KINDS.stackVersion.level });
 }
 
 function apply(write: StackWrite, to: number | undefined): StackRollback {

@@ -20,8 +20,6 @@ import type { GatewayPorts } from "../../api/ports.ts";
 import { type Handler, idOf, json, type Route, read } from "../../api/route.ts";
 import { differenceOf, withoutPrivateValues } from "./difference.ts";
 import { stackOf } from "./members.ts";
-import { checkStoresVersions } from "./rollback.ts";
-import { storesVersions } from "./version-writes.ts";
 import { historyOfStack } from "./versions.ts";
 
 const FORBIDDEN = 403;
@@ -72,7 +70,7 @@ const listStacks: Handler = (request, ports) =>
   read(ports, request.signal, (tx) => {
     const names = new Set([...tx.all("service")].flatMap((service) => stackOf(service) ?? []));
     const stacks = [...names].sort().map((Name): StackSummary => {
-      const last = storesVersions(tx) ? historyOfStack(tx, Name).versions.at(-1) : undefined;
+      const last = historyOfStack(tx, Name).versions.at(-1);
       return { Name, ...(last && { Version: last.version, UpdatedAt: timestamp(last.sinceMs) }) };
     });
     return json(stacks);
@@ -83,7 +81,6 @@ const listVersions: Handler = (request, ports) =>
     const stack = idOf(request);
     const { versions } = historyOfStack(tx, stack);
     if (versions.length === 0) refuseMissing("stack", stack);
-    checkStoresVersions(tx);
     const rows = versions.map(
       ({ version, sinceMs, cause, client, changes }): StackVersionReport => ({
         Version: version,

@@ -1,8 +1,6 @@
 /** Stores and forgets the versions of stacks. */
 import type { StackFile } from "../../../shared/domain/objects.ts";
 import { clientName } from "../../control/service-writes.ts";
-import { managersLevel } from "../../store/managers-level.ts";
-import { KINDS } from "../../store/schema.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { collectConfigs, endNeedlessRollouts } from "./file-writes.ts";
 import { hasMembers, membersOf } from "./members.ts";
@@ -12,15 +10,11 @@ import { type StackHistory, versionAfter } from "./versions.ts";
 
 const KEPT_VERSIONS = 10;
 
-export function storesVersions(tx: ReadTx): boolean {
-  return managersLevel(tx) >= KINDS.stackVersion.level;
-}
-
 /**
  * Ends a deploy or a rollback. If that has changed anything, it stores what ran before and what
  * runs from here on, and removes what no kept version needs.
  * @param history the stack's history before the write
- * @returns the stack's version, if the managers keep versions
+ * @returns the stack's version, if it has one
  */
 export function finishWrite(
   write: StackWrite,
@@ -36,12 +30,12 @@ export function finishWrite(
     // The history shows that Skep has taken the stack over, so `skep diff` reads its file as Skep does.
     const takesOver =
       history.stored === 0 && !history.endsUndeployed && outcome.refusals.length === 0;
-    if (takesOver && last !== undefined && storesVersions(tx)) {
+    if (takesOver && last !== undefined) {
       for (const version of history.versions.with(-1, { ...last, ...origin })) {
         tx.create("stackVersion", version);
       }
     }
-    return storesVersions(tx) ? last?.version : undefined;
+    return last?.version;
   }
   const services = membersOf(tx, "service", stack);
   // A rollback from here must skip a deploy that has failed.
@@ -50,17 +44,15 @@ export function finishWrite(
     ...versionAfter(tx, stack, last, { services, declared, origin }),
     ...(lastGood && { goesBackTo: lastGood.version }),
   };
-  if (storesVersions(tx)) {
-    const earlier = history.endsUndeployed ? history.versions.slice(0, -1) : history.versions;
-    const recent = [...earlier, next].slice(-KEPT_VERSIONS);
-    const kept = lastGood && !recent.includes(lastGood) ? recent.with(0, lastGood) : recent;
-    const stored = tx.by("stackVersion", "stack", stack);
-    for (const old of stored) if (!kept.includes(old)) tx.remove("stackVersion", old.id);
-    for (const version of kept) if (!stored.includes(version)) tx.create("stackVersion", version);
-  }
+  const earlier = history.endsUndeployed ? history.versions.slice(0, -1) : history.versions;
+  const recent = [...earlier, next].slice(-KEPT_VERSIONS);
+  const kept = lastGood && !recent.includes(lastGood) ? recent.with(0, lastGood) : recent;
+  const stored = tx.by("stackVersion", "stack", stack);
+  for (const old of stored) if (!kept.includes(old)) tx.remove("stackVersion", old.id);
+  for (const version of kept) if (!stored.includes(version)) tx.create("stackVersion", version);
   endNeedlessRollouts(write, declared);
   collectConfigs(write, declared);
-  return storesVersions(tx) ? next.version : undefined;
+  return next.version;
 }
 
 /** Lists the stacks that have versions, and no service, network, secret or config any more. */

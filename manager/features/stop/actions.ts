@@ -21,13 +21,11 @@ import { isOnlyRestarted } from "../../orchestrator/history.ts";
 import { restartedService } from "../../orchestrator/next-spec.ts";
 import { isPaused } from "../../orchestrator/policy.ts";
 import { isUpToDate } from "../../orchestrator/up-to-date.ts";
-import { checkManagersKnow } from "../../store/managers-level.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { endedRun } from "../cron/schedule.ts";
 import { membersOf, nameOf, stackOf } from "../stacks/members.ts";
 import { hasCompleted, startInOrder } from "./start.ts";
 
-const STOP_LEVEL = 4;
 const MAX_SERVICES = 1_000;
 const NAMES = list(string);
 const REQUEST = object({ Services: NAMES, Again: NAMES, OnlyResume: boolean, Unchecked: NAMES });
@@ -103,7 +101,6 @@ function refuseRun(service: Service): void {
 }
 
 export const stopServices: ClusterAction = action((tx, services, { now, unchecked }) => {
-  checkManagersKnow(tx, { name: "skep stop", level: STOP_LEVEL });
   const running = services.filter((service) => !isStopped(service));
   for (const { hasUncheckedVolumes: was = false, ...service } of services) {
     const hasUncheckedVolumes = unchecked?.includes(service.id) ?? was;
@@ -117,7 +114,6 @@ export const stopServices: ClusterAction = action((tx, services, { now, unchecke
 
 export const startServices: ClusterAction = action((tx, services, context) => {
   const { now, client, again, onlyResumes } = context;
-  checkManagersKnow(tx, { name: "skep start", level: STOP_LEVEL });
   const reruns = services.filter((one) => again.has(one.id) && hasCompleted(tx, one));
   for (const service of reruns) writeSpec(tx, restartedService(service, now, "start"), client);
   const ids = onlyResumes ? services.map(({ id }) => id) : withDependencies(tx, services);

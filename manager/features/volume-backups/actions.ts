@@ -1,6 +1,7 @@
 /** What the leader does for `skep volume backup` and `skep volume snapshots`. */
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import type {
@@ -11,11 +12,7 @@ import type {
 import { BACKUP_LABEL_NAME } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { dropWarning } from "../../../shared/features/volume-backups/backup-words.ts";
 import type { BackupReport } from "../../../shared/features/volume-backups/backups-topic.ts";
-import {
-  dropText,
-  openDrops,
-  reportDrop,
-} from "../../../shared/features/volume-backups/size-drop.ts";
+import { dropText, reportDrop } from "../../../shared/features/volume-backups/size-drop.ts";
 import {
   boolean,
   choice,
@@ -27,24 +24,14 @@ import {
   string,
 } from "../../../shared/util/document.ts";
 import type { ClusterAction } from "../../api/action.ts";
-import { checkManagersKnow } from "../../store/managers-level.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { accessOf } from "../../volumes/repository-access.ts";
 import { warningOf } from "./event.ts";
-import {
-  type BackupJob,
-  findJob,
-  isLeftToSwarm,
-  nodeOf,
-  obstacleOf,
-  orderOf,
-  requireLevel,
-} from "./jobs.ts";
+import { type BackupJob, findJob, nodeOf, obstacleOf, orderOf } from "./jobs.ts";
 import { reliesOnDump } from "./labels.ts";
 import { askedFor, isNotLocal, NOT_LOCAL, whyNotBackedUp, withAcceptedStop } from "./lapse.ts";
 import { leftOutMounts } from "./left-out.ts";
 import { BACKUPS_VIEW } from "./listings.ts";
-import { GUARDS_LEVEL } from "./place.ts";
 import { homeNamed, readerOf, SECRETS, secretsOf } from "./request.ts";
 import { endRun, startRun } from "./runs.ts";
 
@@ -64,7 +51,7 @@ function jobOf(tx: ReadTx, name: string): BackupJob {
   const job = findJob(tx, name);
   if (job !== undefined) return job;
   const asker = askedFor(tx, tx.all("service")).get(name);
-  const inSwarm = asker && isLeftToSwarm(tx, asker) ? whyNotBackedUp(tx, asker, name) : undefined;
+  const inSwarm = asker && isHeldForMigration(asker) ? whyNotBackedUp(tx, asker, name) : undefined;
   const { lapse: stored, serviceId = "" } = tx.get("volumeBackup", name) ?? {};
   // The stored words name the service.
   const isOthers = stored !== undefined && tx.hides("service", serviceId);
@@ -103,7 +90,6 @@ export const backUpVolume: ClusterAction = (document) => {
     if (node === undefined || obstacle !== undefined) {
       refuse("", `cannot back up ${titleOf(name)}: ${obstacle}`, "FAILED_PRECONDITION");
     }
-    requireLevel(node);
     // A faulty secret refuses the request instead of failing the run.
     orderOf(tx, job);
     const id = newId();
@@ -122,7 +108,6 @@ export const acceptChange: ClusterAction = (document) => {
     const { drop, lapse, ...record } =
       tx.get("volumeBackup", name) ??
       refuse("", `${titleOf(name)} has no backups; \`skep volume ls\` lists them`, "NOT_FOUND");
-    checkManagersKnow(tx, { name: "accepting a change of backups", level: GUARDS_LEVEL });
     if (Change === "size") {
       const problem = `the last backup of ${titleOf(name)} has no drop in size to accept`;
       if (drop === undefined) refuse("", problem, "FAILED_PRECONDITION");
@@ -235,8 +220,7 @@ export const listSnapshots: ClusterAction = (document) => {
       ...(how && { How: how }),
     }));
     const warning = report.message !== undefined && { Warning: message };
-    // An older node lists only the sizes.
-    const drops = report.drops ?? openDrops(report.snapshots ?? [], acceptedSnapshot);
+    const drops = report.drops ?? [];
     const dropped = drops.length > 0 && { Drops: drops.map(reportDrop) };
     const dump = reliesOnDump(askedFor(tx, tx.all("service")).get(name)) && { ReliesOnDump: true };
     return {

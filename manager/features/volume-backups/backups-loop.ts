@@ -14,15 +14,12 @@ import type { ActingPorts } from "../../api/feature.ts";
 import { runDuty } from "../../store/duty.ts";
 import type { Change } from "../../store/types.ts";
 import { updateInParts } from "../../store/update-in-parts.ts";
-import { storesHomes } from "../../volumes/claim.ts";
 import { sleepUntil } from "./due.ts";
 import { newOutcome, warningOf } from "./event.ts";
 import { settingsOf } from "./labels.ts";
 import { BACKUPS_VIEW, type BackupsView, Listings } from "./listings.ts";
-import { type BackupsPlan, planBackups, type ReportOf, writeBackup } from "./plan-backups.ts";
+import { planBackups, type ReportOf, writeBackup } from "./plan-backups.ts";
 import { Relister } from "./relist.ts";
-
-const NO_PLAN: BackupsPlan = { writes: [], orders: [], wakeAt: Infinity };
 
 export function startBackups(ports: ActingPorts, signal: AbortSignal): void {
   const { store, clock, rng, logger, topics, views } = ports;
@@ -68,7 +65,6 @@ export function startBackups(ports: ActingPorts, signal: AbortSignal): void {
         ({ nodeId }, id) => view.reportOf(nodeId, id),
         clock.now(),
       );
-      if (!storesHomes(tx)) return { ...NO_PLAN, relisting };
       const reportOf: ReportOf = ({ nodeId, id }) => view.reportOf(nodeId, id);
       return { ...planBackups(tx, [...services.values()], reportOf, clock.now()), relisting };
     },

@@ -1,6 +1,5 @@
 /** Finds what the services' labels want backed up, and what a backup of it needs from a node. */
 
-import { levelOf, releasesWith, runsVersion } from "../../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
@@ -15,15 +14,11 @@ import {
   localVolumesOf,
   withPlainVolumes,
 } from "../../../shared/domain/volumes/local-volumes.ts";
-import type {
-  BackupOrder,
-  KeepRule,
-} from "../../../shared/features/volume-backups/backups-topic.ts";
+import type { BackupOrder } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { dumpsOf } from "../../../shared/features/volume-backups/dumps.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { KINDS } from "../../store/schema.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isLive } from "../../volumes/current-home.ts";
@@ -36,9 +31,7 @@ import { VolumeView } from "../../volumes/volume-view.ts";
 import { isBound, standInHome } from "./bound.ts";
 import { type BackupSettings, DEFAULT_PAUSE_MS, settingsOf } from "./labels.ts";
 import { withPipefail } from "./pipefail.ts";
-import { GUARDS_LEVEL, heldSeriesOf, neighboursOf, storesGuards } from "./place.ts";
-
-const ALL_SNAPSHOTS = 999_999;
+import { heldSeriesOf, neighboursOf } from "./place.ts";
 
 /** The volumes of one slot that lie on one node. They are backed up together. */
 export interface BackupJob {
@@ -70,14 +63,6 @@ export function volumeOfMount(
   return localVolumesOf(withPlainVolumes(alone), id, slot)[0];
 }
 
-/**
- * Skep can't pause the Swarm's tasks, and they may go on with another node's volume. While a manager
- * is older, no lapse could say that the backups have stopped.
- */
-export function isLeftToSwarm(tx: ReadTx, service: Pick<Service, "migration">): boolean {
-  return isHeldForMigration(service) && storesGuards(tx);
-}
-
 /** A volume that several services want backed up belongs to the oldest that has run with it. */
 export function jobsOf(
   tx: ReadTx,
@@ -86,7 +71,8 @@ export function jobsOf(
   const wanting = [...services]
     .flatMap((service) => {
       const settings = settingsOf(service.spec);
-      return settings === undefined || isLeftToSwarm(tx, service) ? [] : [{ service, settings }];
+      // Skep can't pause the Swarm's tasks, and they may go on with another node's volume.
+      return settings === undefined || isHeldForMigration(service) ? [] : [{ service, settings }];
     })
     .sort(
       ({ service: a }, { service: b }) =>
@@ -115,16 +101,10 @@ export function jobsOf(
         return binds(home) && home.used ? home : [];
       });
       for (const { id } of homes) taken.add(id);
-      // A volume that its node can't back up fails alone.
-      const byNode = groupBy(homes, (home) => `${home.nodeId} ${isTooOldFor(tx, home)}`);
+      const byNode = groupBy(homes, ({ nodeId }) => nodeId);
       return [...byNode.values()].map((some) => ({ service, settings, slot, task, homes: some }));
     });
   });
-}
-
-function isTooOldFor(tx: ReadTx, { isBound, nodeId }: VolumeHome): boolean {
-  const node = isBound === true ? tx.get("node", nodeId) : undefined;
-  return node !== undefined && levelOf(node) < GUARDS_LEVEL;
 }
 
 export function findJob(tx: ReadTx, name: string): BackupJob | undefined {
@@ -160,14 +140,6 @@ export function homeObstacle(tx: ReadTx, job: BackupJob): string | undefined {
   return node.status.state === "down" ? `its home ${hostnameOf(node)} is down` : undefined;
 }
 
-/** A node with an older version would never answer an order. */
-export function requireLevel(node: Node): void {
-  const { level } = KINDS.volumeBackup;
-  if (levelOf(node) >= level) return;
-  const runs = `${hostnameOf(node)} ${runsVersion(node.description?.skepVersion)}`;
-  refuse("", `${runs}. Backups need ${releasesWith(level)}`, "FAILED_PRECONDITION");
-}
-
 /** The snapshot of an outdated copy would count as the newest one, and push out those with newer data. */
 function refuseOutdated(tx: ReadTx, { task, homes }: BackupJob): void {
   const deny = (why: string): never => refuse("", why, "FAILED_PRECONDITION");
@@ -189,11 +161,6 @@ function refuseOutdated(tx: ReadTx, { task, homes }: BackupJob): void {
 /** Throws a ClusterError if a secret is missing or faulty, or a home may lack the newest data. */
 export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
   refuseOutdated(tx, job);
-  const bound = job.homes.find((home) => isTooOldFor(tx, home));
-  if (bound !== undefined) {
-    const needs = `its backups need ${releasesWith(GUARDS_LEVEL)} on ${bound.hostname}`;
-    refuse("", `${titleOf(bound.id)} binds a folder, and ${needs}`, "FAILED_PRECONDITION");
-  }
   const { service, settings, slot, homes } = job;
   // No task could run the command. A one-off run may write the files, so the backup pauses that.
   const argv = isStopped(service) ? undefined : settings.command;
@@ -214,15 +181,14 @@ export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
         series,
         access: accessOf(tx, secrets, name),
         hasBackup: held === series && last !== undefined,
-        // Until then no run can store the operator's word for a new repository.
-        ...(held && storesGuards(tx) && { heldSeries: held }),
+        ...(held && { heldSeries: held }),
         ...(neighbours.length > 0 && { neighbours }),
         ...(record?.acceptedSnapshot && { acceptedSnapshot: record.acceptedSnapshot }),
         ...(argv !== undefined && { dumps: dumpsOf(argv, targetsOf(job, name)) }),
         deadHosts: homesLostSince(tx, name, last?.endedMs ?? 0),
       };
     }),
-    keep: keepOf(tx, job),
+    keep: settings.keep,
     ...(job.task && { taskId: job.task.id }),
     pauseMs,
     ...(argv !== undefined && { command: { ...withPipefail(argv), serviceId: service.id, slot } }),
@@ -243,18 +209,6 @@ function targetsOf({ service, slot }: BackupJob, name: string): Parameters<typeo
   return (service.spec.TaskTemplate?.ContainerSpec?.Mounts ?? [])
     .filter((mount) => volumeOfMount(service, mount, slot)?.name === name)
     .map(({ Target = "", VolumeOptions }) => [Target, VolumeOptions?.Subpath ?? ""]);
-}
-
-/**
- * An older node applies the rule whatever its snapshot holds. So it keeps the snapshot before that
- * one too, and all of them once the leader has seen a drop.
- */
-function keepOf(tx: ReadTx, job: BackupJob): KeepRule {
-  const { keep } = job.settings;
-  const node = nodeOf(tx, job);
-  if (node === undefined || levelOf(node) >= GUARDS_LEVEL) return keep;
-  const hasDrop = job.homes.some(({ id }) => tx.get("volumeBackup", id)?.drop !== undefined);
-  return { ...keep, last: Math.max(keep.last ?? 0, hasDrop ? ALL_SNAPSHOTS : 2) };
 }
 
 /** Returns the names of the homes that restores have replaced, and that have not come back. */

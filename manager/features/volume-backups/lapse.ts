@@ -6,6 +6,7 @@
  */
 
 import type { Service, VolumeBackup } from "../../../shared/domain/objects.ts";
+import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import {
   localVolumesOf,
   mountsLocalVolume,
@@ -16,7 +17,7 @@ import { BACKUP_LABEL_NAME } from "../../../shared/features/volume-backups/backu
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { needsHome } from "../../volumes/policy.ts";
-import { isLeftToSwarm, volumesToBackUp } from "./jobs.ts";
+import { volumesToBackUp } from "./jobs.ts";
 import { settingsOf } from "./labels.ts";
 
 type Described = Pick<Service, "id" | "spec" | "migration">;
@@ -108,7 +109,7 @@ export function whyNotBackedUp(tx: ReadTx, service: Described, name: string): st
   if (volume === undefined) return `no replica of ${Name} mounts it as a local volume or folder`;
   if (!volume.writes) return `${Name} mounts it read-only`;
   if (!needsHome(spec, volume)) return severalTasks(Name);
-  if (isLeftToSwarm(tx, service))
+  if (isHeldForMigration(service))
     return `the Docker Swarm runs ${Name} until \`skep migrate move\``;
   return isNotLocal(tx, name) ? NOT_LOCAL : "it has no home where a task has run";
 }

@@ -11,22 +11,15 @@ import type { FolderRepository } from "../../../shared/features/volume-backups/b
 import type { Neighbour } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { placeHash } from "../../../shared/features/volume-backups/repository.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { managersLevel } from "../../store/managers-level.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
 
-/** This feature level brought places, drops and lapses. */
-export const GUARDS_LEVEL = 4;
 /** More than one, because the operator may have deleted a removed volume's repository. */
 const MAX_NEIGHBOURS = 3;
 /** The managers remember this many repositories of volumes that are gone. */
 const MAX_UNUSED = 1_000;
 const FOLDER = /^\s*(local:)?\//;
-
-export function storesGuards(tx: ReadTx): boolean {
-  return managersLevel(tx) >= GUARDS_LEVEL;
-}
 
 /** A secret that is made again with the same place, or with a new login, gives the same result. */
 export function placeOf(tx: ReadTx, secrets: BackupSecrets): string {

@@ -13,17 +13,8 @@ import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isAt } from "../../volumes/home.ts";
 import { dueMs, isFromFuture, scheduleOf } from "./due.ts";
-import {
-  type BackupJob,
-  homeObstacle,
-  jobsOf,
-  nodeOf,
-  obstacleOf,
-  orderOf,
-  requireLevel,
-} from "./jobs.ts";
+import { type BackupJob, homeObstacle, jobsOf, nodeOf, obstacleOf, orderOf } from "./jobs.ts";
 import { askedFor, isAccepted, isNotLocal, isOrphaned, lapseOf } from "./lapse.ts";
-import { storesGuards } from "./place.ts";
 import { type Ending, endingOf, endRun, type Scheduled, setSchedule, startRun } from "./runs.ts";
 
 export type BackupWrite =
@@ -66,7 +57,7 @@ export function planBackups(
     if ("action" in next) orders.push({ run, order: next });
     else writes.push({ kind: "end", runId, names, ending: next });
   }
-  const askers = askedFor(tx, storesGuards(tx) ? services : []);
+  const askers = askedFor(tx, services);
   for (const name of new Set([...records.map(({ id }) => id), ...askers.keys()])) {
     const write = jobOf.has(name) ? undefined : planWithoutJob(tx, name, askers.get(name));
     if (write !== undefined) writes.push(write);
@@ -100,7 +91,7 @@ function planWithoutJob(
   const { run, schedule, last, lapse: known } = before ?? {};
   if (run !== undefined) return undefined;
   const ended = { kind: "schedule", name, before, schedule: "" } as const;
-  const lapse = storesGuards(tx) ? lapseOf(tx, before, asker) : undefined;
+  const lapse = lapseOf(tx, before, asker);
   if (lapse !== undefined) {
     const { owner, reason } = lapse;
     const isKnown = known?.reason === reason && !isOrphaned(tx, before);
@@ -155,7 +146,6 @@ function followRun(
   const obstacle = homeObstacle(tx, job);
   if (obstacle !== undefined) return { kind: "failed", error: obstacle };
   try {
-    requireLevel(node);
     return orderOf(tx, job);
   } catch (error) {
     if (error instanceof ClusterError) return { kind: "failed", error: error.message };

@@ -5,7 +5,6 @@
 
 import type { ListedBackup, VolumeBackup, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { BackupReport } from "../../../shared/features/volume-backups/backups-topic.ts";
-import { openDrops } from "../../../shared/features/volume-backups/size-drop.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
@@ -15,7 +14,6 @@ import { predatesRestore } from "../../volumes/last-backup.ts";
 import { isLost, recordsOf } from "../../volumes/records.ts";
 import { accessOf } from "../../volumes/repository-access.ts";
 import type { Listing } from "./listings.ts";
-import { storesGuards } from "./place.ts";
 import { readerOf, secretsOf } from "./request.ts";
 
 /** Each listing is a process of restic on some node. */
@@ -55,7 +53,7 @@ export class Relister {
     const writes: Relisting["writes"][number][] = [];
     let wakeAt = Infinity;
     this.#questions = new Map();
-    if (restored === undefined || !storesGuards(tx)) return { orders, writes, wakeAt };
+    if (restored === undefined) return { orders, writes, wakeAt };
     for (const record of tx.all("volumeBackup")) {
       const home = records.homeOf(record.id);
       if (!binds(home) || !predatesRestore(records, record)) continue;
@@ -95,9 +93,9 @@ function listingOf(tx: ReadTx, { id, acceptedSnapshot }: VolumeBackup): Listing 
 
 /** After the cluster's backup, the volume may have begun a series that the managers don't know. */
 export function listedOf(
-  { last, meta, acceptedSnapshot }: VolumeBackup,
+  { last, meta }: VolumeBackup,
   home: VolumeHome,
-  { snapshots = [], drops = openDrops(snapshots, acceptedSnapshot) }: BackupReport,
+  { snapshots = [], drops = [] }: BackupReport,
   { backupMs, atMs }: { readonly backupMs: Instant; readonly atMs: Instant },
 ): ListedBackup {
   const own = snapshots.filter(({ series }) => series === home.series);

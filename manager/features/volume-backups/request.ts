@@ -1,6 +1,5 @@
 /** Reads what the requests about backups have in common: a volume, its secrets and a node. */
 
-import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { plainPath } from "../../../shared/domain/labels/api-access.ts";
 import type { BackupSecrets, Node } from "../../../shared/domain/objects.ts";
 import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
@@ -10,11 +9,10 @@ import {
 } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { object, refuse, type Shape, show, string } from "../../../shared/util/document.ts";
 import { lookUpNode } from "../../api/lookup.ts";
-import { KINDS } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { secretsOfService } from "../../volumes/repository-access.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
-import { findJob, requireLevel } from "./jobs.ts";
+import { findJob } from "./jobs.ts";
 import { settingsOf } from "./labels.ts";
 
 /** The names of secrets, by their role. */
@@ -64,11 +62,10 @@ export function readerOf(tx: ReadTx, name: string, typed: string | undefined): N
     const node = lookUpNode(tx, typed);
     if (!isUp(node))
       refuse("Node", `${show(typed)}: expected a node that is ready`, "FAILED_PRECONDITION");
-    requireLevel(node);
     return node;
   }
   const home = findJob(tx, name)?.homes[0] ?? tx.get("volumeHome", name);
   const choices = [home && tx.get("node", home.nodeId), ...tx.by("node", "role", "manager")];
-  const node = choices.filter(isUp).find((one) => levelOf(one) >= KINDS.volumeBackup.level);
+  const node = choices.find(isUp);
   return node ?? refuse("", "no manager is ready to read the repository. Name a node with --node");
 }

@@ -1,18 +1,8 @@
 /** The writes that start and end a run, and that keep each volume's record up to date. */
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
-import type {
-  BackupRun,
-  Node,
-  SizeDrop,
-  VolumeBackup,
-  VolumeHome,
-} from "../../../shared/domain/objects.ts";
-import type {
-  BackupReport,
-  Snapshot,
-} from "../../../shared/features/volume-backups/backups-topic.ts";
-import { dropOf, dropText } from "../../../shared/features/volume-backups/size-drop.ts";
+import type { BackupRun, Node, VolumeBackup, VolumeHome } from "../../../shared/domain/objects.ts";
+import type { BackupReport } from "../../../shared/features/volume-backups/backups-topic.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { newMeta } from "../../store/new-meta.ts";
@@ -21,7 +11,7 @@ import type { WriteTx } from "../../store/types.ts";
 import { secretsOfService } from "../../volumes/repository-access.ts";
 import { retryAt, scheduleOf } from "./due.ts";
 import type { BackupJob } from "./jobs.ts";
-import { noteRepository, placeOf, storesGuards } from "./place.ts";
+import { noteRepository, placeOf } from "./place.ts";
 
 export type Ending =
   /** The report has a snapshot for each of the names. */
@@ -42,7 +32,7 @@ export interface Scheduled {
 export function setSchedule(tx: WriteTx, scheduled: Scheduled, now: Instant): void {
   const { name: id, schedule, serviceId, lapse: reason } = scheduled;
   const stored = tx.get("volumeBackup", id);
-  const guards = storesGuards(tx) && {
+  const guards = {
     ...(serviceId !== undefined && { serviceId }),
     ...(reason !== undefined && { lapse: { reason, sinceMs: stored?.lapse?.sinceMs ?? now } }),
   };
@@ -105,16 +95,14 @@ function beginsSeries(tx: WriteTx, { id, series, isBound }: VolumeHome): boolean
 export function startRun(tx: WriteTx, job: BackupJob, begun: BackupRun): void {
   const { id: serviceId, spec } = job.service;
   const place = placeOf(tx, secretsOfService(tx, spec));
-  const { makesRepository: _, ...plain } = begun;
-  const run = storesGuards(tx) ? { ...begun, place } : plain;
+  const run = { ...begun, place };
   for (const home of job.homes) {
     const { id } = home;
     if (beginsSeries(tx, home)) tx.update("volumeHome", { ...home, series: run.id });
     const scheduled = { name: id, schedule: scheduleOf(job.settings), serviceId };
     if (!tx.get("volumeBackup", id)) setSchedule(tx, scheduled, run.startedMs);
     const record = tx.get("volumeBackup", id);
-    const owner = storesGuards(tx) && { serviceId };
-    if (record !== undefined) tx.update("volumeBackup", { ...record, run, ...owner });
+    if (record !== undefined) tx.update("volumeBackup", { ...record, run, serviceId });
   }
 }
 
@@ -136,32 +124,11 @@ export function endRun(
       tx.update("volumeBackup", next);
       continue;
     }
-    tx.update("volumeBackup", withDrop(tx, next, dropIn(stored, ending.report, snapshot)));
+    const { drop: _, ...sound } = next;
+    const drop = ending.report.drops?.find((one) => one.snapshot === snapshot.id);
+    tx.update("volumeBackup", drop === undefined ? sound : { ...sound, drop });
     noteRepository(tx, next, run.nodeId);
   }
-}
-
-/** An older node looks for no drop, so the record's last backup stands in for the history. */
-function dropIn(
-  { last, drop, run }: VolumeBackup,
-  { drops }: BackupReport,
-  made: Snapshot,
-): SizeDrop | undefined {
-  if (drops !== undefined) return drops.find(({ snapshot }) => snapshot === made.id);
-  if (last === undefined || (last.place ?? run?.place) !== run?.place) return undefined;
-  if (drop === undefined) return dropOf({ ...last, id: last.snapshot }, made);
-  const { beforeSnapshot: id, beforeMs: takenMs, beforeBytes: bytes, dump } = drop;
-  // Such a node measures no dump, so only the operator can end a dump's drop.
-  return dump === undefined ? dropOf({ id, takenMs, bytes }, made) : { ...drop, snapshot: made.id };
-}
-
-/** While a manager is older, a drop is only the backup's warning. */
-function withDrop(tx: WriteTx, stored: VolumeBackup, drop: SizeDrop | undefined): VolumeBackup {
-  const { drop: _, ...record } = stored;
-  if (drop === undefined || record.outcome === undefined) return record;
-  if (storesGuards(tx)) return { ...record, drop };
-  const warning = [dropText(drop), record.outcome.warning].filter(Boolean).join("; ");
-  return { ...record, outcome: { ...record.outcome, warning } };
 }
 
 export function resultOf(

@@ -23,7 +23,6 @@ import {
   copiesOf,
   isHomesCopy,
   shortCopyId,
-  storesCopies,
 } from "../../volumes/copies.ts";
 import { decideDeletion } from "../../volumes/deletion.ts";
 import { binds, forgotten, isAt } from "../../volumes/home.ts";
@@ -83,7 +82,6 @@ export class CopiesLoop implements CopiesView {
   readonly #restsUntil = new Map<NodeId, Instant>();
   readonly #withUnknownTasks = new Set<NodeId>();
   readonly #failures = new Map<string, string>();
-  #stores = false;
   #wake: () => void = () => {};
 
   constructor(ports: ActingPorts) {
@@ -116,12 +114,12 @@ export class CopiesLoop implements CopiesView {
     this.#wake = runDuty(this.#ports, signal, {
       load: (tx) => {
         this.#waiting.load(tx);
-        this.#stores = false;
+        for (const nodeId of this.holdings.keys()) this.#dirtyNodes.add(nodeId);
       },
       apply: (change) => this.#apply(change),
       plan: (tx) => ({ writes: this.#plan(tx, clock.now()), wakeAt: this.#questions.endRound() }),
       execute: async ({ writes, wakeAt }) => {
-        await updateInParts(store, writes, signal, (tx, write) => storesCopies(tx) && write(tx));
+        await updateInParts(store, writes, signal, (tx, write) => write(tx));
         return writes.length > 0 ? clock.now() : wakeAt;
       },
       failure: "cannot record the copies of volumes yet",
@@ -179,7 +177,6 @@ export class CopiesLoop implements CopiesView {
   }
 
   #plan(tx: ReadTx, now: Instant): readonly Write[] {
-    const stores = storesCopies(tx);
     for (const nodeId of this.#changedNodes) {
       this.#dirtyNodes.add(nodeId);
       for (const { volume } of tx.by("volumeCopy", "node", nodeId)) this.#dirtyVolumes.add(volume);
@@ -187,15 +184,13 @@ export class CopiesLoop implements CopiesView {
     this.#changedNodes.clear();
     const volumes = [...this.#dirtyVolumes];
     this.#dirtyVolumes.clear();
-    if (volumes.length > 0 || stores !== this.#stores) {
+    if (volumes.length > 0) {
       for (const [nodeId, held] of this.holdings) {
-        if (stores !== this.#stores || volumes.some((name) => held.has(name)))
-          this.#dirtyNodes.add(nodeId);
+        if (volumes.some((name) => held.has(name))) this.#dirtyNodes.add(nodeId);
       }
       for (const { nodeId } of volumes.flatMap((name) => tx.by("volumeCopy", "volume", name)))
         this.#dirtyNodes.add(nodeId);
     }
-    this.#stores = stores;
     const copies = [...tx.all("volumeCopy")];
     for (const copy of copies) {
       if (
@@ -212,7 +207,7 @@ export class CopiesLoop implements CopiesView {
     const lists = this.#ports.views.read(VOLUME_LISTS) ?? NO_LISTS;
     return [
       ...[listedChange(tx, lists) ?? []].flat(),
-      ...(stores ? this.#waiting.check(tx, this.#questions, now) : []),
+      ...this.#waiting.check(tx, this.#questions, now),
       ...[...nodes].flatMap((nodeId) => this.#planNode(tx, nodeId, now) ?? []),
       ...copies.flatMap((copy) => {
         const write = this.#planCopy(tx, copy, now);
@@ -228,7 +223,6 @@ export class CopiesLoop implements CopiesView {
     const isAnswering = canAnswer(node) && holdings !== undefined;
     const differs =
       isAnswering &&
-      this.#stores &&
       (unheardRestore(tx, node) !== undefined || changesOf(tx, node, holdings).length > 0);
     if (!differs) this.#dirtyNodes.delete(nodeId);
     if (!isAnswering) this.#awaited.delete(nodeId);

@@ -1,6 +1,5 @@
 /** `skep volume discard` and `skep volume rm`. Each marks exactly the copies that it names. */
 
-import { releasesWith } from "../../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Service, VolumeCopy } from "../../../shared/domain/objects.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
@@ -18,29 +17,15 @@ import {
 } from "../../../shared/util/document.ts";
 import type { ErrorReason } from "../../../shared/util/error-reason.ts";
 import type { ClusterAction, ClusterActionContext } from "../../api/action.ts";
-import { KINDS } from "../../store/schema.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { WriteTx } from "../../store/types.ts";
-import {
-  awaitsSetAside,
-  copiesOf,
-  newCopy,
-  oldCopiesOf,
-  shortCopyId,
-} from "../../volumes/copies.ts";
+import { awaitsSetAside, copiesOf, newCopy, shortCopyId } from "../../volumes/copies.ts";
 import { isAt, isReachable } from "../../volumes/home.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
-import { become } from "../volume-moves/steps.ts";
 import { COPIES_VIEW } from "./copies-loop.ts";
 import { placesOf } from "./report.ts";
-import {
-  lookUpCopy,
-  lookUpLiveNode,
-  requireAnswering,
-  requireCopies,
-  requireVolumeName,
-} from "./request.ts";
+import { lookUpCopy, lookUpLiveNode, requireAnswering, requireVolumeName } from "./request.ts";
 
 const DISCARD = object({ Copies: list(string) });
 const REMOVE = object({ Node: string, DryRun: boolean });
@@ -74,27 +59,13 @@ function requireNoTask(view: VolumeView, copy: VolumeCopy): void {
     );
 }
 
-/** A move of 0.3.0 can only delete all of its old copies at once. */
-function discardByMove(tx: WriteTx, view: VolumeView, copy: VolumeCopy, now: number): void {
-  const move = view.movesOf(copy.volume).find(({ id }) => copy.transferId.startsWith(`${id}-`));
-  if (move?.step !== "keeping" || awaitsSetAside(copy))
-    blocked(`the old copy of ${copy.volume} on ${copy.hostname} can't be deleted yet`);
-  const other = oldCopiesOf(move, view.nodeOf).find(({ id }) => id !== copy.id);
-  if (other !== undefined) {
-    blocked(
-      `${copy.hostname} would delete the old copy of ${other.volume} too. Upgrade it and the managers ` +
-        `to ${releasesWith(KINDS.volumeCopy.level)}, or run \`docker volume rm ${copy.name}\` there`,
-    );
-  }
-  tx.update("volumeMove", become(move, "discarding", now));
-}
-
-function doom(tx: WriteTx, view: VolumeView, copies: readonly VolumeCopy[], now: number): object {
+function doom(tx: WriteTx, view: VolumeView, copies: readonly VolumeCopy[]): object {
   for (const copy of copies) {
     requireAtRest(view, copy);
     requireNoTask(view, copy);
-    if (tx.get("volumeCopy", copy.id) === undefined) discardByMove(tx, view, copy, now);
-    else tx.update("volumeCopy", { ...copy, fate: "delete", isDisputed: false });
+    if (tx.get("volumeCopy", copy.id) === undefined)
+      blocked(`the old copy of ${copy.volume} on ${copy.hostname} can't be deleted yet`);
+    tx.update("volumeCopy", { ...copy, fate: "delete", isDisputed: false });
   }
   const Copies = copies.map(({ id, nodeId, hostname, name }) => ({
     ID: id,
@@ -107,10 +78,10 @@ function doom(tx: WriteTx, view: VolumeView, copies: readonly VolumeCopy[], now:
 
 export const discardOldCopies: ClusterAction =
   () =>
-  (tx, now, { subject }) => {
+  (tx, _now, { subject }) => {
     const view = VolumeView.of(tx);
     const old = copiesOf(view, subject).filter((one) => one.role === "old" && !awaitsSetAside(one));
-    if (old.length > 0) return { answer: doom(tx, view, old, now) };
+    if (old.length > 0) return { answer: doom(tx, view, old) };
     const message = `volume ${show(subject)} has no old copy that can be deleted yet`;
     return refuse("", `${message}; \`skep volume ls\` lists them`, "NOT_FOUND");
   };
@@ -118,20 +89,19 @@ export const discardOldCopies: ClusterAction =
 export const discardCopies: ClusterAction = (document) => {
   const { Copies = [] } = conform(document, DISCARD, "");
   if (Copies.length === 0) refuse("Copies", "expected the id of a copy");
-  return (tx, now, { subject }) => {
+  return (tx, _now, { subject }) => {
     const view = VolumeView.of(tx);
     const all = copiesOf(view, subject);
     const named = new Set(Copies.map((id) => lookUpCopy(all, id, `volume ${show(subject)}`)));
-    return { answer: doom(tx, view, [...named], now) };
+    return { answer: doom(tx, view, [...named]) };
   };
 };
 
 export const removeVolume: ClusterAction = (document) => {
   const { Node, DryRun = false } = conform(document, REMOVE, "");
-  return (tx, now, context) => {
+  return (tx, _now, context) => {
     const { subject: name } = context;
     requireVolumeName(name, "");
-    requireCopies(tx, "skep volume rm");
     const view = VolumeView.of(tx);
     const user = view.mountersOf(name)[0]?.service ?? mounterWithOptions(tx, name);
     if (user !== undefined) {
@@ -144,7 +114,7 @@ export const removeVolume: ClusterAction = (document) => {
     const copy = copyToRemove(tx, view, Node, context);
     const write = (): object => {
       if (tx.get("volumeCopy", copy.id) === undefined) tx.create("volumeCopy", copy);
-      return doom(tx, view, [tx.get("volumeCopy", copy.id) as VolumeCopy], now);
+      return doom(tx, view, [tx.get("volumeCopy", copy.id) as VolumeCopy]);
     };
     return { answer: tx.rehearse(write, () => !DryRun) };
   };

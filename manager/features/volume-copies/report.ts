@@ -9,7 +9,7 @@ import type {
 } from "../../../shared/features/volume-copies/copy-report.ts";
 import { boolean, conform, object } from "../../../shared/util/document.ts";
 import type { ClusterAction } from "../../api/action.ts";
-import { copiesOf, isHomesCopy, reportsCopies } from "../../volumes/copies.ts";
+import { copiesOf, isHomesCopy } from "../../volumes/copies.ts";
 import { currentHome } from "../../volumes/current-home.ts";
 import { binds, engineOf, isAt, isReachable } from "../../volumes/home.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
@@ -40,7 +40,7 @@ export function placesOf(
     places.push({ nodeId, hostname: hostnameOf(node), engine: engineOf(node), identity, isHome });
   }
   if (!binds(home) || places.some(({ isHome }) => isHome)) return places;
-  const hasAnswered = copies?.holdings.has(home.nodeId) && reportsCopies(view.nodeOf(home.nodeId));
+  const hasAnswered = copies?.holdings.has(home.nodeId) && view.nodeOf(home.nodeId);
   return hasAnswered ? places : [{ ...home, isHome: true }, ...places];
 }
 

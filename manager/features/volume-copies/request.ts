@@ -5,17 +5,10 @@ import { isVolumeName } from "../../../shared/domain/volumes/copy-names.ts";
 import { meansFolder } from "../../../shared/domain/volumes/folders.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import { lookUpNode } from "../../api/lookup.ts";
-import { checkManagersKnow } from "../../store/managers-level.ts";
-import { KINDS } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { storesCopies } from "../../volumes/copies.ts";
 import { agentObstacle } from "../volume-moves/target.ts";
 
 const MIN_PREFIX_LENGTH = 4;
-
-export function requireCopies(tx: ReadTx, command: string): void {
-  if (!storesCopies(tx)) checkManagersKnow(tx, { name: command, level: KINDS.volumeCopy.level });
-}
 
 export function requireVolumeName(name: string, field: string): void {
   if (meansFolder(name)) refuse(field, `${show(name)} is a folder: expected the name of a volume`);
@@ -23,7 +16,7 @@ export function requireVolumeName(name: string, field: string): void {
 }
 
 export function requireAnswering(node: Node): void {
-  const obstacle = agentObstacle(node, KINDS.volumeCopy.level);
+  const obstacle = agentObstacle(node);
   if (obstacle !== undefined) refuse("", obstacle, "FAILED_PRECONDITION");
 }
 

@@ -17,13 +17,7 @@ import { reportMove } from "../volume-moves/report.ts";
 import { useFolders } from "../volumes/actions.ts";
 import { COPIES_VIEW } from "./copies-loop.ts";
 import type { Holdings } from "./reconcile.ts";
-import {
-  lookUpCopy,
-  lookUpLiveNode,
-  requireAnswering,
-  requireCopies,
-  requireVolumeName,
-} from "./request.ts";
+import { lookUpCopy, lookUpLiveNode, requireAnswering, requireVolumeName } from "./request.ts";
 
 const USE = object({ Names: list(string), Node: string, Copies: list(string) });
 const MAX_VOLUMES = 100;
@@ -38,7 +32,6 @@ export const useCopies: ClusterAction = (document) => {
   for (const name of Names) requireVolumeName(name, "Names");
   if (Node === "") refuse("Node", "expected the name or the id of a node");
   return (tx, now, context) => {
-    requireCopies(tx, "skep volume use");
     const target = lookUpLiveNode(tx, Node);
     requireAnswering(target);
     const left = useFolders(tx, all.filter(meansFolder), target, now);

@@ -63,7 +63,7 @@ const cancel: ClusterAction =
     const view = VolumeView.of(tx);
     if (found.error !== undefined || found.step === "probed")
       return { answer: reportMove(view, found) };
-    if (!canGiveUp(found, view.nodeOf)) {
+    if (!canGiveUp(found)) {
       const message = `it is too late to cancel: ${found.targetHostname} has ${namesOf(found).join(", ")}`;
       refuse("", message, "FAILED_PRECONDITION");
     }

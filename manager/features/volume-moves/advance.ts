@@ -1,6 +1,5 @@
 /** Decides a move's next step from the store and the nodes' reports. writes.ts carries it out. */
 
-import { removalOf } from "../../../shared/domain/nodes/node-removal.ts";
 import type { MovedVolume, MoveStep, Task, VolumeMove } from "../../../shared/domain/objects.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
@@ -10,7 +9,7 @@ import { formatBytes } from "../../../shared/util/size.ts";
 import { MINUTE_MS } from "../../../shared/util/time-units.ts";
 import { isJob, modeOf, restartRulesOf } from "../../orchestrator/policy.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
-import { copiesOf, hasOtherData, storesCopies } from "../../volumes/copies.ts";
+import { copiesOf, hasOtherData } from "../../volumes/copies.ts";
 import { isLive } from "../../volumes/current-home.ts";
 import { isReachable } from "../../volumes/home.ts";
 import { hasOutdatedCopy, holdsTasks } from "../../volumes/moving.ts";
@@ -19,7 +18,7 @@ import { AFTERMATH } from "./aftermath.ts";
 import { roomObstacle, volumeObstacle } from "./begin.ts";
 import type { MoveFacts } from "./facts.ts";
 import { tasksOf } from "./group.ts";
-import { become, canGiveUp, givenUp, STALL_MS, type Verdict, wait, write } from "./steps.ts";
+import { become, givenUp, STALL_MS, type Verdict, write } from "./steps.ts";
 import { namesOf } from "./transfers.ts";
 import { waitText } from "./wait-text.ts";
 
@@ -38,12 +37,11 @@ export function advance(facts: MoveFacts): Verdict {
   if (!isUnderWay(move) && move.step !== "probing") return STEPS[move.step](facts);
   const trouble = nodeTrouble(facts);
   if (trouble !== undefined) return trouble;
-  if (!canGiveUp(move, facts.view.nodeOf)) return STEPS[move.step](facts);
   const failure = facts.failure ?? volumeObstacle(facts.view, move);
   return failure === undefined ? STEPS[move.step](facts) : write(givenUp(move, failure, now));
 }
 
-function nodeTrouble({ tx, view, move, now }: MoveFacts): Verdict | undefined {
+function nodeTrouble({ tx, move, now }: MoveFacts): Verdict | undefined {
   // After the last pass the target has all data, perhaps the only copy that is left.
   const needsSource = !move.isSourceLost && move.step !== "adopting";
   for (const role of needsSource ? (["target", "source"] as const) : (["target"] as const)) {
@@ -52,7 +50,6 @@ function nodeTrouble({ tx, view, move, now }: MoveFacts): Verdict | undefined {
     if (node === undefined) return write(givenUp(move, `${hostname} was removed`, now));
     if (node.status.state !== "down") continue;
     const reason = { kind: "node-down", node: hostname } as const;
-    if (!canGiveUp(move, view.nodeOf)) return wait({ ...reason, removal: removalOf(node) });
     const until = Math.min(node.downSinceMs ?? 0, now) + PATIENCE_MS;
     const isPatient = (move.step === "probing" || move.step === "copying") && now < until;
     return isPatient
@@ -155,11 +152,10 @@ function stopping(facts: MoveFacts): Verdict {
 
 /** Gives the move up when it has made no progress for too long. */
 function waitAtMost(
-  { move, view, now, progressMs }: MoveFacts,
+  { move, now, progressMs }: MoveFacts,
   reason: MoveWait | undefined,
   limitMs: number = holdsTasks(move) ? STALL_MS : LIVE_STALL_MS,
 ): Verdict {
-  if (!canGiveUp(move, view.nodeOf)) return wait(reason);
   const until = progressMs + limitMs;
   if (now < until) return { kind: "wait", reason, until };
   const stalled = `it made no progress for ${Math.round(limitMs / MINUTE_MS)} minutes`;
@@ -174,13 +170,13 @@ function finishing(facts: MoveFacts): Verdict {
 }
 
 function adopting(facts: MoveFacts): Verdict {
-  const { tx, move, now } = facts;
+  const { move, now } = facts;
   if (!facts.isDone) return waitAtMost(facts, facts.waitsFor);
   const hasOldHome = move.sourceId !== "" && move.sourceId !== move.targetId;
   const volumes = move.volumes.map((volume, at): MovedVolume => {
     const { identity = "", oldCopy = "" } = facts.done(at, "target") ?? {};
     if (!hasOldHome) return { ...volume, oldCopy: move.sourceId === "" ? "" : oldCopy };
-    return storesCopies(tx) && identity !== "" ? { ...volume, newIdentity: identity } : volume;
+    return identity !== "" ? { ...volume, newIdentity: identity } : volume;
   });
   return write({ ...become(move, "starting", now), volumes, releasedMs: now });
 }

@@ -9,7 +9,7 @@ import type { NodeId } from "../../../shared/util/ids.ts";
 import { MINUTE_MS } from "../../../shared/util/time-units.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { needsOf } from "../../volumes/claim.ts";
-import { isDisputed, reportsCopies, storesCopies } from "../../volumes/copies.ts";
+import { isDisputed } from "../../volumes/copies.ts";
 import { isUnique } from "../../volumes/deletion.ts";
 import { binds, isAt } from "../../volumes/home.ts";
 import { KEEP_MS } from "../../volumes/moving.ts";
@@ -26,7 +26,7 @@ const FAILURE_MS = 24 * 60 * MINUTE_MS;
 
 /** True if ../volume-copies can take over what a move leaves on this node. */
 export function recordsCopiesOn(tx: ReadTx, nodeId: NodeId): boolean {
-  return storesCopies(tx) && reportsCopies(tx.get("node", nodeId));
+  return tx.get("node", nodeId) !== undefined;
 }
 
 /** Notes the old copies that the source has set aside, and the first run at the new home. */

@@ -21,14 +21,11 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
-import { checkManagersKnow } from "../../store/managers-level.ts";
 import { newMeta } from "../../store/new-meta.ts";
-import { KINDS } from "../../store/schema.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { disputeAdvice } from "../../volumes/advice.ts";
 import { returnObstacle } from "../../volumes/awaited.ts";
-import { storesHomes } from "../../volumes/claim.ts";
 import { hasNamesake, hasOtherData, isDisputed } from "../../volumes/copies.ts";
 import { currentHome, isLive } from "../../volumes/current-home.ts";
 import { binds, isAt, isReachable } from "../../volumes/home.ts";
@@ -61,8 +58,6 @@ export interface MoveContext {
 
 /** Stores the move. It throws a ClusterError to refuse the request. */
 export function beginMove(tx: WriteTx, request: MoveRequest, context: MoveContext): VolumeMove {
-  if (!storesHomes(tx))
-    checkManagersKnow(tx, { name: KINDS.volumeMove.noun, level: KINDS.volumeMove.level });
   const view = SchedulerView.of(tx, context.now);
   for (const name of request.given?.keys() ?? [request.name])
     checkName(view.volumes, { ...request, name });

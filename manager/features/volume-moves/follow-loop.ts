@@ -8,7 +8,6 @@ import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import { runDuty } from "../../store/duty.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { updateInParts } from "../../store/update-in-parts.ts";
-import { storesHomes } from "../../volumes/claim.ts";
 import { hasFollowingVolumes } from "../../volumes/policy.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import { departureOf, departuresOf, planDeparture } from "./follow.ts";
@@ -38,7 +37,7 @@ export function startFollowing(ports: DutyPorts, signal: AbortSignal): void {
   let isNeeded = false;
 
   const plan = (tx: ReadTx): Round => {
-    if (!isNeeded || !storesHomes(tx)) return IDLE;
+    if (!isNeeded) return IDLE;
     const view = lazy.get(tx);
     const noted = [...view.homes.values()].filter(hasNote);
     if (view.followers.size === 0 && noted.length === 0) {

@@ -40,7 +40,7 @@ export function reportMove(view: VolumeView, move: VolumeMove, progress?: Progre
     }),
     ...(error !== undefined && { Error: error }),
     ...(TaskError !== undefined && { TaskError }),
-    CanCancel: canGiveUp(move, view.nodeOf),
+    CanCancel: canGiveUp(move),
     ...(stoppedMs !== undefined &&
       startedMs !== undefined && { DowntimeMs: Math.max(0, startedMs - stoppedMs) }),
     CreatedAt: timestamp(move.meta.createdMs),

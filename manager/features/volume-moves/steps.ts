@@ -10,7 +10,7 @@
  * | `adopting`   | the target has the volumes under their names; then the homes change  |
  * | `starting`   | the old copies are set aside, and the tasks run at the new home      |
  * | `keeping`    | a week after a task has run at the new home; then it is removed      |
- * | `discarding` | a node of 0.3.0 has deleted its old copies, as a person has asked    |
+ * | `discarding` | the source has deleted its old copies; only 0.3.0 and 0.4.0 begin it |
  * | `undoing`    | the target has put away what it got; the tasks run where they were   |
  * | `failed`     | the move is removed, after a while                                   |
  * | `probed`     | the same, for a dry run                                              |
@@ -20,8 +20,6 @@ import type { MoveStep, VolumeMove } from "../../../shared/domain/objects.ts";
 import type { MoveWait } from "../../../shared/features/volume-moves/move-report.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { invariant } from "../../../shared/util/errors.ts";
-import { reportsCopies } from "../../volumes/copies.ts";
-import type { NodeOf } from "../../volumes/home.ts";
 
 export const EDGES: Readonly<Record<MoveStep, readonly MoveStep[]>> = {
   probing: ["copying", "probed", "failed"],
@@ -30,7 +28,7 @@ export const EDGES: Readonly<Record<MoveStep, readonly MoveStep[]>> = {
   finishing: ["adopting", "undoing"],
   adopting: ["starting", "undoing"],
   starting: ["keeping"],
-  keeping: ["discarding"],
+  keeping: [],
   discarding: [],
   undoing: ["failed"],
   failed: [],
@@ -54,13 +52,9 @@ export function become(move: VolumeMove, step: MoveStep, now: Instant): VolumeMo
   return { ...move, step, stepSinceMs: now };
 }
 
-/**
- * False once the homes have changed. A restore in place passes that point earlier on a node of
- * 0.3.0, which can't bring back the volume that it may have set aside.
- */
-export function canGiveUp({ step, sourceId, targetId }: VolumeMove, nodeOf: NodeOf): boolean {
-  if (step === "adopting") return sourceId !== targetId || reportsCopies(nodeOf(targetId));
-  return step === "probing" || EDGES[step].includes("undoing");
+/** False once the homes have changed. */
+export function canGiveUp({ step }: VolumeMove): boolean {
+  return step === "probing" || step === "adopting" || EDGES[step].includes("undoing");
 }
 
 export function givenUp(move: VolumeMove, error: string, now: Instant): VolumeMove {

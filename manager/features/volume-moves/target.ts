@@ -1,6 +1,5 @@
 /** Says whether the sharers of a volume can run on a node, and chooses the best such node. */
 
-import { levelOf, releasesWith, runsVersion } from "../../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
@@ -9,22 +8,15 @@ import { choose } from "../../scheduler/generic-resources.ts";
 import type { SchedulerNode } from "../../scheduler/scheduler-node.ts";
 import type { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import { refusalOf } from "../../scheduler/volume-choice.ts";
-import { KINDS } from "../../store/schema.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import { type Sharer, sharersOf, standInFor } from "./group.ts";
 import { namesOf } from "./transfers.ts";
 
-/** Says why the node can't take part in a move now, or in other work that needs this level. */
-export function agentObstacle(
-  node: Node,
-  level: number = KINDS.volumeMove.level,
-): string | undefined {
-  const hostname = hostnameOf(node);
-  if (node.status.state !== "ready") return `${hostname} is ${node.status.state}`;
-  if (levelOf(node) >= level) return undefined;
-  return `${hostname} ${runsVersion(node.description?.skepVersion)}; upgrade it to ${releasesWith(level)}`;
+/** Says why the node can't work on its volumes now. */
+export function agentObstacle(node: Node): string | undefined {
+  return node.status.state === "ready" ? undefined : `${hostnameOf(node)} is ${node.status.state}`;
 }
 
 /** The versions of the spec that the sharer's task may have after the move. */

@@ -7,7 +7,7 @@ import type { MoveWait } from "../../../shared/features/volume-moves/move-report
 export function waitText(wait: MoveWait): string {
   switch (wait.kind) {
     case "node-down":
-      return `${wait.node} is down${wait.removal ? `; if it is gone for good: ${wait.removal}` : ""}`;
+      return `${wait.node} is down`;
     case "pull":
       return `${wait.node} pulls ${wait.image}`;
     case "backup":

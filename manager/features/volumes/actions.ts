@@ -23,7 +23,6 @@ import { KINDS } from "../../store/schema.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isHeld, stopAwaiting } from "../../volumes/awaited.ts";
-import { storesHomes } from "../../volumes/claim.ts";
 import { copiesOf, isDisputed, settleDisputes } from "../../volumes/copies.ts";
 import { currentHome, isLive } from "../../volumes/current-home.ts";
 import { binds, forgotten, homeAt, isAt, isReachable, writeHome } from "../../volumes/home.ts";
@@ -43,7 +42,6 @@ export const forgetVolumes: ClusterAction = (document) => {
   const { Names = [] } = conform(document, FORGET, "");
   if (Names.length === 0) refuse("Names", "expected the name of a volume");
   return (tx, now) => {
-    requireHomes(tx);
     const view = VolumeView.of(tx);
     const names = new Set(Names.flatMap((typed) => namesOf(view, typed)));
     // A recovered cluster also awaits volumes and folders that have no home.
@@ -86,17 +84,11 @@ export const setVolumePolicy: ClusterAction = (document) => {
       if (waitsForVolumes) tx.update("cluster", failsOver);
       return [];
     }
-    requireHomes(tx);
     if (!waitsForVolumes) tx.update("cluster", { ...cluster, waitsForVolumes: true });
     const orders = [...tx.all("service")].flatMap((service) => orderWarnings(service, true));
     return [...awayWarnings(VolumeView.of(tx)), ...orders];
   };
 };
-
-function requireHomes(tx: ReadTx): void {
-  if (!storesHomes(tx))
-    checkManagersKnow(tx, { name: KINDS.volumeHome.noun, level: KINDS.volumeHome.level });
-}
 
 /** A path stands for the homes that all services have for it, if those are on one node. */
 function namesOf(view: VolumeView, typed: string): readonly string[] {

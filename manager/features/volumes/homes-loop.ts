@@ -10,8 +10,7 @@ import { type DutyOptions, runDuty } from "../../store/duty.ts";
 import { CHANGES_A_WRITE, type WriteTx } from "../../store/types.ts";
 import { updateInParts } from "../../store/update-in-parts.ts";
 import { disputeAdvice, recoveryAdvice } from "../../volumes/advice.ts";
-import { needsOf, storesHomes } from "../../volumes/claim.ts";
-import { storesCopies } from "../../volumes/copies.ts";
+import { needsOf } from "../../volumes/claim.ts";
 import { currentHome, isLive } from "../../volumes/current-home.ts";
 import { binds, checkOf, isAt, newWarning, writeHome } from "../../volumes/home.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
@@ -37,8 +36,7 @@ export function startHomes(options: DutyOptions, signal: AbortSignal): void {
       if (warning) logger.warn({ volume: after.id }, warning);
       return view.touched.size > 0;
     },
-    // The marks stay until the last manager is upgraded.
-    plan: (tx) => (storesHomes(tx) ? takeOutdated(view, storesCopies(tx)) : []),
+    plan: () => takeOutdated(view),
     execute: async (outdated) => {
       if (outdated.length === 0) return null;
       try {
@@ -52,7 +50,7 @@ export function startHomes(options: DutyOptions, signal: AbortSignal): void {
   });
 }
 
-function takeOutdated(view: VolumeView, advises: boolean): readonly Outdated[] {
+function takeOutdated(view: VolumeView): readonly Outdated[] {
   const outdated: Outdated[] = [];
   for (const name of view.touched) {
     if (outdated.length === CHANGES_A_WRITE) break;
@@ -62,7 +60,7 @@ function takeOutdated(view: VolumeView, advises: boolean): readonly Outdated[] {
     if (before === undefined && view.usersOf(name).length === 0) continue;
     const after = currentHome(view, name);
     const tasks = view.usesOf(name).flatMap(({ task }) => {
-      const volumes = newChecks(view, task, advises);
+      const volumes = newChecks(view, task);
       return volumes === undefined ? [] : [{ task, volumes }];
     });
     if (before !== after || tasks.length > 0) outdated.push({ name, before, after, tasks });
@@ -70,20 +68,12 @@ function takeOutdated(view: VolumeView, advises: boolean): readonly Outdated[] {
   return outdated;
 }
 
-/**
- * After `forget` or a change of the policy, an agent that waits for a volume may go on.
- *
- * @param advises false while a manager would not understand a check's advice
- */
-function newChecks(
-  view: VolumeView,
-  task: Task,
-  advises: boolean,
-): readonly VolumeCheck[] | undefined {
+/** After `forget` or a change of the policy, an agent that waits for a volume may go on. */
+function newChecks(view: VolumeView, task: Task): readonly VolumeCheck[] | undefined {
   if (!isLive(task) || compareTaskStates(task.status.state, "preparing") > 0) return undefined;
   const needs = needsOf(view, task);
   const homes = needs.map(({ home }) => home).filter(binds);
-  const isFaulty = advises && homes.some(({ fault }) => fault !== undefined);
+  const isFaulty = homes.some(({ fault }) => fault !== undefined);
   const names = needs.map(({ name }) => name);
   const advice = isFaulty
     ? (disputeAdvice(view, names) ?? recoveryAdvice(view, homes))?.text
@@ -98,7 +88,6 @@ function newChecks(
 
 /** Leaves out what has changed since the plan. */
 function write(tx: WriteTx, outdated: readonly Outdated[]): void {
-  if (!storesHomes(tx)) return;
   for (const { name, before, after, tasks } of outdated) {
     if (tx.get("volumeHome", name) !== before) continue;
     writeHome(tx, before, after);

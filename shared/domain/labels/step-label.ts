@@ -4,9 +4,6 @@ import type { ServiceSpec } from "../spec.ts";
 /** A label of the step's container, with the full name of the service that the step belongs to. */
 export const STEP_LABEL = "skep.step-of";
 
-/** From this level on, a node prepares a step beside its service, and starts it after that one's end. */
-export const STEP_LEVEL = 4;
-
 /** Returns undefined for a service that is no step. */
 export function ownerOfStep({ TaskTemplate }: ServiceSpec): string | undefined {
   return TaskTemplate?.ContainerSpec?.Labels?.[STEP_LABEL];

@@ -1,8 +1,6 @@
 import type { NetworkSpec, SwarmSpec } from "../spec.ts";
 
 const OPTION = "encrypted";
-/** Older managers store `NetworkDefaults` like any unknown field, and ignore it. */
-export const DEFAULT_ENCRYPTION_LEVEL = 4;
 
 /** `--opt encrypted` may have any value but `false`. */
 export function isEncrypted({ Options }: Pick<NetworkSpec, "Options">): boolean {

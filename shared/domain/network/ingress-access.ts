@@ -7,20 +7,12 @@
  */
 
 import { refuse, show } from "../../util/document.ts";
-import { levelOf, releasesWith, runsVersion } from "../feature-level.ts";
 import { isHostImage } from "../images/host-image.ts";
-import { isEdge } from "../nodes/edge-nodes.ts";
-import { hostnameOf } from "../nodes/hostname.ts";
-import type { Node } from "../objects.ts";
 import type { ServiceSpec, SwarmSpec } from "../spec.ts";
-import { nodeMeets } from "../specs/constraint.ts";
 
 export const INGRESS_LABEL = "skep.ingress";
 export const INGRESS_ACCESS = ["closed", "open"] as const;
 export type IngressAccess = (typeof INGRESS_ACCESS)[number];
-
-/** Nodes of a lower feature level leave their tasks open. */
-const CLOSING_LEVEL = 4;
 
 export function ingressAccessOf(spec: SwarmSpec | undefined): IngressAccess {
   return spec?.Labels?.[INGRESS_LABEL] === "open" ? "open" : "closed";
@@ -40,7 +32,6 @@ export function checkIngressLabel(spec: SwarmSpec, stored: SwarmSpec): void {
  */
 export function whyIngressIsOpen(
   cluster: SwarmSpec | undefined,
-  nodes: Iterable<Node>,
   spec: ServiceSpec,
 ): string | undefined {
   if (ingressAccessOf(cluster) === "open") {
@@ -48,16 +39,6 @@ export function whyIngressIsOpen(
   }
   if (isHostImage(spec.TaskTemplate?.ContainerSpec?.Image)) {
     return "its tasks are processes, whose ports are open on their machines: use a container's image";
-  }
-  const mayRunTask = (node: Node): boolean =>
-    node.spec.Availability !== "drain" &&
-    nodeMeets(spec.TaskTemplate?.Placement?.Constraints, node);
-  for (const node of nodes) {
-    // An older edge lets its own tasks pose as the edge.
-    if (levelOf(node) >= CLOSING_LEVEL || !(mayRunTask(node) || isEdge(node))) continue;
-    const version = runsVersion(node.description?.skepVersion);
-    const upgrade = `upgrade it to ${releasesWith(CLOSING_LEVEL)}`;
-    return `the ingress network is open on the node ${hostnameOf(node)}, which ${version}: ${upgrade}`;
   }
   return undefined;
 }

@@ -151,9 +151,9 @@ export interface ProblemList {
   readonly atMs: Instant;
   /** The problems that last: the critical ones first, and among equals the most telling. */
   readonly problems: readonly Problem[];
-  /** Of all services, by name. Absent in the live stream, and from a manager of 0.3.0. */
+  /** Of all services, by name. Absent in the live stream. */
   readonly services?: readonly Verdict[];
-  /** A notice, which is no problem. Absent from a manager of 0.3.0. */
+  /** A notice, which is no problem. */
   readonly backups?: BackupCoverage;
   /** A notice too, because such services may be meant. Absent if empty, and in the live stream. */
   readonly twinWriters?: readonly TwinWriters[];

@@ -11,22 +11,15 @@ import type { Mount, ServiceSpec } from "../spec.ts";
 import { hasOneTask } from "../specs/replica-range.ts";
 import { isUnnamed, mountsOf, targetOf } from "./kept-mounts.ts";
 
-const LEVEL = 4;
-
 export const IMAGE_VOLUMES_LABEL: Label<"keep" | "discard"> = {
   name: "skep.image-volumes",
-  level: LEVEL,
+  level: 4,
   ...oneOf("keep", "discard"),
   otherWords: ["anonymousvolumes", "anonvolumes"],
   about:
     "With `discard`, the data in [an image's `VOLUME`](../guides/volumes.md#an-images-volume) end with " +
     "their task, as in Swarm.",
 };
-
-/** @param level the feature level of a node, or the lowest one among the managers */
-export function keepsImageVolumes(level: number): boolean {
-  return level >= LEVEL;
-}
 
 export const DISCARD_ADVICE: string = `For a cache, add the label ${IMAGE_VOLUMES_LABEL.name}=discard`;
 

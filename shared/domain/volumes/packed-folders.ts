@@ -13,12 +13,10 @@ const PART = "/.skep-part-";
 export const MAX_FOLDER_BYTES = 16_000_000;
 export const MAX_FOLDER_ENTRIES = 5_000;
 
-export const FOLDERS_LEVEL = 4;
-
 /** Nodes go by the references. The label keeps the cluster from going back to a release that can't. */
 export const FOLDERS_LABEL: Label<readonly string[]> = {
   name: "skep.copied-folders",
-  level: FOLDERS_LEVEL,
+  level: 4,
   expected: "absolute paths, separated by commas",
   examples: ["/srv,/etc/nginx/conf.d"],
   parse: (text) => (text.startsWith("/") ? text.split(/,(?=\/)/) : undefined),

@@ -49,8 +49,6 @@ export interface Inventory {
   /** Those that are not back. */
   readonly volumes: readonly InventoryVolume[];
   readonly unsaved: readonly UnsavedMount[];
-  /** The names of the nodes that are back, but too old to list their volumes. */
-  readonly muteNodes: readonly string[];
   readonly hosts: readonly string[];
   readonly floatingAddresses: readonly string[];
   readonly hasAutolock: boolean;

@@ -213,7 +213,6 @@ export interface Timeline {
   readonly events: readonly TimelineEvent[];
   /**
    * Those that overlap the range, at most 200, oldest first. One that has ended is as it was last.
-   * A manager of 0.2.0 sends none.
    */
   readonly problems?: readonly Problem[];
 }

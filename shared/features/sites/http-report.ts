@@ -44,8 +44,8 @@ export interface EdgeStatus {
   readonly Node: string;
   readonly NodeID: string;
   readonly Addr: string;
-  /** `unknown`: the node does not report. `too-old`: its Skep has no edge. */
-  readonly State: EdgeState | "unknown" | "too-old";
+  /** `unknown`: the node does not report. */
+  readonly State: EdgeState | "unknown";
   /** HAProxy's version. */
   readonly Version: string;
   readonly Problem: string;

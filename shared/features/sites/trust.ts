@@ -29,8 +29,6 @@ export interface TrustReport {
   readonly ProxyProtocol: boolean;
 }
 
-export const TRUST_LEVEL = 4;
-
 export interface TypedTrust {
   readonly networks?: readonly string[] | undefined;
   readonly header?: string | undefined;

@@ -30,7 +30,7 @@ export interface FolderRepository {
 }
 
 export interface BackupStart {
-  /** The names of the homes that a new run backs up. Managers of 0.3.0 send none. */
+  /** The names of the homes that a new run backs up. */
   readonly Volumes?: readonly string[];
   readonly Run: string;
   /** True if the run began before the request, so that its snapshot may lack the latest writes. */

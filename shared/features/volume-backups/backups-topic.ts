@@ -122,7 +122,7 @@ export interface BackupReport {
   readonly pausedMs?: number;
   /** A backup has one for each volume of its order. A list has the newest ones, oldest first. */
   readonly snapshots?: readonly Snapshot[];
-  /** The open drops of a backup's volumes, or of a list's series. Skep 0.3.0 does not look for any. */
+  /** The open drops of a backup's volumes, or of a list's series. */
   readonly drops?: readonly SizeDrop[];
 }
 

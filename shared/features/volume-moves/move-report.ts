@@ -3,8 +3,7 @@ import type { MoveCause, MoveStep } from "../../domain/objects.ts";
 
 /** What a move's step waits for, if that is not the data. */
 export type MoveWait =
-  /** `removal` is the command that ends the wait, if the move can't be given up. */
-  | { readonly kind: "node-down"; readonly node: string; readonly removal?: string }
+  | { readonly kind: "node-down"; readonly node: string }
   | { readonly kind: "pull"; readonly node: string; readonly image: string }
   | { readonly kind: "backup"; readonly volume: string }
   | { readonly kind: "task-end"; readonly slot: string; readonly runsOnce: boolean }
@@ -23,7 +22,7 @@ export interface MoveReport {
   /** Hostnames. `From` is empty for a restore of a volume without a home. */
   readonly From: string;
   readonly To: string;
-  /** The id of that node, because two may have one hostname. A manager of 0.3.0 sends none. */
+  /** The id of that node, because two may have one hostname. */
   readonly ToID?: string;
   readonly Cause: MoveCause;
   readonly Step: MoveStep;

@@ -12,8 +12,6 @@ type Request = skep.v1.ConnectRequest.$Properties;
 
 export type DirectAttempt =
   | { readonly kind: "open"; readonly stream: Duplex }
-  /** The manager runs 0.3.0, and does not know the call. */
-  | { readonly kind: "unsupported" }
   /** The manager has accepted the call, but the stream's connection has failed. */
   | { readonly kind: "blocked"; readonly why: string };
 
@@ -39,9 +37,8 @@ export function connectDirectly(
     call.onClose((error) => {
       if (hasKey) return;
       socket?.destroy();
-      if (error?.code === "UNIMPLEMENTED") resolve({ kind: "unsupported" });
       // Only the manager gives up on a silent connection, because it knows that the ticket is unused.
-      else if (error?.code === "DEADLINE_EXCEEDED") onBlocked(error);
+      if (error?.code === "DEADLINE_EXCEEDED") onBlocked(error);
       else reject(error ?? otherEndClosed());
     });
     call.onMessage(({ ticket, key, isClient }) => {

@@ -9,6 +9,7 @@ import {
   type ServerHttp2Stream,
 } from "node:http2";
 import type { Caller } from "../../domain/api/caller.ts";
+import { checkProtocol } from "../../domain/version.ts";
 import { ClusterError } from "../../util/errors.ts";
 import { RepeatedWarning } from "../../util/repeated-warning.ts";
 import { formatPeer, originOf } from "../listener/peer-address.ts";
@@ -26,7 +27,7 @@ import { MessageReader, RequestMemory } from "./message-reader.ts";
 import { ServedMethods, type ServedMethodsOptions } from "./served-methods.ts";
 import { refuseCall, ServerCall } from "./server-call.ts";
 import { ServerConnection } from "./server-connection.ts";
-import { checkCaller } from "./status.ts";
+import { versionsIn } from "./status.ts";
 import { UnreadMemory } from "./unread-memory.ts";
 import { WideWindow } from "./wide-window.ts";
 
@@ -41,6 +42,8 @@ export type Authorize = (path: string, caller: Caller) => ClusterError | undefin
 export interface GrpcServerOptions extends ServedMethodsOptions {
   readonly identity: TlsIdentity;
   readonly authorize: Authorize;
+  /** Sees each call first, with the release that the caller claims to run. Throws to refuse it. */
+  readonly admit?: (path: string, caller: Caller, skepVersion: string) => void;
   /** Returns the current role; default: the certificate's. */
   readonly identify?: (caller: Caller) => Caller;
   /** Default: MAX_MESSAGE_BYTES. */
@@ -172,7 +175,9 @@ export class GrpcServer extends ServedMethods {
     const { from } = client;
     const peer = formatPeer(from);
     try {
-      const skepVersion = checkCaller(headers);
+      const { protocol, skepVersion } = versionsIn(headers);
+      this.#options.admit?.(path, client.caller, skepVersion);
+      checkProtocol(protocol, skepVersion);
       this.#authorize(path, client);
       const { method, begin } = this.methodAt(path);
       const { maxRequestBytes = () => MAX_MESSAGE_BYTES } = this.#options;

@@ -4,7 +4,7 @@ import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http2";
 import type { ServiceError, StatusObject } from "@grpc/grpc-js";
 import { Metadata } from "@grpc/grpc-js";
 import { reasonInText } from "../../domain/old-texts/refusal.ts";
-import { checkProtocol, PROTOCOL_VERSION, SKEP_VERSION } from "../../domain/version.ts";
+import { PROTOCOL_VERSION, SKEP_VERSION } from "../../domain/version.ts";
 import { type ErrorReason, parseReason } from "../../util/error-reason.ts";
 import { ClusterError, codeFromGrpcStatus } from "../../util/errors.ts";
 
@@ -69,9 +69,11 @@ export function requestMetadata(): Metadata {
   return metadata;
 }
 
-/** @returns the release that the caller claims to run */
-export function checkCaller(headers: IncomingHttpHeaders): string {
+/** The protocol and the release that a caller claims to run. */
+export function versionsIn(headers: IncomingHttpHeaders): {
+  protocol: number;
+  skepVersion: string;
+} {
   const skepVersion = String(headers[VERSION_HEADER] ?? "");
-  checkProtocol(Number(headers[PROTOCOL_HEADER]), skepVersion);
-  return skepVersion;
+  return { protocol: Number(headers[PROTOCOL_HEADER]), skepVersion };
 }

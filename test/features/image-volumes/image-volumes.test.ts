@@ -202,17 +202,6 @@ describe("a service that runs with an anonymous volume", () => {
     expect(cluster.machine(cluster.nodeOf("shop_db")).volumesInUse()).toEqual([ANONYMOUS]);
   });
 
-  test.each([
-    ["0.3.0", true],
-    ["0.4.0", false],
-  ])("on a node with %s is warned that a removal deletes it: %s", async (skepVersion, warns) => {
-    const { adopt, cluster, node } = await oldShop();
-    await cluster.changeNode(node, ({ description }) => ({
-      description: { ...description, skepVersion },
-    }));
-    expect((await adopt()).includes("Upgrade that node")).toBe(warns);
-  });
-
   test("keeps it when the file begins to list the path", async () => {
     const { adopt, volumes } = await oldShop();
     await adopt(db({ Mounts: [PLACEHOLDER] }));

@@ -148,28 +148,6 @@ describe("a run's life", () => {
     const counts = cluster.store.view((tx) => [tx.count("service"), tx.count("secret")]);
     expect([cluster.runs.length, counts]).toEqual([2, [2, 1]]);
   });
-
-  test("needs all managers upgraded", async () => {
-    const cluster = await clusterWith({ app: PLAIN });
-    await cluster.changeNode("a", ({ description }) => ({
-      role: "manager",
-      description: { ...description, skepVersion: "0.3.0" },
-    }));
-    await expect(cluster.begin("app")).rejects.toThrow(/skep run needs .* 0\.4\.0/);
-  });
-
-  test("runs on a worker of 0.3.0, unless it reads a pipe", async () => {
-    const cluster = await clusterWith({ db: mounting(["data"]) });
-    await cluster.changeNode(cluster.nodeOf("db"), ({ description }) => ({
-      description: { ...description, skepVersion: "0.3.0" },
-    }));
-    expect(cluster.status(await cluster.begin("db", { TTY: true, OpenStdin: true })).State).toBe(
-      "running",
-    );
-    expect(cluster.status(await cluster.begin("db", { OpenStdin: true })).Reason).toContain(
-      "input through a pipe",
-    );
-  });
 });
 
 test("a run has its service's settings, and nothing that brings traffic or repeats", async () => {

@@ -36,12 +36,8 @@ describe("the steps of pre_start", () => {
       )
       .map(({ spec }) => spec.TaskTemplate.ContainerSpec.Image);
 
-  async function shop(later = [], { policy = "home", source = "data", version = "0.4.0" } = {}) {
+  async function shop(later = [], { policy = "home", source = "data" } = {}) {
     const cluster = await StepCluster.start(policy);
-    await cluster.store.update((tx) => {
-      for (const node of [...tx.all("node")])
-        tx.update("node", { ...node, description: { ...node.description, skepVersion: version } });
-    });
     await cluster.run(5);
     const up = async ({
       db = "db:1",
@@ -173,7 +169,7 @@ describe("the steps of pre_start", () => {
     expect([ids(), imagesOf(cluster)]).toEqual([before, ["db:1"]]);
   });
 
-  test.each([{}, { version: "0.3.0" }, { policy: "anywhere", source: "" }])(
+  test.each([{}, { policy: "anywhere", source: "" }])(
     "start only when their service has ended, with %j",
     async (options) => {
       const { cluster, up } = await shop([], options);

@@ -15,17 +15,7 @@ import { buildRelease, RELEASES, type Release } from "../../lib/release.ts";
 export const RELEASE: Release = RELEASES.at(-1);
 const BUILD_MS = 900_000;
 
-/** 0.3.0 has a script for its package. A complete one gets its final name last. */
-const PACK_BY_SCRIPT = `cd "$1"
-echo "$1/release.deb"
-[ ! -f release.deb ] || exit 0
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-tarball=$(npm pack --silent --ignore-scripts --no-update-notifier --pack-destination "$work" | tail -n 1)
-cp "$(deploy/package/debian.sh "$work/$tarball" "$work")" release.part
-mv release.part release.deb`;
-
-/** Later releases make the package that their `skep setup` installs. */
+/** A release makes the package that its `skep setup` installs. */
 const PACK = `
 import { ensureDebian } from "./build-driver.ts";
 import { readOwnFiles } from "./own-files-driver.ts";
@@ -39,13 +29,15 @@ async function here(command: string, ...args: readonly string[]): Promise<string
 }
 
 /** The release's own code makes the package. Returns the path of a copy in `folder`. */
-export async function releasedPackage(folder: string, release: Release = RELEASE): Promise<string> {
-  const built = await buildRelease(release);
-  const pack =
-    release === "0.3.0"
-      ? ["sh", "-euc", PACK_BY_SCRIPT, "sh", built]
-      : [process.execPath, packerOf(built, folder), await condaRuntime(), join(built, "debs")];
-  const file = join(folder, `${release}.deb`);
+export async function releasedPackage(folder: string): Promise<string> {
+  const built = await buildRelease(RELEASE);
+  const pack = [
+    process.execPath,
+    packerOf(built, folder),
+    await condaRuntime(),
+    join(built, "debs"),
+  ];
+  const file = join(folder, `${RELEASE}.deb`);
   copyFileSync(await here("flock", `${built}.lock`, ...pack), file);
   return file;
 }

@@ -6,7 +6,7 @@ import type { Host } from "../../lib/hosts.ts";
 import { LONG } from "../../lib/later.ts";
 import { releaseProgram, releaseUnavailable } from "../../lib/release.ts";
 import { eventually } from "../../lib/wait.ts";
-import { BYSTANDER, on, proxiesOf, WAIT_MS, type World } from "./world.ts";
+import { on, WAIT_MS, type World } from "./world.ts";
 
 const SITE = "staging.example.com";
 
@@ -164,54 +164,28 @@ export function rules(use: () => World): void {
     }
   });
 
-  test.skipIf(releaseUnavailable("0.3.0"))(
-    "a protected site is closed to another service's task, and on an edge of 0.3.0",
-    { ...LONG, timeout: 300_000 },
-    async () => {
-      const world = use();
-      const { manager, edge, worker } = world;
-      const allow = `--label=skep.http.allow=${world.hosts.outsider.address}`;
-      await world.create("staging", `${SITE}:8080`, allow, ...on(manager));
-      await world.create("any", "*.example.com:8080", "--mode=global", "--publish=8098:8080");
-      await answer(200);
-      const [{ ID }] = await world.runningTasks("staging");
-      const format = "{{range .NetworksAttachments}}{{index .Addresses 0}}{{end}}";
-      const address = (await world.docker("inspect", "-f", format, ID)).replace(/\/.*/, "");
-      for (const host of [manager, edge, worker]) {
-        const id = await eventually("the other task runs", WAIT_MS, () =>
-          host.engine("ps", "-q", "-f", "name=any").then((found) => found || undefined),
-        );
-        const fetch = (url: string) => host.engine("exec", id, "timeout", "2", "wget", "-qO-", url);
-        expect(await fetch("http://127.0.0.1:8080/")).toContain("any");
-        await expect(fetch(`http://${address}:8080/`), host.name).rejects.toThrow();
-      }
-
-      const { program } = worker;
-      await restart(worker, await releaseProgram("0.3.0"));
-      try {
-        await eventually("the managers know its version", WAIT_MS, async () =>
-          /host-3 .*0\.3\.0/.test(await manager.skepOk("node", "ls")),
-        );
-        await world.docker("node", "update", "--label-add=skep.edge=on", worker.name);
-        await world.listed(/the edge host-3 answers its requests with 503/);
-        const seen = new Set();
-        await eventually("the older edge serves an open site", 4 * WAIT_MS, async () => {
-          const open = await world.get(BYSTANDER, worker, { ca: undefined });
-          seen.add((await world.get(SITE, worker, { ca: undefined })).status);
-          return open.status === 200;
-        });
-        expect([seen.has(503), seen.has(200)]).toEqual([true, false]);
-      } finally {
-        await world.docker("node", "update", "--label-rm=skep.edge", worker.name);
-        await restart(worker, program);
-        await eventually(
-          "its HAProxy has ended",
-          4 * WAIT_MS,
-          async () => (await proxiesOf(worker)).length === 0,
-        );
-      }
-    },
-  );
+  test("a protected site is closed to another service's task", {
+    ...LONG,
+    timeout: 300_000,
+  }, async () => {
+    const world = use();
+    const { manager, edge, worker } = world;
+    const allow = `--label=skep.http.allow=${world.hosts.outsider.address}`;
+    await world.create("staging", `${SITE}:8080`, allow, ...on(manager));
+    await world.create("any", "*.example.com:8080", "--mode=global", "--publish=8098:8080");
+    await answer(200);
+    const [{ ID }] = await world.runningTasks("staging");
+    const format = "{{range .NetworksAttachments}}{{index .Addresses 0}}{{end}}";
+    const address = (await world.docker("inspect", "-f", format, ID)).replace(/\/.*/, "");
+    for (const host of [manager, edge, worker]) {
+      const id = await eventually("the other task runs", WAIT_MS, () =>
+        host.engine("ps", "-q", "-f", "name=any").then((found) => found || undefined),
+      );
+      const fetch = (url: string) => host.engine("exec", id, "timeout", "2", "wget", "-qO-", url);
+      expect(await fetch("http://127.0.0.1:8080/")).toContain("any");
+      await expect(fetch(`http://${address}:8080/`), host.name).rejects.toThrow();
+    }
+  });
 
   test("a refused visitor wakes no service, and a rate limits the others", LONG, async () => {
     const world = use();

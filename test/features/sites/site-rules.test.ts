@@ -4,7 +4,6 @@ import { siteRuleFindings } from "../../../manager/features/problems/site-rules.
 import { checkSite } from "../../../manager/features/sites/site-check.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { EDGE_KEY } from "../../../shared/features/sites/sites-topic.ts";
-import { member } from "../../lib/order-cluster.ts";
 import { site, world } from "./scripted-edges.ts";
 
 const RUNNING = { kind: "edge", state: "running", version: "3.2.0", problem: "" };
@@ -19,34 +18,6 @@ describe("a site's rules", () => {
       await all.change(id, id === "a" ? { "skep.edge": "on" } : {}, "0.4.0");
     return all;
   }
-
-  test("reach no older edge, which closes all their hosts and runs none of their tasks", async () => {
-    const { cluster, change, edges, orderOf, list } = await upgraded();
-    await cluster.send(
-      site(1, "shop.test:80/admin", { ...ALLOW, Mode: { Replicated: { Replicas: 0 } } }),
-    );
-    await change("c", { "skep.edge": "on" });
-    await cluster.send(
-      member("shop", 1, "slow", { Labels: { "skep.http": "shop.test:80,blog.test" } }),
-    );
-    await cluster.send(
-      site(1, "shop.test:80/admin", { ...ALLOW, Mode: { Replicated: { Replicas: 6 } } }),
-    );
-    await cluster.run(20);
-    expect(orderOf()).toMatchObject({ kind: "protected", rules: RULES });
-    const placesOn = (id: string) =>
-      [...edges.orders.get(id).values()].flatMap(({ name, routes = [] }) =>
-        routes.map(({ host, path }) => `${host}${path} ${name}`),
-      );
-    expect(placesOn("c")).toEqual(["blog.test/ s_shop", "shop.test/ protected-sites"]);
-    expect(new Set(cluster.running("web").map(({ nodeId }) => nodeId))).toEqual(
-      new Set(["a", "b"]),
-    );
-    expect(list().Warnings.join()).toMatch(/web: the edge \S+ answers its requests with 503/);
-    await change("c", { "skep.edge": "on" }, "0.4.0");
-    await cluster.run(1);
-    expect(placesOn("c")).toEqual(placesOn("a"));
-  });
 
   test("outlast their label until the outdated tasks have ended, also through another deploy", async () => {
     const { cluster, orderOf } = await upgraded();

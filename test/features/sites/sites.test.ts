@@ -175,16 +175,6 @@ test.each([
   expect([cluster.starts("web:1"), cluster.running("web").length]).toEqual([starts, 1]);
 });
 
-test("a site's tasks stay off workers of 0.2.0, and such an edge is named", async () => {
-  const { cluster, change, list } = await world();
-  await change("a", { "skep.edge": "on" }, "0.2.0");
-  await change("b", {}, "0.2.0");
-  await cluster.send(site(1, undefined, { Mode: { Replicated: { Replicas: 3 } } }));
-  await cluster.run(10);
-  expect(cluster.running("web").map(({ nodeId }) => nodeId)).toEqual(["c", "c", "c"]);
-  expect(list().Warnings).toEqual([expect.stringContaining("host-a: it runs Skep 0.2.0")]);
-});
-
 test("a canary has its share from its creation to its promotion", async () => {
   const Labels = { "skep.update.canary": "1", "skep.http.canary": "5%" };
   const more = { Labels, Mode: { Replicated: { Replicas: 3 } } };

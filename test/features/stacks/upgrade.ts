@@ -47,8 +47,8 @@ async function upgrade(project: SkepProject): Promise<void> {
   });
   const before = await containersOf(project, services);
 
-  for (const host of project.hosts.nodes) {
-    await host.stop();
+  for (const host of project.hosts.nodes) await host.stop();
+  for (const host of project.hosts.nodes.toReversed()) {
     host.program = SKEPD;
     await host.start();
   }

@@ -63,19 +63,6 @@ describe("a drop in size", () => {
     expect(cluster.reasonOf("db")).toContain("--snapshot 5c1f09ab");
     expect(summary().Restore).toContain("--snapshot 5c1f09ab");
   });
-
-  test("is found by the leader for a node of 0.3.0, which then removes nothing", async () => {
-    await cluster.changeNode(await deploy({ "skep.backup.keep": "1" }), ({ description }) => ({
-      description: { ...description, skepVersion: "0.3.0" },
-    }));
-    const keeps = [];
-    for (const [digit, bytes] of Object.entries([2048, 20, 20, 2000, 2000])) {
-      await act("back-up-volume", { Name: "data" });
-      keeps.push([ordered()[0].keep.last, problems().length]);
-      await succeed(undefined, { id: digit.repeat(64), bytes });
-    }
-    expect(keeps.join(" ")).toBe("2,0 2,0 999999,1 999999,1 2,0");
-  });
 });
 
 test("a repository must stay until the operator asks for a new one, or names another", async () => {
@@ -398,15 +385,6 @@ describe("a volume that binds a folder", () => {
     await cluster.forget("data");
     await cluster.run();
     await seriesAt(nodeId);
-  });
-
-  test("fails alone on a node of 0.3.0", async () => {
-    await cluster.changeNode(await deploy({}, [MOUNT, "plain"]), ({ description }) => ({
-      description: { ...description, skepVersion: "0.3.0" },
-    }));
-    await expect(backUp()).rejects.toThrow("volume data binds a folder, and its backups need");
-    await act("back-up-volume", { Name: "plain" });
-    expect(ordered()[0].volumes).toMatchObject([{ name: "plain" }]);
   });
 });
 

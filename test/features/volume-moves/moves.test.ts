@@ -204,10 +204,6 @@ describe("a move is refused", () => {
     "host-b is down": () => cluster.setState("b", "down"),
     "its home host-a is down": () => cluster.setState("a", "down"),
     "the availability of host-b is drain": () => cluster.setAvailability("b", "drain"),
-    "host-b runs Skep 0.2.0 (level 2); upgrade it": () =>
-      cluster.changeNode("b", ({ description }) => ({
-        description: { ...description, skepVersion: "0.2.0" },
-      })),
     "other can't run on host-b: node.id!=b is not true": () =>
       cluster.add("other", mounting(["data"], on("node.id!=b"))),
     "can't run on host-b: 2 CPUs needed, 0 free": async () => {

@@ -97,7 +97,7 @@ describe("a task returns to its volume", () => {
     expect(cluster.nodeOf("dump")).toBe(home);
   });
 
-  test("an agent of 0.2.0 checks nothing, and still gets the task", async () => {
+  test("an agent that reports no check still gets the task", async () => {
     const cluster = await VolumeCluster.start();
     for (const id of ["a", "b", "c"]) cluster.agent(id).ignoresChecks = true;
     await cluster.create("db", mounting(["data"]));

@@ -6,7 +6,6 @@ import type { Service, Task } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import {
   ANY_NODE,
-  described,
   GIB,
   labelled,
   on,
@@ -234,18 +233,16 @@ describe("a cluster that was upgraded", () => {
     expect([cluster.nodeOf("db"), cluster.events]).toEqual([home, []]);
   });
 
-  async function halfUpgraded(): Promise<VolumeCluster> {
-    const cluster = await VolumeCluster.start("anywhere");
-    await cluster.changeNode("a", (node) => ({
-      ...described({ skepVersion: "0.2.0" })(node),
-      spec: { ...node.spec, Role: "manager" },
-      role: "manager",
-    }));
-    return cluster;
+  /** Leaves the store as 0.2.0 wrote it, which knew no homes. */
+  async function forgetHomes(cluster: VolumeCluster): Promise<void> {
+    await cluster.store.update((tx) => {
+      for (const { id } of [...tx.all("volumeHome")]) tx.remove("volumeHome", id);
+      for (const { volumes: _, ...task } of [...tx.all("task")]) tx.update("task", task);
+    });
   }
 
-  test("stores no home beside an older manager, and adopts the homes afterwards", async () => {
-    const cluster = await halfUpgraded();
+  test("adopts the homes of the tasks that 0.2.0 has stored", async () => {
+    const cluster = await VolumeCluster.start("anywhere");
     await cluster.create("db", mounting(["data"], on("b")));
     await cluster.create("busy", mounting([], on("b")));
     await cluster.create(
@@ -259,10 +256,7 @@ describe("a cluster that was upgraded", () => {
     await cluster.update("db", ANY_NODE);
     await cluster.restart("db");
     await cluster.run();
-    expect([cluster.nodeOf("db"), cluster.homes()]).toEqual(["b", {}]);
-    expect(cluster.store.view((tx) => tx.level)).toBe(2);
-    await expect(cluster.act("set-volume-policy", { Policy: "home" })).rejects.toThrow("host-a");
-    await cluster.changeNode("a", described({ skepVersion: "0.3.0" }));
+    await forgetHomes(cluster);
     await cluster.run(1);
     expect(cluster.homes()).toEqual({ data: "b", old: "c" });
     expect(await cluster.act("set-volume-policy", { Policy: "home" })).toEqual([]);
@@ -274,12 +268,12 @@ describe("a cluster that was upgraded", () => {
   });
 
   test("the switch names a task that runs away from its volume's home", async () => {
-    const cluster = await halfUpgraded();
+    const cluster = await VolumeCluster.start("anywhere");
     await cluster.create("writer", mounting(["data"], on("b")));
     await cluster.run();
     await cluster.create("reader", mounting(["data"], on("c")));
     await cluster.run();
-    await cluster.changeNode("a", described({ skepVersion: "0.3.0" }));
+    await forgetHomes(cluster);
     await cluster.run(1);
     expect(await cluster.act("set-volume-policy", { Policy: "home" })).toEqual([
       expect.stringContaining("reader.1 runs on host-c, but the home of volume data is host-b"),

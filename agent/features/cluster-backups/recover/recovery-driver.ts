@@ -187,7 +187,7 @@ async function describe(
 
 async function describeVolume(
   host: RecoveryHost,
-  { restored, muteNodes }: Inventory,
+  { restored }: Inventory,
   volume: InventoryVolume,
   wanted: string | undefined,
   signal: AbortSignal,
@@ -198,11 +198,7 @@ async function describeVolume(
     { backupMs: restored?.backupMs ?? 0, wanted },
     signal,
   );
-  const { snapshot, repository, isFaulty } = found;
-  const mayHaveMoved = muteNodes.length > 0 && volume.path === undefined && wanted === undefined;
-  const unlisted = `it may have moved to ${muteNodes.join(", ")}, whose Skep can't list volumes until you upgrade it`;
-  const { choices, note } =
-    mayHaveMoved && snapshot && !found.choices ? { choices: [snapshot], note: unlisted } : found;
+  const { snapshot, repository, isFaulty, choices, note } = found;
   const Dump = dumpStateOf(volume, snapshot);
   return {
     Name: volume.name,

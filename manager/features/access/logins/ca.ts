@@ -10,8 +10,6 @@ import { createAccessCa } from "../../../../shared/node/access-ca.ts";
 import type { KeyPair } from "../../../../shared/node/tls-keys.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import type { ApiRequest } from "../../../api/route.ts";
-import { checkManagersKnow } from "../../../store/managers-level.ts";
-import { KINDS } from "../../../store/schema.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { WriteTx } from "../../../store/types.ts";
 
@@ -27,7 +25,6 @@ export async function withCa(given: unknown, { now }: ApiRequest): Promise<Uint8
 
 /** Gives the cluster its CA and turns its audit on, unless it has them. */
 export function beginTeams(tx: WriteTx, ca: KeyPair, change: Partial<Cluster> = {}): void {
-  checkManagersKnow(tx, { name: KINDS.access.noun, level: KINDS.access.level });
   const cluster = onlyCluster(tx);
   const { accessCa = ca, auditKeepMs = DEFAULT_AUDIT_KEEP_MS } = cluster;
   const isBegun = accessCa !== ca && cluster.auditKeepMs !== undefined;

@@ -1,6 +1,5 @@
 /** Decides when a drill starts, which node has its order, and how it ends. No I/O, no clock. */
 
-import { levelOf } from "../../../../shared/domain/feature-level.ts";
 import { certifiedRole } from "../../../../shared/domain/nodes/certified-role.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type {
@@ -17,7 +16,6 @@ import type {
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
-import { KINDS } from "../../../store/schema.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { parseCron } from "../../cron/cron-times.ts";
@@ -48,9 +46,7 @@ export function nextDrillMs(
 /** An order opens every secret of the cluster, so only a manager may get one. */
 export function driller(tx: ReadTx, { nodeId }: DrillPlace): Node {
   const isFit = (node: Node): boolean =>
-    certifiedRole(node) === "manager" &&
-    node.status.state === "ready" &&
-    levelOf(node) >= KINDS.backupDrill.level;
+    certifiedRole(node) === "manager" && node.status.state === "ready";
   const managers = tx.by("node", "role", "manager").filter(isFit);
   // That one has restic, and reaches the repository.
   const usual = managers.find(({ id }) => id === requireSchedule(tx).lastNodeId) ?? managers[0];

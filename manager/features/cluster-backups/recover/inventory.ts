@@ -18,7 +18,6 @@ import { ClusterError } from "../../../../shared/util/errors.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { isBack, isHeld } from "../../../volumes/awaited.ts";
-import { reportsCopies } from "../../../volumes/copies.ts";
 import { binds } from "../../../volumes/home.ts";
 import { recordsOf } from "../../../volumes/records.ts";
 import { accessOf, secretsOfService } from "../../../volumes/repository-access.ts";
@@ -62,9 +61,6 @@ export function inventoryOf(tx: ReadTx, skepVersion: string): Inventory {
     })),
     volumes,
     unsaved: unsavedMounts(tx),
-    muteNodes: [...tx.all("node")]
-      .filter((node) => node.status.state === "ready" && !reportsCopies(node))
-      .map(hostnameOf),
     hosts: [...tx.all("hostCertificate")].map(({ id }) => id),
     floatingAddresses: (cluster.floatingAddresses ?? []).map(({ address }) => address),
     hasAutolock: cluster.unlockKey.length > 0,

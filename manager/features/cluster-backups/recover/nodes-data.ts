@@ -113,7 +113,7 @@ export function awaitVolumes(state: State): void {
   awaitedVolumes.sort((a, b) => compareNames(a.name, b.name));
   if (awaitedVolumes.length > 0)
     state.put("cluster", Object.freeze({ ...cluster, awaitedVolumes }));
-  // A node of 0.3.0 counts as back as soon as it is ready.
+  // No node has reached the restored cluster yet.
   for (const node of [...state.all("node")]) {
     if (node.status.state !== "ready") continue;
     state.put(

@@ -10,8 +10,6 @@ import type { Instant } from "../../../../shared/util/clock.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
 import type { ActingPorts } from "../../../api/feature.ts";
 import { runDuty } from "../../../store/duty.ts";
-import { managersLevel } from "../../../store/managers-level.ts";
-import { KINDS } from "../../../store/schema.ts";
 import { edgesIn } from "../../../store/sites.ts";
 import { CHANGES_A_WRITE, type Change, type ReadTx } from "../../../store/types.ts";
 import { AcmeLoop } from "./acme/acme-loop.ts";
@@ -57,14 +55,13 @@ export function startCertificates(
     }
   };
 
-  const plan = (tx: ReadTx): Wanted | undefined => {
+  const plan = (tx: ReadTx): Wanted => {
     wanted ??= wantedOf(tx);
     if (wanted.size > 0) edges ??= edgesIn(tx).map(({ id }) => id);
     const hosts = hostsFrom(wanted, "acme").filter((host) => !isWildcard(host));
     acme.follow(accountOf(tx), hosts);
     delivery.order(tx, wanted, edges ?? NO_EDGES, hosts.length > 0 ? acme.thumbprint : undefined);
-    // A manager of 0.2.0 may have stored the label as unknown text.
-    return managersLevel(tx) < KINDS.hostCertificate.level ? undefined : wanted;
+    return wanted;
   };
 
   const forgetUnused = async (hosts: Wanted): Promise<Instant> => {
@@ -91,7 +88,6 @@ export function startCertificates(
     apply,
     plan,
     execute: async (hosts) => {
-      if (hosts === undefined) return null;
       const next = Math.min(
         acme.startDueWork(),
         await issueLocalCertificates(ports, hostsFrom(hosts, "local"), signal),
@@ -115,12 +111,6 @@ function changesSites(before: Service | undefined, after: Service | undefined): 
   return [before, after].some((service) => service && specsOf(service).some(hasRoutes));
 }
 
-/** A manager's version and role also decide whether the leader may store certificates. */
 function changesEdges(before: Node | undefined, after: Node | undefined): boolean {
-  if (before === undefined || after === undefined) return true;
-  return (
-    isEdge(before) !== isEdge(after) ||
-    before.role !== after.role ||
-    before.description?.skepVersion !== after.description?.skepVersion
-  );
+  return before === undefined || after === undefined || isEdge(before) !== isEdge(after);
 }

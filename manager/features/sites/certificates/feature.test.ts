@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect, createServer } from "node:tls";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { renderFamilies } from "../../../../shared/util/metrics.ts";
-import { NODE_ID, nodeForTest } from "../../../gateway/testing/gateway.ts";
+import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { storeForTest } from "../../../store/testing.ts";
 import { NO_VIEWS } from "../../../topics/duty-views.ts";
 import { CERTIFICATES } from "./feature.ts";
@@ -103,14 +103,6 @@ test("a cluster without routes stores nothing", async () => {
   expect(await world.ok("GET", ACME_PATH)).toEqual({ State: "off" });
   await world.ok("DELETE", ACME_PATH);
   expect([world.index(), world.store.view((tx) => tx.level)]).toEqual([index, 2]);
-});
-
-test("refuses an account and the local CA beside a manager of 0.2.0", async () => {
-  const world = await virtualWorld();
-  const description = { ...nodeForTest(NODE_ID).description, skepVersion: "0.2.0" };
-  await world.addNode("old", { role: "manager", spec: { Role: "manager" }, description });
-  await expect(world.nameAccount(ACCOUNT)).rejects.toThrow("an ACME account needs feature level 3");
-  await expect(world.ok("POST", CA_PATH)).rejects.toThrow("the local CA needs feature level 3");
 });
 
 test.each([

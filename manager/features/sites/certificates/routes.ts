@@ -9,8 +9,6 @@ import type { ClusterAction } from "../../../api/action.ts";
 import { acting, askLeader } from "../../../api/ask-leader.ts";
 import { timestamp } from "../../../api/json.ts";
 import { type Handler, json, type Route, read } from "../../../api/route.ts";
-import { checkManagersKnow } from "../../../store/managers-level.ts";
-import { KINDS } from "../../../store/schema.ts";
 import { accountStatus } from "./acme/account.ts";
 import { newLocalCa } from "./keys-driver.ts";
 import { ensureLocalCa, usableCaOf } from "./local-rules.ts";
@@ -35,7 +33,6 @@ export const adoptLocalCa: ClusterAction = (document) => {
   const bundle = readBundle(certPem + keyPem);
   if ("problem" in bundle) refuse("certPem", `the local CA ${bundle.problem}`);
   return (tx, now) => {
-    checkManagersKnow(tx, { name: "the local CA", level: KINDS.hostCertificate.level });
     return { answer: caReport(ensureLocalCa(tx, { name, certPem, keyPem, notAfterMs }, now)) };
   };
 };

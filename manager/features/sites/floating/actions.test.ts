@@ -9,7 +9,6 @@ import { planOrders } from "./plan-orders.ts";
 const edge = (id, addr, more = {}) => node(id, { addr, labels: { "skep.edge": "on" }, ...more });
 const ROOT = { certPem: "", keyPem: "", certDigest: "", joinTokenWorker: "", joinTokenManager: "" };
 const EDGES = [edge("a", "192.0.2.1"), edge("b", "192.0.2.2", { availability: "drain" })];
-const older = (one) => ({ ...one, description: { ...one.description, skepVersion: "0.3.0" } });
 
 async function world(nodes = [...EDGES, node("c", { addr: "192.0.2.3" })]) {
   const { store } = storeForTest();
@@ -75,17 +74,6 @@ test("edges get the addresses and each other, and other nodes get nothing", asyn
   for (const { address } of addresses) await act(removeAddress, {}, address);
   expect(orders()).toEqual([]);
   await expect(act(removeAddress, {}, "192.0.2.50")).rejects.toThrow("is no floating address");
-});
-
-test("an older edge takes no part, and an older manager refuses the address", async () => {
-  const { add, orders } = await world([EDGES[0], older(EDGES[1])]);
-  expect(await add("192.0.2.50")).toEqual([
-    expect.stringContaining("the edge host-b can't hold the address: it runs Skep 0.3.0"),
-    expect.stringContaining("needs two edges"),
-  ]);
-  expect(orders()).toMatchObject([["a", { edges: ["192.0.2.1"] }]]);
-  const manager = { ...older(EDGES[1]), role: "manager", spec: { Role: "manager" } };
-  await expect((await world([manager])).add("192.0.2.50")).rejects.toThrow("feature level 4");
 });
 
 const HOLDS = { state: "holding", problem: "" };

@@ -2,7 +2,6 @@
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { FloatingAddress } from "../../../../shared/domain/objects.ts";
 import {
-  FLOATING_LEVEL,
   MAX_ADDRESSES,
   parseDevice,
   parseFloatingAddress,
@@ -17,7 +16,6 @@ import {
 } from "../../../../shared/util/ip.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
 import type { ClusterAction } from "../../../api/action.ts";
-import { checkManagersKnow } from "../../../store/managers-level.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
@@ -44,7 +42,6 @@ export const addAddress: ClusterAction = (document) => {
     ...(Script && { byScript: true }),
   };
   return (tx) => {
-    checkManagersKnow(tx, { name: "a floating address", level: FLOATING_LEVEL });
     checkUnused(tx, address, network);
     const all = onlyCluster(tx).floatingAddresses ?? [];
     const known = all.find((one) => one.address === address);

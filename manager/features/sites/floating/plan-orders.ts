@@ -1,11 +1,9 @@
 /** Decides which edges take part in holding the floating addresses, and what each is told. */
 
-import { levelOf, releasesWith, runsVersion } from "../../../../shared/domain/feature-level.ts";
 import { dataAddressOf } from "../../../../shared/domain/nodes/data-address.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../../shared/domain/objects.ts";
 import type { Rows } from "../../../../shared/domain/topic.ts";
-import { FLOATING_LEVEL } from "../../../../shared/features/sites/floating/address.ts";
 import {
   type AddressesOrder,
   ORDER_KEY,
@@ -23,20 +21,15 @@ export type Candidate =
 /** An edge that is down takes part too, so that it finds its peers when it returns. */
 export function candidatesIn(tx: Pick<ReadTx, "all">): readonly Candidate[] {
   const edges = edgesIn(tx).toSorted((a, b) => (a.id < b.id ? -1 : 1));
-  const upgraded = edges.filter((node) => levelOf(node) >= FLOATING_LEVEL);
-  const hasIpv4 = upgraded.some((node) => addressOf(node)?.includes(".") === true);
+  const hasIpv4 = edges.some((node) => addressOf(node)?.includes(".") === true);
   return edges.map((node) => {
-    if (!upgraded.includes(node)) {
-      const runs = runsVersion(node.description?.skepVersion);
-      return { node, problem: `it ${runs}: upgrade it to ${releasesWith(FLOATING_LEVEL)}` };
-    }
     const address = addressOf(node);
     if (address === undefined) return { node, problem: "the managers know no address of it" };
     // VRRP has one family, and edges that don't hear each other would all take the address.
     if (hasIpv4 && address.includes(":")) {
       return { node, problem: "it advertises an IPv6 address, and other edges an IPv4 address" };
     }
-    const first = upgraded.find((other) => addressOf(other) === address) ?? node;
+    const first = edges.find((other) => addressOf(other) === address) ?? node;
     if (first === node) return { node, address };
     return { node, problem: `it has the same address as the edge ${hostnameOf(first)}` };
   });

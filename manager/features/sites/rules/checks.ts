@@ -5,10 +5,9 @@ import {
   ingressAccessOf,
   whyIngressIsOpen,
 } from "../../../../shared/domain/network/ingress-access.ts";
-import type { Node, Port, Service } from "../../../../shared/domain/objects.ts";
+import type { Port, Service } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec, SwarmSpec } from "../../../../shared/domain/spec.ts";
 import { isHeld } from "../../../../shared/domain/specs/served-spec.ts";
-import { isTerminal } from "../../../../shared/domain/task-state.ts";
 import { hasRoutes, taskPortsOf } from "../../../../shared/features/sites/labels.ts";
 import {
   ALLOW_LABEL,
@@ -24,7 +23,6 @@ import { listOfServices, refuseInUse } from "../../../control/in-use.ts";
 import { fieldOf } from "../../../control/respell-labels.ts";
 import { holdAfter } from "../../../orchestrator/hold.ts";
 import { shown } from "../../../store/shown.ts";
-import { edgesIn } from "../../../store/sites.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import {
@@ -46,7 +44,6 @@ function waysAround(
   spec: ServiceSpec,
   stored: Service | undefined,
   keepsPorts = false,
-  nodes: readonly Node[] = [...tx.all("node")],
 ): readonly string[] {
   const earlier = stored === undefined ? [] : earlierSpecs(tx, stored, spec);
   const specs = [spec, ...earlier];
@@ -72,19 +69,14 @@ function waysAround(
       ({ targetPort: port }) =>
         `tasks still publish the routed port ${port} in host mode: remove it in an update of its own first`,
     ),
-    ...specs.map((one) => whyIngressIsOpen(theCluster(tx)?.spec, nodes, one) ?? []),
+    ...specs.map((one) => whyIngressIsOpen(theCluster(tx)?.spec, one) ?? []),
   ];
   return [...new Set(ways.flat())];
 }
 
-/** Lists the ways that are open now. An older node gets no new task, so it counts only with one. */
+/** Lists the ways that are open now. */
 export function openWays(tx: ReadTx, site: Service): readonly string[] {
-  const used = tx
-    .by("task", "service", site.id)
-    .flatMap(({ nodeId, status }) =>
-      isTerminal(status.state) ? [] : (tx.get("node", nodeId) ?? []),
-    );
-  return waysAround(tx, site.spec, site, isHeld(site), [...new Set([...edgesIn(tx), ...used])]);
+  return waysAround(tx, site.spec, site, isHeld(site));
 }
 
 /** A task can reach its node's edge from its address on an overlay network. */

@@ -18,10 +18,9 @@ import {
   RULE_LABELS,
   RULES_LEVEL,
 } from "../../../../shared/features/sites/rule-labels.ts";
-import { TRUST_LEVEL, type TrustReport } from "../../../../shared/features/sites/trust.ts";
+import type { TrustReport } from "../../../../shared/features/sites/trust.ts";
 import { contains, overlap, parseCidr, parseIp } from "../../../../shared/util/ip.ts";
 import { bareAddress } from "../../../api/json.ts";
-import { managersLevel } from "../../../store/managers-level.ts";
 import { edgesIn } from "../../../store/sites.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
@@ -73,10 +72,6 @@ export function ruleWarnings(tx: ReadTx, service: Service): readonly string[] {
   if (isProtected(tx, service)) {
     const around = openWays(tx, service);
     warnings.push(...around.map((way) => `visitors can get around its rules, because ${way}`));
-    warnings.push(...olderEdges(tx, RULES_LEVEL, "answers its requests with 503"));
-    if (managersLevel(tx) < RULES_LEVEL) {
-      warnings.push("its rules have no effect while a manager with an older Skep leads");
-    }
   }
   return warnings.map((warning) => `${spec.Name}: ${warning}`);
 }
@@ -115,10 +110,6 @@ export function trustOf(tx: ReadTx): TrustReport | undefined {
   return (
     trust && { Networks: trust.networks, Header: trust.header, ProxyProtocol: trust.proxyProtocol }
   );
-}
-
-export function trustWarnings(tx: ReadTx): readonly string[] {
-  return trustOf(tx) ? olderEdges(tx, TRUST_LEVEL, "trusts no proxy") : [];
 }
 
 /** A task's connections leave its machine with that machine's address. */

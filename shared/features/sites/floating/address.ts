@@ -14,8 +14,6 @@ import {
 } from "../../../util/ip.ts";
 
 export const MAX_ADDRESSES = 32;
-/** Edges of a lower feature level hold no address. */
-export const FLOATING_LEVEL = 4;
 /** The operator installs this program on each edge, for addresses that a cloud moves. */
 export const SCRIPT_FILE = "/etc/skep/floating-address";
 

@@ -119,13 +119,11 @@ class Scenario {
 
   async #upgrade(): Promise<void> {
     const { nodes, first } = this.#hosts;
-    for (const host of nodes) {
-      this.#begin(`upgrade ${host.name}`, nothing);
-      await host.stop();
-      host.program = SKEPD;
-      await host.start();
-      await this.#settle();
-    }
+    this.#begin("upgrade the stopped cluster", nothing);
+    await Promise.all(nodes.map((host) => host.stop()));
+    for (const host of nodes) host.program = SKEPD;
+    await Promise.all(nodes.map((host) => host.start()));
+    await this.#settle();
     this.#begin("skep volume policy home", nothing);
     await first.skepOk("volume", "policy", "home");
     await this.#settle();

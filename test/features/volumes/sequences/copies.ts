@@ -277,44 +277,6 @@ export const COPIES: Sequences = {
     },
   },
 
-  "upgrade-copies": {
-    title: "moves work during an upgrade from 0.3.0, and its old copies are usable afterwards",
-    hosts: { release: "0.3.0", managers: 3 },
-    async play(stage) {
-      const [first, second, third] = [stage.host(1), stage.host(2), stage.host(3)];
-      const old = (...args: string[]) => ok(stage.releasedSkep("0.3.0", "/", ...args));
-      const hasOldCopy = async (host: Host): Promise<boolean> =>
-        (await host.engine("volume", "ls", "-q")).includes("vol.old.");
-      await createDb(stage, ...FILES);
-      await write(stage, "1");
-      await old("volume", "move", "vol", third.name);
-
-      await stage.upgrade(third);
-      await write(stage, "2");
-      await old("volume", "move", "vol", first.name);
-      await stage.upgrade(first);
-      await ok(stage.skep("volume", "discard", "vol"));
-      await eventually("both versions have deleted their old copies", SOON_MS, async () => {
-        return !(await hasOldCopy(second)) && !(await hasOldCopy(third));
-      });
-      await ok(stage.skep("volume", "move", "vol", second.name));
-      await write(stage, "3");
-      await ok(stage.skep("volume", "move", "vol", third.name));
-      await write(stage, "4");
-      await eventually("0.3.0 has set its copy aside", SOON_MS, () => hasOldCopy(second));
-      assert.match(await ok(stage.skep("info")), /^Level: +3$/m);
-
-      const { id } = await stage.container("db", third);
-      await stage.upgrade(second);
-      const copy = await keepsOldCopy(stage, second, "0.3.0");
-      assert.equal((await stage.container("db")).id, id);
-      await use(stage, copy);
-      assert.equal(await files(stage), "1 2 3");
-      await use(stage, await oldCopyOn(stage, third));
-      assert.equal(await files(stage), "1 2 3 4");
-    },
-  },
-
   "upgrade-old-copy": {
     title: "an old copy that a cluster of 0.3.0 has left is listed and usable after the upgrade",
     hosts: { release: "0.3.0" },
@@ -323,7 +285,7 @@ export const COPIES: Sequences = {
       await write(stage, "first");
       await ok(stage.releasedSkep("0.3.0", "/", "volume", "move", "vol", "host-3"));
       await write(stage, "second");
-      for (const host of stage.hosts.nodes) await stage.upgrade(host);
+      await stage.upgradeAll();
       await use(stage, await keepsOldCopy(stage, stage.host(2), "0.3.0"));
       assert.equal(await files(stage), "first");
       await oldCopyOn(stage, stage.host(3));

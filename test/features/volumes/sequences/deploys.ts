@@ -145,7 +145,7 @@ export const DEPLOYS: Sequences = {
       await ok(stage.releasedSkep("0.2.0", folder, "stack", "deploy", "old"));
       const { id } = await stage.container("old_worker");
       for (const host of stage.hosts.nodes) await stage.upgrade(host, "0.3.0");
-      for (const host of stage.hosts.nodes) await stage.upgrade(host);
+      await stage.upgradeAll();
 
       const diff = ["diff", "--exit-code", "-c", "compose.yaml", "old"];
       const before = await specOf(stage, "old_worker");

@@ -130,11 +130,10 @@ export const IMAGE_VOLUMES: Sequences = {
       await ok(stage.releasedSkep("0.3.0", app.file(), "up"));
       await app.write("a");
       const id = await app.id();
-      await stage.upgrade(stage.manager);
+      await stage.upgradeAll();
       assert.match((await app.diff()).stdout, /uploads/);
       assert.match(await app.up(), /VOLUME \/uploads .* volume [0-9a-f]{64}/s);
       await ok(app.diff());
-      for (const host of stage.hosts.nodes.slice(1)) await stage.upgrade(host);
       await ok(stage.skep("stack", "rollback", "old"));
       assert.equal(await app.id(), id);
       await ok(stage.skep("stack", "rm", "old"));

@@ -158,6 +158,15 @@ export class Stage {
     await this.ready();
   }
 
+  /** Stops every skepd, and starts the current build. Only so can a cluster skip a release. */
+  async upgradeAll(): Promise<void> {
+    const { nodes } = this.hosts;
+    await Promise.all(nodes.map((host) => host.stop()));
+    for (const host of nodes) host.program = SKEPD;
+    await Promise.all(nodes.map((host) => host.start()));
+    await this.ready();
+  }
+
   /** Restarts each running skepd with a later `Date`. A host that is off gets it when it boots. */
   async daysLater(days: number): Promise<void> {
     this.#shiftMs += days * DAY_MS;

@@ -45,20 +45,6 @@ async function replaceAll(stage: Stage, name: string): Promise<void> {
 const NO_IMAGE = [/No such image/, "--image", MISTYPED] as const;
 const NO_PATH = [/\/no\/such/, "--mount-add", "type=bind,src=/no/such,dst=/x"] as const;
 
-function olderWorker(release: "0.2.0" | "0.3.0"): Sequences[string] {
-  return {
-    title: `a worker of ${release} prepares the new task before the old one stops`,
-    hosts: { release },
-    async play(stage) {
-      await stage.upgrade(stage.manager);
-      const flags = ["--constraint", "node.hostname==host-2", "--label", "skep.volume=home"];
-      await create(stage, "db", ...flags, "--mount", "src=rows,dst=/data");
-      await refuseAll(stage, "db", [NO_IMAGE, NO_PATH]);
-      await replaceAll(stage, "db");
-    },
-  };
-}
-
 export const UPDATES: Sequences = {
   D7: {
     title: "a deploy with a mistyped tag fails, and the database keeps running",
@@ -163,7 +149,4 @@ export const UPDATES: Sequences = {
       }
     },
   },
-
-  "worker-0.3.0": olderWorker("0.3.0"),
-  "worker-0.2.0": olderWorker("0.2.0"),
 };

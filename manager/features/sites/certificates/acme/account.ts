@@ -16,8 +16,6 @@ import {
 } from "../../../../../shared/util/document.ts";
 import type { ClusterAction } from "../../../../api/action.ts";
 import { timestamp } from "../../../../api/json.ts";
-import { checkManagersKnow } from "../../../../store/managers-level.ts";
-import { KINDS } from "../../../../store/schema.ts";
 import type { ReadTx } from "../../../../store/types.ts";
 import { readCertificates } from "../pem-bundle.ts";
 import { accountOf, changeCluster } from "../records.ts";
@@ -41,7 +39,6 @@ const MAX_CA_LENGTH = 32 << 10;
 export const nameAccount: ClusterAction = (document) => {
   const settings = parseSettings(document);
   return (tx, now) => {
-    checkManagersKnow(tx, { name: "an ACME account", level: KINDS.hostCertificate.level });
     const acme = namedAccount(accountOf(tx), settings, now);
     const warnings = acme.directory === accountOf(tx)?.directory ? [] : replacedWarnings(tx, acme);
     changeCluster(tx, (cluster) => ({ ...cluster, acme }));
