@@ -4,7 +4,7 @@ import { utf8Text } from "../../shared/domain/api/json-bytes.ts";
 import type { ReasonKind, TaskReason } from "../../shared/domain/task-reasons/reason.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 
-export const MAX_REASON_BYTES = 2_048;
+const MAX_REASON_BYTES = 2_048;
 
 type Check = (value: unknown) => boolean;
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { skep } from "../../proto/messages.ts";
 import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
+import { decodeMountRecord } from "../../shared/domain/gen/objects.ts";
 import type { Node, NodeRole, NodeState } from "../../shared/domain/objects.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import type { LogIndex, NodeId, ServiceId, Term } from "../../shared/util/ids.ts";
@@ -58,6 +59,22 @@ const WRITES: readonly (readonly [string, (tx: WriteTx) => void])[] = [
   ],
 ];
 const addHome = (tx: WriteTx): void => tx.create("volumeHome", HOME);
+
+test("a task's reason raises no level, and is stored once the level in use is 5", async () => {
+  const { store } = await clusterOf(running("a", SKEP_VERSION));
+  const reason = { kind: "no-container" };
+  const failed = task("t", "s", { state: "failed" });
+  const status = { ...failed.status, err: "No such container" };
+  const stored = () => store.view((tx) => [tx.level, tx.get("task", "t").status]);
+  const tell = (tx) => tx.update("task", { ...tx.get("task", "t"), status: { ...status, reason } });
+  const before = store.view((tx) => tx.level);
+  await store.update((tx) => tx.create("task", { ...failed, status: { ...status, reason } }));
+  await store.update(tell);
+  expect(stored()).toEqual([before, status]);
+  await store.update((tx) => tx.create("mountRecord", decodeMountRecord({ id: "m", meta: META })));
+  await store.update(tell);
+  expect(stored()).toEqual([5, { ...status, reason }]);
+});
 
 describe.each(WRITES)("%s", (name, write) => {
   test("is refused beside an older manager, and the rest of its batch is stored", async () => {

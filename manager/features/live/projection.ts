@@ -214,9 +214,12 @@ function taskPatch(before: Task, after: Task): Patch<LiveTask> | undefined {
   if (old === status) return isChanged ? patch : undefined;
   if (old.state !== status.state) put("state", status.state);
   if (old.timestampMs !== status.timestampMs) put("sinceMs", status.timestampMs);
-  if ((old.err ?? "") !== (status.err ?? "")) put("message", status.err || null);
   const reason = reasonOf(status);
-  if (!isSame(reasonOf(old), reason)) put("reason", reason ?? null);
+  // Both or neither, because a limited reader's words are made from the reason.
+  if ((old.err ?? "") !== (status.err ?? "") || !isSame(reasonOf(old), reason)) {
+    put("message", status.err || null);
+    put("reason", reason ?? null);
+  }
   if (old.withdrawn !== status.withdrawn) put("unhealthy", status.withdrawn === true || null);
   const exitCode = exitCodeOf(after);
   if (exitCodeOf(before) !== exitCode) put("exitCode", exitCode ?? null);

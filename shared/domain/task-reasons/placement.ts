@@ -46,7 +46,6 @@ export type PlacementReason =
       readonly task?: string;
       readonly taskName?: string;
     }
-  /** Empty if the caller may see none of them. */
   | { readonly kind: "services"; readonly dependencies: readonly Dependency[] }
   | { readonly kind: "migration" };
 
@@ -67,8 +66,6 @@ export const PLACEMENT_WORDS: WordsTable<PlacementReason> = {
   "address-in-use": ({ address, networkName, taskName }) =>
     followedBy(`address ${address} is in use on network ${networkName}`, " by task ", taskName),
   services: ({ dependencies }, remarks) =>
-    dependencies.length === 0
-      ? "waits for a service of another stack"
-      : followedBy(describeDependencies(dependencies), "; ", remarks),
+    followedBy(describeDependencies(dependencies), "; ", remarks),
   migration: () => HELD_REASON,
 };

@@ -2,7 +2,7 @@
 
 import { readTaskText } from "../old-texts/task.ts";
 import type { TaskReason } from "./reason.ts";
-import { isKnown, type TaskError } from "./words.ts";
+import { REASON_KINDS, type TaskError } from "./words.ts";
 
 /** A status, as the store, the API or the live state has it. */
 interface Status {
@@ -16,7 +16,9 @@ interface Status {
  * earlier release wrote it, or if the level in use was below `REASON_LEVEL`.
  */
 export function reasonOf({ err = "", message = "", reason }: Status): TaskReason | undefined {
-  return reason !== undefined && isKnown(reason) ? reason : readTaskText(err, message);
+  return reason !== undefined && REASON_KINDS.has(reason.kind)
+    ? reason
+    : readTaskText(err, message);
 }
 
 export function errorOf(status: Status): TaskError | undefined {

@@ -36,10 +36,8 @@ const WORDS: WordsTable<TaskReason> = {
   other: (_, text) => text,
 };
 
-/** False for a kind of a later release. */
-export function isKnown({ kind }: TaskReason): boolean {
-  return Object.hasOwn(WORDS, kind);
-}
+/** A later release may send other kinds. */
+export const REASON_KINDS: ReadonlySet<string> = new Set(Object.keys(WORDS));
 
 /** @param rest advice or remarks, or the whole text of a reason that has no words of its own */
 export function wordsOf(reason: TaskReason, rest = ""): string {

@@ -1,13 +1,20 @@
 /** Narrows the live state and its lines to the stacks of one limited reader. */
+
+import { isGranted } from "../../../../shared/features/access/grants.ts";
 import type {
   LiveChanges,
   LiveLine,
+  LiveService,
   LiveState,
+  LiveTask,
+  Patch,
   TimelineEvent,
   UsageTotals,
 } from "../../../../shared/features/live/protocol.ts";
+import { nameKey } from "../../../store/schema.ts";
 import { type Rights, sees } from "../rights.ts";
 import { problemListFor } from "./own-problems.ts";
+import { filteredError, filteredText, type Known } from "./own-reasons.ts";
 
 /** A service's event has the owner of its time, so a hand-over leaves the past to the admins. */
 export function seesEvent(rights: Rights, { kind, owner }: TimelineEvent): boolean {
@@ -19,6 +26,15 @@ export class OwnLines {
   readonly rights: Rights;
   #services = new Set<string>();
   #tasks = new Set<string>();
+  /** The names of all services in lower case, by id. */
+  #names = new Map<string, string>();
+  readonly #known: Known = {
+    seesTask: (id) => this.#tasks.has(id) || [...this.#tasks].some((one) => one.startsWith(id)),
+    seesService: (name) => this.#idsOf(name).some((id) => this.#services.has(id)),
+    isForeign: (name) =>
+      this.#idsOf(name).some((id) => !this.#services.has(id)) &&
+      !isGranted(this.rights.grants, `service=${name}`),
+  };
 
   constructor(rights: Rights) {
     this.rights = rights;
@@ -64,11 +80,39 @@ export class OwnLines {
     this.#services = new Set(services.map(({ id }) => id));
     const tasks = all.tasks.filter(({ service }) => this.#services.has(service));
     this.#tasks = new Set(tasks.map(({ id }) => id));
-    return { nodes: all.nodes, services, tasks };
+    this.#names = new Map(all.services.map(({ id, name }) => [id, nameKey(name)]));
+    return {
+      nodes: all.nodes,
+      services: services.map((service) => this.#service(service)),
+      tasks: tasks.map((task) => this.#task(task)),
+    };
+  }
+
+  #idsOf(name: string): readonly string[] {
+    return [...this.#names].flatMap(([id, key]) => (key === nameKey(name) ? id : []));
+  }
+
+  #service<Row extends Patch<LiveService>>(service: Row): Row {
+    const { waitsFor, heldBy, update } = service;
+    const own = (text: string): string => filteredText(text, this.#known);
+    return {
+      ...service,
+      ...(waitsFor && { waitsFor: own(waitsFor) }),
+      ...(heldBy && { heldBy: own(heldBy) }),
+      ...(update && { update: { ...update, message: own(update.message) } }),
+    };
+  }
+
+  #task<Row extends Patch<LiveTask>>(task: Row): Row {
+    if (this.rights.seesAll) return task;
+    const status = { err: task.message ?? undefined, reason: task.reason ?? undefined };
+    const error = filteredError(status, this.#known);
+    return error === undefined ? task : { ...task, message: error.err, reason: error.reason };
   }
 
   #changes({ set: patches = {}, removed: gone = {} }: LiveChanges): LiveChanges {
-    for (const { id, owner } of patches.services ?? []) {
+    for (const { id, owner, name } of patches.services ?? []) {
+      if (name) this.#names.set(id, nameKey(name));
       if (sees(this.rights, owner ?? undefined)) this.#services.add(id);
     }
     for (const { id, service } of patches.tasks ?? []) {
@@ -76,9 +120,12 @@ export class OwnLines {
     }
     const set = withoutEmpty({
       nodes: patches.nodes,
-      services: patches.services?.filter(({ id }) => this.#services.has(id)),
-      tasks: patches.tasks?.filter(({ id }) => this.#tasks.has(id)),
+      services: patches.services
+        ?.filter(({ id }) => this.#services.has(id))
+        .map((one) => this.#service(one)),
+      tasks: patches.tasks?.filter(({ id }) => this.#tasks.has(id)).map((one) => this.#task(one)),
     });
+    for (const id of gone.services ?? []) this.#names.delete(id);
     const removed = withoutEmpty({
       nodes: gone.nodes,
       services: gone.services?.filter((id) => this.#services.delete(id)),

@@ -1,19 +1,31 @@
 /** Shows a limited caller the store as if the other stacks did not exist. */
-import type { Cluster, Config, Network, Secret } from "../../../../shared/domain/objects.ts";
+
+import type {
+  Cluster,
+  Config,
+  Network,
+  Secret,
+  Service,
+  Task,
+} from "../../../../shared/domain/objects.ts";
+import { withError } from "../../../../shared/domain/task-reasons/words.ts";
 import { isGranted } from "../../../../shared/features/access/grants.ts";
-import type { ServiceId } from "../../../../shared/util/ids.ts";
+import type { ServiceId, TaskId } from "../../../../shared/util/ids.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
+import { nameKey } from "../../../store/schema.ts";
 import type { FrozenTx, ReadTx, TableName, Tables } from "../../../store/types.ts";
 import { type Rights, sees } from "../rights.ts";
+import { filteredError, filteredText, type Known } from "./own-reasons.ts";
 import { removedServicesOf } from "./removed-services.ts";
 
-type Lookup = Pick<ReadTx, "get" | "by">;
+type Lookup = Pick<ReadTx, "get" | "by" | "all">;
 
 interface Sight {
   readonly rights: Rights;
   readonly tx: Lookup;
   /** Also true for a removed service, whose tasks may still be stopping. */
   seesService(id: string): boolean;
+  readonly known: Known;
 }
 
 /** Returns the object as the caller may see it, or undefined. */
@@ -27,8 +39,8 @@ const never = (): undefined => undefined;
 
 const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
   node: (node) => node,
-  service: when(({ owner }, { rights }) => sees(rights, owner)),
-  task: when(({ serviceId }, { seesService }) => seesService(serviceId)),
+  service: ownService,
+  task: ownTask,
   specRevision: when(({ serviceId }, { seesService }) => seesService(serviceId)),
   network: (network, { rights }) =>
     network.spec.Ingress === true ? network : ownOrGranted(rights, "network", network),
@@ -61,6 +73,50 @@ const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
   ),
 };
 
+function ownService(service: Service, { rights, known }: Sight): Service | undefined {
+  const { owner, waitsFor, hold, updateStatus } = service;
+  if (!sees(rights, owner)) return undefined;
+  if (rights.seesAll || (waitsFor === undefined && hold === undefined)) return service;
+  const own = (text: string): string => filteredText(text, known);
+  return {
+    ...service,
+    ...(waitsFor !== undefined && { waitsFor: own(waitsFor) }),
+    ...(hold && { hold: { ...hold, reason: own(hold.reason) } }),
+    ...(updateStatus && { updateStatus: { ...updateStatus, message: own(updateStatus.message) } }),
+  };
+}
+
+function ownTask(task: Task, { rights, seesService, known }: Sight): Task | undefined {
+  if (rights.seesAll) return task;
+  if (!seesService(task.serviceId)) return undefined;
+  const error = filteredError(task.status, known);
+  return error === undefined ? task : { ...task, status: withError(task.status, error) };
+}
+
+/** Lists tasks and services only when a reason asks for them, because a frozen state has no indexes. */
+function knownIn(tx: Lookup, rights: Rights, seesService: Sight["seesService"]): Known {
+  let tasks: readonly Task[] | undefined;
+  let services: ReadonlyMap<string, Service> | undefined;
+  const named = (name: string): Service | undefined => {
+    services ??= new Map(Array.from(tx.all("service"), (one) => [nameKey(one.spec.Name), one]));
+    return services.get(nameKey(name));
+  };
+  return {
+    seesTask(id) {
+      const task = tx.get("task", id as TaskId);
+      if (task !== undefined) return seesService(task.serviceId);
+      tasks ??= [...tx.all("task")].filter(({ serviceId }) => seesService(serviceId));
+      return tasks.some((one) => one.id.startsWith(id));
+    },
+    seesService: (name) => sees(rights, named(name)?.owner),
+    isForeign(name) {
+      const service = named(name);
+      if (service === undefined || sees(rights, service.owner)) return false;
+      return !isGranted(rights.grants, `service=${name}`);
+    },
+  };
+}
+
 /** The labels of a granted object would tell of its stack. */
 function ownOrGranted<Stored extends Network | Secret | Config>(
   rights: Rights,
@@ -73,7 +129,7 @@ function ownOrGranted<Stored extends Network | Secret | Config>(
 }
 
 /** @param name a volume's name, or the name of a folder's home */
-export function seesVolume(tx: Lookup, rights: Rights, name: string): boolean {
+export function seesVolume(tx: Pick<ReadTx, "get" | "by">, rights: Rights, name: string): boolean {
   return sees(rights, ownerOfVolume(tx, name)) || isGranted(rights.grants, `volume=${name}:ro`);
 }
 
@@ -124,7 +180,7 @@ export function shownTo(tx: Lookup, rights: Rights): Shown {
     removed ??= new Set(removedServicesOf(tx, rights));
     return removed.has(id);
   };
-  const sight = { rights, tx, seesService };
+  const sight = { rights, tx, seesService, known: knownIn(tx, rights, seesService) };
   return (table, object) => object && RULES[table](object, sight);
 }
 
@@ -169,5 +225,8 @@ export function visibleTo(tx: ReadTx, rights: Rights): ReadTx {
 
 /** A frozen state has no indexes, so it shows no folder's home. */
 export function frozenFor(frozen: FrozenTx, rights: Rights): FrozenTx {
-  return frozenView(frozen, shownTo({ get: frozen.get, by: () => [] }, rights));
+  return frozenView(
+    frozen,
+    shownTo({ get: frozen.get, all: (table) => frozen.all(table), by: () => [] }, rights),
+  );
 }

@@ -1,0 +1,68 @@
+/**
+ * Takes other stacks' objects out of the reason why a limited caller's task waits, and words it
+ * again. Stacks share nodes, devices, networks and volumes, so a task may wait for another's.
+ */
+
+import { isKind, type TaskReason } from "../../../../shared/domain/task-reasons/reason.ts";
+import { errorOf } from "../../../../shared/domain/task-reasons/reason-of.ts";
+import { faultSentence } from "../../../../shared/domain/task-reasons/volumes.ts";
+import { type TaskError, wordsOf } from "../../../../shared/domain/task-reasons/words.ts";
+import { HIDDEN } from "../../../store/shown.ts";
+
+export interface Known {
+  /** @param id a whole id, or its beginning */
+  seesTask(id: string): boolean;
+  seesService(name: string): boolean;
+  /** True if the service exists, and is neither the caller's nor granted to it. */
+  isForeign(name: string): boolean;
+}
+
+/** Returns undefined if the caller may read the error as it is. */
+export function filteredError(
+  status: Parameters<typeof errorOf>[0],
+  known: Known,
+): TaskError | undefined {
+  const error = errorOf(status);
+  if (error === undefined) return undefined;
+  const reason = filtered(error.reason, known);
+  const inner = ("obstacle" in reason && reason.obstacle) || reason;
+  // The advice for a volume is free text, whose commands may change each service that mounts it.
+  const hasAdvice =
+    isKind(inner, "home", "split-homes", "volume-fault", "disputed") &&
+    error.err !== wordsOf(reason);
+  if (reason === error.reason && !hasAdvice) return undefined;
+  // Without the advice, a fault's words would offer only the start without the data.
+  return { err: inner.kind === "volume-fault" ? faultSentence(inner) : wordsOf(reason), reason };
+}
+
+/** For a service's own text of what it waits for, from which the API makes errors of tasks. */
+export function filteredText(text: string, known: Known): string {
+  return filteredError({ err: text }, known)?.err ?? text;
+}
+
+/** Returns the same object if it names nothing foreign. */
+function filtered(reason: TaskReason, known: Known): TaskReason {
+  if ("obstacle" in reason && reason.obstacle !== undefined) {
+    const obstacle = filtered(reason.obstacle, known);
+    return obstacle === reason.obstacle ? reason : { ...reason, obstacle };
+  }
+  if (reason.kind === "services") {
+    if (!reason.dependencies.some(({ service }) => known.isForeign(service))) return reason;
+    const dependencies = reason.dependencies.map((one) =>
+      known.isForeign(one.service) ? { ...one, service: HIDDEN } : one,
+    );
+    return { ...reason, dependencies };
+  }
+  if (!isKind(reason, "earlier-writer", "device-in-use", "address-in-use")) return reason;
+  const { task, run, taskName: _, ...rest }: Holder = reason;
+  const isSeen =
+    task === undefined ? run === undefined || known.seesService(run) : known.seesTask(task);
+  return isSeen ? reason : (rest as TaskReason);
+}
+
+/** The fields that name the task which has what another one waits for. */
+interface Holder extends Pick<TaskReason, "kind"> {
+  readonly task?: string;
+  readonly run?: string;
+  readonly taskName?: string;
+}
