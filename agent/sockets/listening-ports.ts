@@ -8,8 +8,7 @@ import {
 } from "../../shared/domain/network/bind-address.ts";
 import type { BoundPort } from "../../shared/domain/network/port-bindings.ts";
 import { portKey } from "../../shared/domain/specs/published-ports.ts";
-import type { Elsewhere } from "../../shared/domain/task-reasons/listening.ts";
-import { isOnLoopback } from "../../shared/domain/task-reasons/listening.ts";
+import { type Elsewhere, isOnLoopback } from "../../shared/domain/task-reasons/listening.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { formatIp } from "../../shared/util/ip.ts";
 

@@ -4,10 +4,8 @@
  */
 
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { ListeningReason } from "../../shared/domain/task-reasons/listening.ts";
-import { notListening } from "../../shared/domain/task-reasons/listening.ts";
-import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
-import { taskError } from "../../shared/domain/task-reasons/words.ts";
+import { type ListeningReason, notListening } from "../../shared/domain/task-reasons/listening.ts";
+import { type TaskError, taskError } from "../../shared/domain/task-reasons/words.ts";
 import { taskPortsOf } from "../../shared/features/sites/labels.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";

@@ -5,8 +5,7 @@
 
 import { isBind } from "../../shared/domain/labels/api-access.ts";
 import type { ContainerSpec } from "../../shared/domain/spec.ts";
-import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
-import { taskError } from "../../shared/domain/task-reasons/words.ts";
+import { type TaskError, taskError } from "../../shared/domain/task-reasons/words.ts";
 import { boundFolderOf } from "../../shared/domain/volumes/local-volumes.ts";
 import { duringAll } from "../../shared/node/abort-with.ts";
 import { sleep } from "../../shared/node/sleep.ts";

@@ -5,8 +5,7 @@
 
 import { readEngineError } from "../../shared/domain/task-reasons/engine-error.ts";
 import type { TaskReason } from "../../shared/domain/task-reasons/reason.ts";
-import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
-import { otherError, taskError } from "../../shared/domain/task-reasons/words.ts";
+import { otherError, type TaskError, taskError } from "../../shared/domain/task-reasons/words.ts";
 import type { DesiredState, TaskState } from "../../shared/domain/task-state.ts";
 import { isTerminal, taskStateNumber } from "../../shared/domain/task-state.ts";
 import { INTERRUPTED, KILLED } from "../../shared/domain/tasks/interrupted.ts";

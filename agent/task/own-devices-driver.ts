@@ -3,8 +3,7 @@
  * a device when its task has ended, but also when it gives up the task of a silent node.
  */
 
-import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
-import { taskError } from "../../shared/domain/task-reasons/words.ts";
+import { type TaskError, taskError } from "../../shared/domain/task-reasons/words.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import type { TaskId } from "../../shared/util/ids.ts";

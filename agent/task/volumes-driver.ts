@@ -7,8 +7,7 @@ import { isBind } from "../../shared/domain/labels/api-access.ts";
 import { stackOrRunsStack } from "../../shared/domain/labels/run-label.ts";
 import type { FoundVolume, Task, VolumeCheck } from "../../shared/domain/objects.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
-import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
-import { taskError } from "../../shared/domain/task-reasons/words.ts";
+import { type TaskError, taskError } from "../../shared/domain/task-reasons/words.ts";
 import { parseFolderName, shownName, titleOf } from "../../shared/domain/volumes/folders.ts";
 import {
   AS_AT_HOME,

@@ -3,8 +3,7 @@
 import { fixedAddressesOf } from "../../shared/domain/network/fixed-addresses.ts";
 import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
 import type { Task } from "../../shared/domain/objects.ts";
-import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
-import { taskError } from "../../shared/domain/task-reasons/words.ts";
+import { type TaskError, taskError } from "../../shared/domain/task-reasons/words.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { taskName } from "../../shared/domain/tasks/task-name.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";

@@ -13,8 +13,12 @@ import type {
 } from "../../shared/domain/objects.ts";
 import { portKey } from "../../shared/domain/specs/published-ports.ts";
 import { servedSpec } from "../../shared/domain/specs/served-spec.ts";
-import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
-import { otherError, taskError, withError } from "../../shared/domain/task-reasons/words.ts";
+import {
+  otherError,
+  type TaskError,
+  taskError,
+  withError,
+} from "../../shared/domain/task-reasons/words.ts";
 import { isNetworkAttachment } from "../../shared/domain/tasks/task-networks.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";

@@ -3,8 +3,7 @@
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
 import { errorOf } from "../../shared/domain/task-reasons/reason-of.ts";
-import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
-import { withError } from "../../shared/domain/task-reasons/words.ts";
+import { type TaskError, withError } from "../../shared/domain/task-reasons/words.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";

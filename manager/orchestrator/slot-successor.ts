@@ -14,16 +14,15 @@ import type { Service, Task } from "../../shared/domain/objects.ts";
 import { withoutEmptyStart } from "../../shared/domain/old-texts/task.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { asksToStartFirst } from "../../shared/domain/specs/update-order.ts";
-import type { TaskReason } from "../../shared/domain/task-reasons/reason.ts";
 import {
   awaitsMove,
   isHandover,
   isPull,
   lacksRoom,
+  type TaskReason,
 } from "../../shared/domain/task-reasons/reason.ts";
 import { errorOf } from "../../shared/domain/task-reasons/reason-of.ts";
-import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
-import { REJECTIONS } from "../../shared/domain/task-reasons/words.ts";
+import { REJECTIONS, type TaskError } from "../../shared/domain/task-reasons/words.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { predecessorIdOf, succeeds, takesPlaceOf } from "../../shared/domain/tasks/successor.ts";
 import type { Instant } from "../../shared/util/clock.ts";

@@ -9,8 +9,7 @@
 import { copyTask } from "../../shared/domain/gen/objects.ts";
 import type { GenericResource, Node, Task } from "../../shared/domain/objects.ts";
 import { errorOf } from "../../shared/domain/task-reasons/reason-of.ts";
-import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
-import { taskError, withError } from "../../shared/domain/task-reasons/words.ts";
+import { type TaskError, taskError, withError } from "../../shared/domain/task-reasons/words.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type Claim, claimsOf, needsOf } from "../volumes/claim.ts";

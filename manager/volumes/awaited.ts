@@ -5,8 +5,7 @@
  */
 
 import type { AwaitedVolume, Node, Task, VolumeMove } from "../../shared/domain/objects.ts";
-import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
-import { taskError } from "../../shared/domain/task-reasons/words.ts";
+import { type TaskError, taskError } from "../../shared/domain/task-reasons/words.ts";
 import { shownName } from "../../shared/domain/volumes/folders.ts";
 import { localVolumesOf, withPlainVolumes } from "../../shared/domain/volumes/local-volumes.ts";
 import { theCluster } from "../store/the-cluster.ts";

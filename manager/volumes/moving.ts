@@ -2,8 +2,7 @@
 
 import { removalOf } from "../../shared/domain/nodes/node-removal.ts";
 import type { Node, Task, VolumeMove } from "../../shared/domain/objects.ts";
-import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
-import { taskError } from "../../shared/domain/task-reasons/words.ts";
+import { type TaskError, taskError } from "../../shared/domain/task-reasons/words.ts";
 import { shownName } from "../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import type { Instant } from "../../shared/util/clock.ts";

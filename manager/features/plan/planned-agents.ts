@@ -2,8 +2,7 @@
 
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
-import type { TaskError } from "../../../shared/domain/task-reasons/words.ts";
-import { taskError, withError } from "../../../shared/domain/task-reasons/words.ts";
+import { type TaskError, taskError, withError } from "../../../shared/domain/task-reasons/words.ts";
 import {
   compareTaskStates,
   isTerminal,

@@ -1,6 +1,7 @@
 /** Shortfalls that no other check explains, with the real loops on virtual time. */
+
 import { describe, expect, test } from "vitest";
-import { silentPathText } from "../../../shared/domain/nodes/silent-path.ts";
+import type { PullReason } from "../../../shared/domain/task-reasons/container.ts";
 import { headlineOf } from "../../../shared/domain/verdict/verdict.ts";
 import { on, ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
 import { mounting } from "../../../test/lib/volume-cluster.ts";
@@ -138,7 +139,7 @@ describe("a start that does not advance", () => {
 
   test("is no problem while a pull advances", async () => {
     const { cluster, machine } = await withMachine();
-    let tell: (text: string) => void;
+    let tell: (reason: PullReason) => void;
     machine.prepare = ({ onProgress }) => {
       tell = onProgress;
       return never();
@@ -146,19 +147,19 @@ describe("a start that does not advance", () => {
     await cluster.add("web", on("d"));
     await cluster.createAfter("app", "web");
     for (let done = 1; done < 5; done++) {
-      tell(`pulling image: ${done} of 9 MB`);
+      tell({ kind: "pulling", bytes: done * 1e6, size: 9e6 });
       await cluster.run(100);
     }
     expect(cluster.news).toEqual([]);
     await cluster.run(30);
     expect(cluster.problems()).toMatchObject([
-      { cause: "Pulling image: 4/9 MB (host-d).", services: [{ name: "web" }, { name: "app" }] },
+      { cause: "Pulling image: 4 of 9 MB (host-d).", services: [{ name: "web" }, { name: "app" }] },
     ]);
   });
 
   test("is a problem once a pull has started over for the third time", async () => {
     const { cluster, machine } = await withMachine();
-    let tell: (text: string) => void;
+    let tell: (reason: PullReason) => void;
     machine.prepare = ({ onProgress }) => {
       tell = onProgress;
       return never();
@@ -166,7 +167,7 @@ describe("a start that does not advance", () => {
     await cluster.add("web", on("d"));
     const attempt = async () => {
       for (const done of [1, 2, 3]) {
-        tell(`pulling image: ${done} of 9 MB`);
+        tell({ kind: "pulling", bytes: done * 1e6, size: 9e6 });
         await cluster.run(50);
       }
     };
@@ -316,7 +317,7 @@ test("a task that a drain has stopped, and that is not restarted, is a problem",
 test("tasks that wait for one dead mount are one problem within seconds", async () => {
   const { cluster, machine } = await withMachine();
   machine.prepare = ({ onProgress }) => {
-    onProgress(silentPathText("/mnt/nas"));
+    onProgress({ kind: "silent-path", path: "/mnt/nas" });
     return never();
   };
   for (const name of ["db", "web"]) await cluster.create(name, on("d"));
@@ -327,10 +328,10 @@ test("tasks that wait for one dead mount are one problem within seconds", async 
 });
 
 describe("a service's problem when its node goes down", () => {
-  async function troubled(message?: string) {
+  async function troubled(reason?: string) {
     const { cluster, machine } = await withMachine();
     machine.prepare = ({ onProgress }) => {
-      if (message !== undefined) onProgress(message);
+      if (reason !== undefined) onProgress(reason);
       return never();
     };
     await cluster.create("web", on("d"));
@@ -343,9 +344,9 @@ describe("a service's problem when its node goes down", () => {
 
   test.each([
     ["missing-replicas", undefined],
-    ["waiting-volume", silentPathText("/mnt/nas")],
-  ])("stays listed as %s until the node's problem names the service", async (kind, message) => {
-    const cluster = await troubled(message);
+    ["waiting-volume", { kind: "silent-path", path: "/mnt/nas" }],
+  ])("stays listed as %s until the node's problem names the service", async (kind, reason) => {
+    const cluster = await troubled(reason);
     const seen = new Set();
     for (let second = 0; second < 15; second++) {
       await cluster.run(1);

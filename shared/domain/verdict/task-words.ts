@@ -16,8 +16,12 @@ export function describeWait(task: Told, hostname: string): string {
   const message = causeOf(reasonIn(task))?.replace(/\.$/, "") ?? task.message ?? "";
   if (isTerminal(state)) return describeEnd(task);
   if (state === "new" || state === "pending") return message || "waits for a node";
-  if (reasonIn(task)?.kind === "not-healthy-yet") return `is not healthy yet on ${hostname}`;
-  if (message !== "") return message.includes(hostname) ? message : `${message} (${hostname})`;
+  const reason = reasonIn(task);
+  if (reason?.kind === "not-healthy-yet") return `is not healthy yet on ${hostname}`;
+  if (reason !== undefined)
+    return reason.kind === "node-down" || "hostname" in reason
+      ? message
+      : `${message} (${hostname})`;
   if (state === "running") return `runs on ${hostname}`;
   if (state === "starting") return `starts on ${hostname}`;
   if (state === "assigned") return `waits for ${hostname} to take it`;

@@ -53,6 +53,6 @@ export function failureText(task: LiveTask): string {
   const message = causeOf(reason) ?? task.message ?? "";
   const rest = reason?.kind === "exit" ? exitCauseText(reason) : message;
   const hasCode = exitCode !== undefined && exitCode !== 0;
-  if (!hasCode || message.includes(`exit code ${exitCode}`)) return shortDigests(message);
+  if (!hasCode) return shortDigests(message);
   return shortDigests([`exit code ${exitCode}`, rest].filter(Boolean).join(", "));
 }
