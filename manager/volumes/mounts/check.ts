@@ -177,13 +177,16 @@ function checkEarlier(scene: Scene, change: MountChange, earlier: readonly Mount
     // The way back may fail, and the service then returns to its present spec without a check.
     return back.includes(record) ? !!before && returning.includes(record) : !isSince(record);
   };
+  // If the image had left these data already, undoing this change does not bring them back.
+  const asLeft = (record: MountRecord): MountRecord =>
+    open.find(
+      (one) => one.needsImage && isSameData(one, record) && !(before && reaches(tx, before, one)),
+    ) ?? { ...record, state: "left" };
   const records = [
     ...open.filter(staysOpen),
     ...[...earlier, ...stranded].filter(({ state }) => state === "unseen"),
     ...unsaid.map((one) => (one.state === "kept" ? one : { ...one, state: "kept" as const })),
-    ...leaving
-      .filter((record) => !isAccepted && !isAsked(record))
-      .map((record) => ({ ...record, state: "left" as const })),
+    ...leaving.filter((record) => !isAccepted && !isAsked(record)).map(asLeft),
   ];
   return { verdicts, records };
 }

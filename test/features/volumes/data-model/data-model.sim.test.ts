@@ -66,6 +66,8 @@ test.each([
   // A rename beside two replicas, on a volume and on a folder without a home.
   ["up-plain: scale, rename-service", ["left-data"]],
   ["up-plain: replicas away 7, source home 11, rename-service away 3", ["left-data"]],
+  // The image has left the data, and the mount then leaves its path and returns.
+  ["up-laptop: image away 9, target c 2, target away 0", ["left-data"]],
   // A rename, after the mount has left the path of the data.
   ["up-folder: target b 5, replicas away 0, rename-service home 1", ["left-data"]],
   // Compose's host is off during the first deploy.
