@@ -192,6 +192,11 @@ class Scenario {
 
   /** Waits until all nodes are ready, and both writers have written again. */
   async #settle(): Promise<void> {
+    // A source that was killed while stopping gets the order to stop only with its next session.
+    await eventually("the tasks that should stop have ended", SOON_MS, async () => {
+      const tasks = await this.#hosts.first.api("/tasks");
+      return !tasks.some((one) => one.Status.State === "running" && one.DesiredState !== "running");
+    });
     const since = Date.now();
     for (const service of ["client", "mapper"]) {
       const writes = (life: Life): boolean => wroteBetween(life, since, Number.POSITIVE_INFINITY);
