@@ -54,17 +54,19 @@ export class FirstStart {
   }
 
   /**
-   * Resolves when the manager may begin. Rejects with the step to take if it must not.
+   * Resolves when the manager may begin, with true if it has listened and its store is loaded.
+   * Rejects with the step to take if it must not begin.
    * @param onListened is called if the manager has heard no old node, but still has to wait
    */
-  async run(onListened: () => void): Promise<void> {
+  async run(onListened: () => void): Promise<boolean> {
     const { how } = this.#base.start;
-    if ((await readFileIfAny(this.#path)) !== `${FEATURE_LEVEL}\n`) {
-      // Every other kind of start has changed the Raft state already.
-      if (how.kind === "restart" && !how.forceNewCluster) await this.#listen(onListened);
-      await this.#record();
-    }
+    const isFirst = (await readFileIfAny(this.#path)) !== `${FEATURE_LEVEL}\n`;
+    // Every other kind of start has changed the Raft state already.
+    const listens = isFirst && how.kind === "restart" && !how.forceNewCluster;
+    if (listens) await this.#listen(onListened);
+    if (isFirst) await this.#record();
     this.#hasBegun = true;
+    return listens;
   }
 
   async #listen(onListened: () => void): Promise<void> {

@@ -247,10 +247,7 @@ class Manager implements RunningManager {
     this.#live?.followProblems(services.problems);
     const firstStart = new FirstStart(base);
     await serveApis(base, services, port, firstStart);
-    await this.#beginWhenAllowed(firstStart, () => {
-      this.#backups?.keepTooOld();
-      runDutiesWhileLeading(base, services);
-    });
+    await this.#beginWhenAllowed(firstStart, () => runDutiesWhileLeading(base, services));
     const { common, control, problems } = services;
     const standing = { ...common, control, problems, stateDir: start.stateDir };
     for (const { standingDuty } of standing.features) standingDuty?.(standing, signal);
@@ -272,7 +269,8 @@ class Manager implements RunningManager {
     return new Promise((resolve, reject) => {
       firstStart
         .run(resolve)
-        .then(() => {
+        .then((isUpgraded) => {
+          if (isUpgraded) this.#backups?.keepTooOld();
           if (!signal.aborted) begin();
           resolve();
         })

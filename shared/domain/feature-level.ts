@@ -56,7 +56,7 @@ export function releasesWith(level: number): string {
   return first ? `Skep ${first} or later` : "a later release of Skep";
 }
 
-/** Continues a node's name, like "runs Skep 0.2.0 (level 2)". */
+/** Continues a node's name, like "runs Skep 0.4.0 (level 4)". */
 export function runsVersion(version: string | undefined): string {
   if (!version) return `has not reported its version (level ${BASE_LEVEL})`;
   return `runs Skep ${version} (level ${levelOfVersion(version)})`;

@@ -8,7 +8,7 @@ import { SKEP_VERSION } from "./version.ts";
 
 export const PREVIOUS_RELEASE: string = releaseOf(PEER_LEVEL);
 
-/** @param version empty for 0.2.0 and 0.1.0, which report none */
+/** @param version empty from a manager of 0.2.0, whose API names none */
 export function isTooOld(version: string): boolean {
   return levelOfVersion(version) < PEER_LEVEL;
 }

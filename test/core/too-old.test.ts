@@ -65,7 +65,8 @@ describe("the only manager's first start in a cluster that is stored as 0.3.0", 
     const { manager } = await upgraded();
     const first = manager();
     first.hear("w", { name: "host-w", version: SKEP_VERSION });
-    await first.run(() => expect.unreachable());
+    expect(await first.run(() => expect.unreachable())).toBe(true);
+    expect(await manager().run(() => expect.unreachable())).toBe(false);
     expect(first.hasBegun).toBe(true);
   });
 });
