@@ -21,7 +21,7 @@ describe.skipIf(unavailable("chromium"))("a choice of commands", () => {
     browser = await openBrowser();
     page = await browser.newPage({ permissions: ["clipboard-read", "clipboard-write"] });
     await page.route("**/skep/v1/volumes", (route) => route.fulfill({ json: lost.volumes }));
-  }, 60_000);
+  });
   beforeEach(async () => {
     server = new FakePage({ nodes: 4, tasks: 30, healthy: true });
     await page.goto(await server.start());
@@ -49,11 +49,9 @@ describe.skipIf(unavailable("chromium"))("a choice of commands", () => {
       }),
     );
 
-  async function expectChoice(within: Locator, picture: string): Promise<void> {
+  async function expectChoice(within: Locator): Promise<void> {
     const items = within.locator(".choice li");
     await items.first().waitFor();
-    if (process.env.PICTURES)
-      await page.screenshot({ path: `${process.env.PICTURES}/${picture}.png` });
     expect(await items.allTextContents()).toEqual([
       expect.stringMatching(
         /^Restore the backup of data from .*:\d\d:\d\d UTC.* newest .*Loses data/,
@@ -85,12 +83,12 @@ describe.skipIf(unavailable("chromium"))("a choice of commands", () => {
     test("has the newest data first in a problem, and a button for each command", async () => {
       const { title, cause, next, consequences } = lost.problem;
       server.stage("lost-node", { title, cause, next, consequences });
-      await expectChoice(page.locator("[data-problem]"), `problem-${width}`);
+      await expectChoice(page.locator("[data-problem]"));
     });
 
     test("is the same in the list of volumes", async () => {
       await page.goto(`${server.origin}/volumes`);
-      await expectChoice(page.locator(".volumes"), `volumes-${width}`);
+      await expectChoice(page.locator(".volumes"));
     });
 
     test("is one paragraph with whole commands from a leader of 0.4.0", async () => {
