@@ -50,6 +50,7 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
     "web/views/service/service-table.tsx",
     "web/views/timeline/changes.ts",
   ],
+  "Node.js": ["manager/raft/peers/adapters/peer-stream.ts"],
   "a PEM file": ["shared/node/pki.ts"],
 };
 

@@ -3,8 +3,8 @@
 import type { IncomingMessage } from "node:http";
 import { type Duplex, Readable } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
-import { withoutRpcPrefix } from "../../shared/domain/api/docker-api.ts";
 import { isTooOld } from "../../shared/domain/live-peers.ts";
+import { withoutRpcPrefix } from "../../shared/domain/old-texts/refusal.ts";
 import { isRefusal, readRefusal, readText } from "../../shared/node/docker-client/answers.ts";
 import type { ApiAddress } from "../../shared/node/docker-client/connections.ts";
 import {

@@ -51,7 +51,8 @@ export async function runDocker(
   });
   const ended = new Promise<number>((resolve, reject) => {
     child.on("error", () => {
-      reject(new CliError(EXIT.failed, signal.aborted ? "interrupted" : MISSING));
+      if (signal.aborted) reject(new CliError(EXIT.failed, "interrupted"));
+      else reject(new CliError(EXIT.failed, MISSING, { kind: "docker-missing" }));
     });
     child.on("close", (code) => resolve(code ?? EXIT.interrupted));
   });
@@ -65,6 +66,6 @@ export async function runDocker(
   const [code, printed = "", errors = ""] = await Promise.all([ended, ...texts]);
   if (failure === undefined && errors !== "") context.note(errors);
   // Without a failure of ours, docker has said why.
-  if (code !== 0) throw new CliError(EXIT.failed, failure ?? nextStep);
+  if (code !== 0) throw new CliError(EXIT.failed, failure ?? nextStep, { kind: "docker-failed" });
   return printed;
 }

@@ -26,6 +26,9 @@ const VALUES = {
   "no-container": [],
   "removal-under-way": [],
 
+  /** The CLI could not start the docker CLI. */
+  "docker-missing": [],
+  "docker-failed": [],
   /** No connection to skepd came about, so no request was sent. */
   "not-sent": [],
   "no-leader": [],

@@ -1,6 +1,8 @@
 /** Records a request's refusal, and lets its handler record what is no write. */
+
 import type { ApiCaller } from "../../../shared/domain/api/api-caller.ts";
-import { splitTarget, withoutRpcPrefix } from "../../../shared/domain/api/docker-api.ts";
+import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
+import { withoutRpcPrefix } from "../../../shared/domain/old-texts/refusal.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { newId, type ServiceId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";

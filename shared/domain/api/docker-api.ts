@@ -2,7 +2,7 @@
 
 import { parseReason } from "../../util/error-reason.ts";
 import { ClusterError, type Refusal } from "../../util/errors.ts";
-import { reasonInText } from "../old-texts/refusal.ts";
+import { reasonInText, withoutRpcPrefix } from "../old-texts/refusal.ts";
 
 export interface ApiVersion {
   readonly major: number;
@@ -19,11 +19,6 @@ export const CLIENT_HEADER = "skep-client";
 export const AGENT_HEADER = "skep-agent";
 /** A parameter of a service's create and update: whether skepd pins the image, always or never. */
 export const RESOLVE_IMAGE = "resolveImage";
-
-/** The API puts this before a manager's errors, as Docker does. It tells a person nothing. */
-export function withoutRpcPrefix(message: string): string {
-  return message.replace(/rpc error: code = \w+ desc = /g, "");
-}
 
 /** What the body of an error says, also when a proxy wrote it that does not know the API. */
 export function refusalIn(body: string, status: number): Refusal {

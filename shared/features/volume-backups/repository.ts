@@ -9,7 +9,7 @@
  */
 
 import { parseFolderName } from "../../domain/volumes/folders.ts";
-import { refuse } from "../../util/document.ts";
+import { ClusterError } from "../../util/errors.ts";
 import { SECRET_LABELS, type SecretRole } from "./backup-secrets.ts";
 
 export type SecretTexts = { readonly [Role in SecretRole]?: string };
@@ -98,7 +98,20 @@ export const SSH_ALIAS = "repository";
 /** Stands for a volume's name where the repository is the cluster's own. */
 export const CLUSTER_REPOSITORY = "_cluster";
 
-/** Throws a ClusterError that names the label of the faulty secret. */
+/** Its message names the label of a faulty secret. */
+export class SecretRefusal extends ClusterError {
+  readonly role: SecretRole;
+  /** Words the refusal for a client that has another name for the secret. */
+  readonly words: (secret: string) => string;
+
+  constructor(role: SecretRole, beforeLabel: string, words: (secret: string) => string) {
+    super("INVALID_ARGUMENT", words(`${beforeLabel} ${SECRET_LABELS[role].name}`));
+    this.role = role;
+    this.words = words;
+  }
+}
+
+/** Throws a SecretRefusal. */
 export function parseAccess(texts: SecretTexts, volume: string): RepositoryAccess {
   const base = required(texts, "repository").trim();
   // restic reads a `--password-file` so, and the same file must open the repository without Skep.
@@ -174,12 +187,13 @@ export function hashOf(text: string): string {
 }
 
 function refuseSecret(role: SecretRole, problem: string): never {
-  return refuse("", `the secret of ${SECRET_LABELS[role].name}: ${problem}`);
+  throw new SecretRefusal(role, "the secret of", (secret) => `${secret}: ${problem}`);
 }
 
 function required(texts: SecretTexts, role: SecretRole): string {
   const text = texts[role];
-  if (text === undefined) refuse("", `expected a secret for ${SECRET_LABELS[role].name} too`);
+  if (text === undefined)
+    throw new SecretRefusal(role, "a secret for", (secret) => `expected ${secret} too`);
   if (text.trim() === "") refuseSecret(role, "expected more than white space");
   return text;
 }
@@ -231,7 +245,8 @@ function parseVariables(texts: SecretTexts, storage: Storage): Record<string, st
   if (storage.needs.some((names) => names.every((name) => variables[name]))) return variables;
   const needs = storage.needs.map((names) => names.join(" and ")).join(", or ");
   if (texts.credentials !== undefined) refuseSecret("credentials", `expected ${needs}`);
-  return refuse("", `expected a secret for ${SECRET_LABELS.credentials.name} too, with ${needs}`);
+  const words = (secret: string): string => `expected ${secret} too, with ${needs}`;
+  throw new SecretRefusal("credentials", "a secret for", words);
 }
 
 /** Replaces each part of the secrets that a program's message may quote. */

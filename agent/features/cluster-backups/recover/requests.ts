@@ -1,9 +1,14 @@
 /** Parses the requests of `skep recover`. No refusal quotes a secret. */
+import {
+  BACKUP_LABEL_NAME,
+  SECRET_LABELS,
+} from "../../../../shared/features/volume-backups/backup-secrets.ts";
 import { isSnapshotId } from "../../../../shared/features/volume-backups/backups-topic.ts";
 import {
   CLUSTER_REPOSITORY,
   parseAccess,
   type RepositoryAccess,
+  SecretRefusal,
   type SecretTexts,
 } from "../../../../shared/features/volume-backups/repository.ts";
 import {
@@ -16,7 +21,6 @@ import {
   show,
   string,
 } from "../../../../shared/util/document.ts";
-import { ClusterError } from "../../../../shared/util/errors.ts";
 
 const SHEET = object({
   repository: string,
@@ -77,13 +81,9 @@ function accessOf(sheet: SecretTexts): RepositoryAccess {
   try {
     return parseAccess(sheet, CLUSTER_REPOSITORY);
   } catch (error) {
-    if (!(error instanceof ClusterError)) throw error;
-    const option = (_: string, role: string): string =>
-      `--${role}${role === "repository" ? "" : "-file"}`;
-    return refuse(
-      "",
-      error.message.replace(/(?:the secret of|a secret for) skep\.backup\.([a-z-]+)/g, option),
-    );
+    if (!(error instanceof SecretRefusal)) throw error;
+    const role = SECRET_LABELS[error.role].name.slice(`${BACKUP_LABEL_NAME}.`.length);
+    return refuse("", error.words(`--${role}${role === "repository" ? "" : "-file"}`));
   }
 }
 

@@ -1,5 +1,7 @@
 /** Finds the engine of this machine. Under a login, docker's own choice may be the cluster. */
+
 import { normalizeArchitecture } from "../../../../shared/domain/specs/platform.ts";
+import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import {
   contextHosts,
@@ -8,7 +10,7 @@ import {
 } from "../../../connection/docker-context.ts";
 import { isRemote } from "../../../connection/endpoint.ts";
 import type { CliContext } from "../../../context/context.ts";
-import { MISSING, type Run, runDocker } from "../../../project/docker-driver.ts";
+import { type Run, runDocker } from "../../../project/docker-driver.ts";
 
 export interface OwnEngine {
   /** Leads `runDocker` to the engine. */
@@ -65,7 +67,8 @@ export async function findOwnEngine(context: CliContext): Promise<OwnEngine> {
 /** Turns a failure of docker into undefined, unless docker is missing or the user has interrupted. */
 export function orNothing({ signal }: CliContext): (error: unknown) => undefined {
   return (error) => {
-    if (!(error instanceof CliError) || signal.aborted || error.message === MISSING) throw error;
+    if (!(error instanceof CliError) || signal.aborted || isBecause(error, "docker-missing"))
+      throw error;
     return undefined;
   };
 }

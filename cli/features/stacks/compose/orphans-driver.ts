@@ -4,7 +4,7 @@ import { basename } from "node:path";
 import { parseAllDocuments } from "yaml";
 import type { StackDeploy, StackSpec } from "../../../../shared/domain/api/stack.ts";
 import { ownerOfStep } from "../../../../shared/domain/labels/step-label.ts";
-import { CliError } from "../../../base/exit.ts";
+import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { type ClusterFacts, fullName } from "../../../project/convert/scope.ts";
 import type { ResolvedProject } from "../../../project/read/project-driver.ts";
 import type { Remark } from "../../../project/remark.ts";
@@ -38,7 +38,7 @@ export async function planPruning(
   const unlisted = running.filter(({ Name }) => !isListed(Name));
   if (unlisted.length === 0) return { pruning: { Prune: prunes }, remarks: [], names: [] };
   const listed = await files.compose(LIST_ALL, { failure: UNREADABLE }).catch((error: unknown) => {
-    if (!(error instanceof CliError) || error.message !== UNREADABLE) throw error;
+    if (!isBecause(error, "docker-failed")) throw error;
   });
   const keys = listed === undefined ? keysIn(files) : listed.split(/\s+/);
   if (keys === undefined) {

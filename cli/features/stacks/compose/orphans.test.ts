@@ -58,7 +58,8 @@ test("the client prunes if a manager of 0.4.0 would remove a profile's service",
 });
 
 test("the files' text decides if Compose can't read the other profiles, unless it lacks a part", async () => {
-  const compose = (_args, { failure }) => Promise.reject(new CliError(EXIT.failed, failure));
+  const compose = (_args, { failure }) =>
+    Promise.reject(new CliError(EXIT.failed, failure, { kind: "docker-failed" }));
   const said = expect.stringContaining("so it may have shop_ops");
   const withText = (text: string, hasAllSources = true) =>
     plan([WEB, OPS, OLD], true, 5, compose, { sources: [{ text }], hasAllSources });
