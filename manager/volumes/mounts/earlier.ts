@@ -5,8 +5,15 @@ import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { overlap } from "../../../shared/domain/volumes/folders.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { finds, hasOwnData, impliedRecords, mayKnow, ownRecords } from "./records.ts";
-import { sharesData, writtenBy } from "./storage.ts";
+import {
+  finds,
+  hasOwnData,
+  imageVolumesOf,
+  impliedRecords,
+  mayKnow,
+  ownRecords,
+} from "./records.ts";
+import { sharesData, storagesOf, writtenBy } from "./storage.ts";
 import { programOf } from "./writers.ts";
 
 /**
@@ -60,17 +67,18 @@ function inherited(
   const isAlike = (record: MountRecord): boolean =>
     programOf(record.image, record.writer) === program ||
     replaced.some(({ spec }) => spec.Name === record.service);
-  const atItsPaths = writtenBy(service).flatMap((storage) => {
+  const atItsPaths = writtenPaths(service).flatMap((path) => {
+    const storage = writtenBy(service).find(({ target }) => target === path);
+    const isMounted = (record: MountRecord): boolean => !!storage && sharesData(record, storage);
     const isHere = (record: MountRecord): boolean =>
-      record.target === storage.target ||
-      (overlap(record.target, storage.target) && sharesData(record, storage));
+      record.target === path || (overlap(record.target, path) && isMounted(record));
     const ownSinceMs = Math.max(-1, ...own.filter(isHere).map(({ sinceMs }) => sinceMs));
     const rank = (record: MountRecord): number => Number(finds(service, record));
     const [last] = gone
       .filter(
         (one) => isHere(one) && ["kept", "left"].includes(one.state) && one.sinceMs > ownSinceMs,
       )
-      .filter((one) => !isTaken(one) && (sharesData(one, storage) || isAlike(one)))
+      .filter((one) => !isTaken(one) && (isMounted(one) || isAlike(one)))
       .sort((a, b) => b.sinceMs - a.sinceMs || rank(b) - rank(a));
     return gone.filter((one) => one.service === last?.service && isHere(one));
   });
@@ -83,4 +91,10 @@ function inherited(
   ];
   const left = gone.filter((one) => one.state === "left" && formerNames.includes(one.service));
   return [...atItsPaths, ...left.filter((one) => !isTaken(one))];
+}
+
+/** Several replicas get no lasting volume, but still write at the image's `VOLUME`. */
+function writtenPaths(service: Service): readonly string[] {
+  const mounted = storagesOf(service).flatMap(({ writes, target }) => (writes ? target : []));
+  return [...new Set([...mounted, ...(imageVolumesOf(service)?.paths ?? [])])];
 }

@@ -68,6 +68,8 @@ test.each([
   ["up-plain: replicas away 7, source home 11, rename-service away 3", ["left-data"]],
   // The image has left the data, and the mount then leaves its path and returns.
   ["up-laptop: image away 9, target c 2, target away 0", ["left-data"]],
+  // A rename of two replicas, whose first one has the data of the image's VOLUME.
+  ["up-image: replicas b 6, rename-service c 9", ["left-data"]],
   // A rename, after the mount has left the path of the data.
   ["up-folder: target b 5, replicas away 0, rename-service home 1", ["left-data"]],
   // Compose's host is off during the first deploy.
