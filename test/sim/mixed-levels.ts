@@ -16,7 +16,7 @@ import type { Simulation } from "./simulation.ts";
 
 const CLUSTER = clusterForTest();
 
-/** A kind, a field and a label of level 3, a kind and a field of level 4, and a label of level 5. */
+/** Kinds, fields and labels of the levels 3 to 5. */
 const FEATURES: readonly ((tx: WriteTx, count: number) => void)[] = [
   (tx, count) =>
     tx.create("volumeHome", {
@@ -52,6 +52,7 @@ const FEATURES: readonly ((tx: WriteTx, count: number) => void)[] = [
       ...(tx.get("cluster", CLUSTER.id) ?? CLUSTER),
       restored: { backupMs: 1, atMs },
     }),
+  (tx, count) => tx.create("service", { ...service(`f${count}`), hasAuthExceptions: true }),
   (tx, count) => {
     const Labels = { "skep.http.auth.except": "10.0.0.0/8" };
     tx.create("service", service(`e${count}`, { Labels }));
