@@ -97,8 +97,11 @@ class Manager implements RunningManager {
   #consensus: RunningConsensus | undefined;
   #succession: SuccessionLoop | undefined;
   #commitAtStart = 0;
+  #refuse: (end: ManagerEnd) => void = () => {};
   /** Resolves if the manager must not begin, although it answers its own node already. */
-  readonly #refused = Promise.withResolvers<ManagerEnd>();
+  readonly #refused = new Promise<ManagerEnd>((resolve) => {
+    this.#refuse = resolve;
+  });
   #live: LiveFeed | undefined;
   #backups: LocalBackups | undefined;
   #metrics: ManagerMetrics | undefined;
@@ -138,7 +141,7 @@ class Manager implements RunningManager {
   get stopped(): Promise<ManagerEnd> {
     const { consensus, succession } = this;
     return Promise.race([
-      this.#refused.promise,
+      this.#refused,
       succession.superseded.then((by): ManagerEnd => ({ kind: "superseded", by })),
       consensus.stopped.then(async (cause): Promise<ManagerEnd> => {
         if (cause.kind !== "removed") return cause;
@@ -276,7 +279,7 @@ class Manager implements RunningManager {
         })
         .catch((error: Error) => {
           reject(error);
-          if (!signal.aborted) this.#refused.resolve({ kind: "failed", error });
+          if (!signal.aborted) this.#refuse({ kind: "failed", error });
         });
     });
   }
