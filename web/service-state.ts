@@ -1,6 +1,5 @@
 /** Gives a service's verdict a word and a tone. The rules are in shared/domain/verdict. */
 
-import { LABELS } from "../shared/domain/gen/labels.ts";
 import { awaitsMigrationIn, updateReasonIn } from "../shared/domain/old-texts/service.ts";
 import type { ServiceFacts, ServiceRole } from "../shared/domain/verdict/facts.ts";
 import type { Problem } from "../shared/domain/verdict/problem.ts";
@@ -39,7 +38,7 @@ export interface Standing {
 export const isJob = ({ mode }: LiveService): boolean => mode.endsWith("-job");
 
 export const isScheduled = ({ labels, invalidLabels = [] }: LiveService): boolean =>
-  labels[LABELS.cron.name] !== undefined && !invalidLabels.includes(LABELS.cron.name);
+  labels["skep.cron"] !== undefined && !invalidLabels.includes("skep.cron");
 
 /**
  * @param tasks the service's own

@@ -1,5 +1,6 @@
 /** Builds objects of the live state for tests. A test gives only the fields that matter to it. */
 
+import { reasonOf } from "../shared/domain/task-reasons/reason-of.ts";
 import type { Problem } from "../shared/domain/verdict/problem.ts";
 import type { LiveNode, LiveService, LiveTask } from "../shared/features/live/protocol.ts";
 
@@ -40,6 +41,7 @@ export function liveService(fields: Partial<LiveService> = {}): LiveService {
 }
 
 export function liveTask(fields: Partial<LiveTask> = {}): LiveTask {
+  const reason = reasonOf({ err: fields.message });
   return {
     id: "t1",
     service: "s1",
@@ -50,6 +52,7 @@ export function liveTask(fields: Partial<LiveTask> = {}): LiveTask {
     desired: "running",
     sinceMs: 0,
     createdMs: 0,
+    ...(reason && { reason }),
     ...fields,
   };
 }

@@ -4,7 +4,7 @@ import type { IncomingMessage } from "node:http";
 import { type Duplex, Readable } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
 import { isTooOld } from "../../shared/domain/live-peers.ts";
-import { withoutRpcPrefix } from "../../shared/domain/old-texts/refusal.ts";
+import { withoutRpcPrefix } from "../../shared/domain/old-texts/rpc-prefix.ts";
 import { isRefusal, readRefusal, readText } from "../../shared/node/docker-client/answers.ts";
 import type { ApiAddress } from "../../shared/node/docker-client/connections.ts";
 import {

@@ -4,7 +4,6 @@ import type { ApiTask } from "../../shared/domain/api/api-types.ts";
 import { isPull } from "../../shared/domain/task-reasons/reason.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import type { ServiceFacts } from "../../shared/domain/verdict/facts.ts";
-import { reasonIn } from "../../shared/domain/verdict/facts.ts";
 import {
   type Gap,
   type NodeOf,
@@ -90,7 +89,7 @@ export function obstacleOf({ facts, replicas }: Rollout): Obstacle | undefined {
 function standsStill({ kind, task, before }: Gap): boolean {
   const { state, message } = task;
   if (kind === "abandoned" || kind === "ended") return true;
-  const isAtWork = state === "starting" || isTerminal(state) || isPull(reasonIn(task));
+  const isAtWork = state === "starting" || isTerminal(state) || isPull(task.reason);
   // The task that still stops may hold what this one lacks.
   const isHandover = before !== undefined && !isTerminal(before.state);
   return message !== undefined && !isAtWork && !isHandover;

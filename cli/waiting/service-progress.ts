@@ -5,7 +5,8 @@ import { LABELS } from "../../shared/domain/gen/labels.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import { isOnLoopback } from "../../shared/domain/task-reasons/listening.ts";
-import { isConnectedTo, reasonIn, type ServiceFacts } from "../../shared/domain/verdict/facts.ts";
+import type { ServiceFacts } from "../../shared/domain/verdict/facts.ts";
+import { isConnectedTo } from "../../shared/domain/verdict/role.ts";
 import { describeGap, type NodeOf } from "../../shared/domain/verdict/replicas.ts";
 import { describeEnd, describeWait } from "../../shared/domain/verdict/task-words.ts";
 import type { Instant } from "../../shared/util/clock.ts";
@@ -165,7 +166,7 @@ function abandoned(input: Input): Judgement | undefined {
   const { Spec: spec } = input.service;
   const gap = input.rollout.replicas.gaps.find(({ kind, task }) => {
     if (kind !== "ended" && kind !== "abandoned") return false;
-    const mayBeDone = kind === "ended" || reasonIn(task)?.kind === "no-container";
+    const mayBeDone = kind === "ended" || task.reason?.kind === "no-container";
     return mayBeDone ? !restartsAlways(spec) : mayGiveUp(spec);
   });
   const task = taskOf(input, gap?.task.id);

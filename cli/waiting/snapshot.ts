@@ -6,7 +6,7 @@ import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import { isTerminal, type TaskState } from "../../shared/domain/task-state.ts";
 import { isOwnFailure } from "../../shared/domain/tasks/interrupted.ts";
-import { roleOf } from "../../shared/domain/verdict/facts.ts";
+import { roleOf } from "../../shared/domain/verdict/role.ts";
 import { apiReason, isJob } from "../api/api-verdict.ts";
 import { isWanted, type MarkedTask } from "./rollout.ts";
 

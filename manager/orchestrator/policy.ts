@@ -8,7 +8,7 @@ import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
 import { orderOf } from "../../shared/domain/specs/update-order.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import { hasUnseenExit, isOwnFailure } from "../../shared/domain/tasks/interrupted.ts";
-import { isConnectedTo, roleOf } from "../../shared/domain/verdict/facts.ts";
+import { isConnectedTo, roleOf } from "../../shared/domain/verdict/role.ts";
 import { NS_PER_MS } from "../../shared/util/time-units.ts";
 import { isScheduled } from "../features/cron/labels.ts";
 import { hasOneWriter } from "../volumes/policy.ts";

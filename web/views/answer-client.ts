@@ -1,7 +1,7 @@
 /** Lets a view fetch data from the API that the live state does not include. */
 
 import { useEffect, useState } from "preact/hooks";
-import { withoutRpcPrefix } from "../../shared/domain/old-texts/refusal.ts";
+import { withoutRpcPrefix } from "../../shared/domain/old-texts/rpc-prefix.ts";
 import { ApiError, api } from "../api-client.ts";
 
 export interface Answer<T> {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { liveMaps } from "../../../shared/features/live/live-tables.ts";
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import type {
   LiveChanges,
   LiveNode,
@@ -26,7 +27,7 @@ const TASK: LiveTask = {
 const STATE = liveMaps({ nodes: [NODE], services: [SHOP], tasks: [TASK] });
 
 const task = (patch: Partial<LiveTask>): LiveChanges => ({
-  set: { tasks: [{ id: "t", ...patch }] },
+  set: { tasks: [{ id: "t", ...patch, reason: reasonOf({ err: patch.message }) }] },
 });
 const node = (patch: Partial<LiveNode>): LiveChanges => ({
   set: { nodes: [{ id: "n2", ...patch }] },

@@ -2,7 +2,6 @@
 
 import { exitCauseText } from "../../../shared/domain/task-reasons/container.ts";
 import { wasUnhealthy } from "../../../shared/domain/task-reasons/reason.ts";
-import { reasonIn } from "../../../shared/domain/verdict/facts.ts";
 import { type LiveMaps, patched } from "../../../shared/features/live/live-tables.ts";
 import type {
   DeployNote,
@@ -187,7 +186,7 @@ function ofTask(state: LiveMaps, before: LiveTask | undefined, after: LiveTask):
   const place = where === undefined ? "" : ` on ${where}`;
   const hasFailed = before?.state !== after.state && isFailure(after.state);
   // Such a task is stopped, which counts as a failure.
-  const isUnhealthy = after.unhealthy === true || (hasFailed && wasUnhealthy(reasonIn(after)));
+  const isUnhealthy = after.unhealthy === true || (hasFailed && wasUnhealthy(after.reason));
   if (hasFailed && !isUnhealthy) {
     const text = `${name} failed${place}: ${reasonOf(after)}`;
     return [{ kind: "failure", text, ...ids, group: `failure-${service.id}` }];
@@ -203,7 +202,7 @@ function ofTask(state: LiveMaps, before: LiveTask | undefined, after: LiveTask):
 function reasonOf(task: LiveTask): string {
   const { exitCode = 0, message = "" } = task;
   if (exitCode === 0) return plainLine(message, MAX_REASON) || "no reason given";
-  const reason = reasonIn(task);
+  const { reason } = task;
   const cause = reason?.kind === "exit" ? plainLine(exitCauseText(reason), MAX_REASON) : "";
   return cause === "" ? `exit code ${exitCode}` : `exit code ${exitCode} (${cause})`;
 }

@@ -8,7 +8,7 @@ import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { isKind } from "../../../shared/domain/task-reasons/reason.ts";
 import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
-import { causeOf } from "../../../shared/domain/task-reasons/words.ts";
+import { causeOf } from "../../../shared/domain/task-reasons/cause.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import type { Instant } from "../../../shared/util/clock.ts";

@@ -4,7 +4,7 @@ import type { Task } from "../../../shared/domain/objects.ts";
 import { rangeOf } from "../../../shared/domain/specs/replica-range.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
 import { KILLED } from "../../../shared/domain/tasks/interrupted.ts";
-import { isConnectedTo } from "../../../shared/domain/verdict/facts.ts";
+import { isConnectedTo } from "../../../shared/domain/verdict/role.ts";
 import { describeGap, type Gap } from "../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";
 import { sh } from "../../../shared/util/command-line.ts";

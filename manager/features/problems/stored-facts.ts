@@ -1,17 +1,14 @@
 /** Turns the store's objects into what a verdict needs to know. */
 
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
 import { updateReasonIn } from "../../../shared/domain/old-texts/service.ts";
 import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { isHeld, servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
-import {
-  type NodeFacts,
-  roleOf,
-  type ServiceFacts,
-  type TaskFacts,
-} from "../../../shared/domain/verdict/facts.ts";
+import type { NodeFacts, ServiceFacts, TaskFacts } from "../../../shared/domain/verdict/facts.ts";
+import { roleOf } from "../../../shared/domain/verdict/role.ts";
 import { isPerNode, modeOf, replicasOf } from "../../orchestrator/policy.ts";
 
 /** @param isAwaited another service waits for this one to complete */
@@ -54,7 +51,7 @@ export function taskFacts(task: Task): TaskFacts {
     sinceMs: status.timestampMs,
     createdMs: task.meta.createdMs,
     message: status.err || undefined,
-    reason: status.err ? status.reason : undefined,
+    reason: status.err ? reasonOf(status) : undefined,
     unhealthy: status.withdrawn || undefined,
   };
 }

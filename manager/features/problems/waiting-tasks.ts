@@ -14,7 +14,9 @@ import {
   lacksRoom,
 } from "../../../shared/domain/task-reasons/reason.ts";
 import { errorOf, reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
-import { causeOf, isPredicate, type TaskError } from "../../../shared/domain/task-reasons/words.ts";
+import { causeOf } from "../../../shared/domain/task-reasons/cause.ts";
+import { isPredicate } from "../../../shared/domain/task-reasons/reason.ts";
+import { type TaskError } from "../../../shared/domain/task-reasons/words.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";

@@ -64,11 +64,6 @@ const PARTS: readonly (readonly [RegExp, part: string])[] = [
   [/^ContainerSpec: (Interval|Timeout|StartPeriod|StartInterval) in/, "Healthcheck.$1"],
 ];
 
-/** The API puts this before a manager's errors, as Docker does. It tells a person nothing. */
-export function withoutRpcPrefix(message: string): string {
-  return message.replace(/rpc error: code = \w+ desc = /g, "");
-}
-
 /** @param message without the prefix `rpc error: …` */
 export function reasonInText(message: string): ErrorReason | undefined {
   const [first, ...doubts] = message.split("\n  ");

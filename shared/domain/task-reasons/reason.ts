@@ -79,3 +79,13 @@ export function lacksRoom(reason: TaskReason | undefined): boolean {
 export function wasUnhealthy(reason: TaskReason | undefined): boolean {
   return reason?.kind === "exit" && reason.cause === "unhealthy";
 }
+
+/** True if the words continue "its task". Most errors of the scheduler and the engine do not. */
+export function isPredicate(reason: TaskReason | undefined): boolean {
+  return (
+    isHandover(reason) ||
+    awaitsMove(reason) ||
+    isKind(reason, "home", "disputed", "dump-only", "not-recovered", "services", "migration") ||
+    isKind(reason, "silent-path", "slow-engine", "start-period", "not-healthy-yet", "not-listening")
+  );
+}

@@ -5,8 +5,7 @@ import { CONTAINER_WORDS } from "./container.ts";
 import { LISTENING_WORDS } from "./listening.ts";
 import { PLACEMENT_WORDS } from "./placement.ts";
 import type { Rejection, TaskReason } from "./reason.ts";
-import { awaitsMove, isHandover, isKind } from "./reason.ts";
-import { faultSentence, VOLUME_WORDS } from "./volumes.ts";
+import { VOLUME_WORDS } from "./volumes.ts";
 import type { WordsTable } from "./words-table.ts";
 
 /** A reason with its words. They are a task's error, because `docker service ps` shows no other text. */
@@ -42,22 +41,6 @@ export const REASON_KINDS: ReadonlySet<string> = new Set(Object.keys(WORDS));
 /** @param rest advice or remarks, or the whole text of a reason that has no words of its own */
 export function wordsOf(reason: TaskReason, rest = ""): string {
   return (WORDS[reason.kind] as (reason: TaskReason, rest: string) => string)(reason, rest);
-}
-
-/** Returns the words without their advice, for the reasons whose advice is shown as a choice. */
-export function causeOf(reason: TaskReason | undefined): string | undefined {
-  if (reason?.kind === "volume-fault") return faultSentence(reason);
-  return isKind(reason, "home", "split-homes", "disputed") ? wordsOf(reason) : undefined;
-}
-
-/** True if the words continue "its task". Most errors of the scheduler and the engine do not. */
-export function isPredicate(reason: TaskReason | undefined): boolean {
-  return (
-    isHandover(reason) ||
-    awaitsMove(reason) ||
-    isKind(reason, "home", "disputed", "dump-only", "not-recovered", "services", "migration") ||
-    isKind(reason, "silent-path", "slow-engine", "start-period", "not-healthy-yet", "not-listening")
-  );
 }
 
 export function taskError(reason: TaskReason, rest = ""): TaskError {

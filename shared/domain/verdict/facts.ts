@@ -1,17 +1,12 @@
 /** What a verdict needs to know. The store, the live state and Docker's API can each tell it. */
 
-import { HTTP_LABEL } from "../../features/sites/labels.ts";
 import type { Instant } from "../../util/clock.ts";
 import { dependenciesOf } from "../labels/after-labels.ts";
-import { labelOf } from "../labels/label-values.ts";
-import { runOf } from "../labels/run-label.ts";
-import { isInStack } from "../labels/service-labels.ts";
 import type { NodeState, UpdateState } from "../objects.ts";
-import { DEFAULTS, type ServiceSpec } from "../spec.ts";
+import type { ServiceSpec } from "../spec.ts";
 import type { ConstrainedNode } from "../specs/constraint.ts";
 import type { UpdateReason } from "../specs/update-reason.ts";
 import type { TaskReason } from "../task-reasons/reason.ts";
-import { reasonOf } from "../task-reasons/reason-of.ts";
 import type { DesiredState, TaskState } from "../task-state.ts";
 
 /**
@@ -73,14 +68,10 @@ export interface TaskFacts {
   readonly createdMs: Instant;
   /** What it waits for, or why it failed. */
   readonly message?: string | undefined;
-  /** The same as a value. Read it with `reasonIn`, because an older manager sends none. */
+  /** The same as a value. Whoever makes the facts gets it from `reasonOf`. */
   readonly reason?: TaskReason | undefined;
   /** Its node is about to stop it. */
   readonly unhealthy?: true | undefined;
-}
-
-export function reasonIn(task: Pick<TaskFacts, "message" | "reason">): TaskReason | undefined {
-  return reasonOf({ err: task.message, reason: task.reason });
 }
 
 export interface NodeFacts {
@@ -93,34 +84,6 @@ export interface NodeFacts {
 
 /** A command that pauses for longer between its runs is restarted on purpose. */
 export const SHORT_DELAY_MS = 10_000;
-
-/**
- * Returns the role that a spec gives to a service without a schedule. A Compose file can't say that
- * a service is a one-off command, so each one is that may exit and that nobody connects to.
- *
- * @param isAwaited another service waits for this one to complete
- */
-export function roleOf(spec: ServiceSpec, isAwaited = false): ServiceRole {
-  const { Mode, TaskTemplate } = spec;
-  if (runOf(spec) !== undefined) return "one-off";
-  if (Mode?.ReplicatedJob !== undefined || Mode?.GlobalJob !== undefined) return "command";
-  const { Condition = DEFAULTS.restart.Condition, Delay = DEFAULTS.restart.Delay } =
-    TaskTemplate?.RestartPolicy ?? {};
-  if (isAwaited && Condition !== "any") return "command";
-  if (isConnectedTo(spec)) return "server";
-  if (Condition === "any") return Delay / 1e6 > SHORT_DELAY_MS ? "periodic" : "server";
-  return isInStack(spec) ? "command" : "server";
-}
-
-/** True if the spec publishes a port, names a site, or has a health check and may be restarted. */
-export function isConnectedTo(spec: ServiceSpec): boolean {
-  const { ContainerSpec, RestartPolicy } = spec.TaskTemplate ?? {};
-  const [check = "NONE"] = ContainerSpec?.Healthcheck?.Test ?? [];
-  // A container that sets something up may be awaited as healthy.
-  const isChecked = check !== "NONE" && RestartPolicy?.Condition !== "none";
-  const hasPorts = (spec.EndpointSpec?.Ports ?? []).length > 0;
-  return hasPorts || isChecked || labelOf(spec, HTTP_LABEL) !== undefined;
-}
 
 /** Returns the names, in lower case, of the services whose completion this one waits for. */
 export function awaitedBy(spec: ServiceSpec): readonly string[] {

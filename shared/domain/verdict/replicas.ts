@@ -4,10 +4,9 @@ import type { Instant } from "../../util/clock.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { nodeMeets } from "../specs/constraint.ts";
 import { awaitsMove, isHandover, isPull } from "../task-reasons/reason.ts";
-import { isPredicate } from "../task-reasons/words.ts";
+import { isPredicate } from "../task-reasons/reason.ts";
 import { isTerminal } from "../task-state.ts";
 import type { NodeFacts, ServiceFacts, TaskFacts } from "./facts.ts";
-import { reasonIn } from "./facts.ts";
 import { describeEnd, describeWait } from "./task-words.ts";
 
 /**
@@ -174,7 +173,7 @@ function waitOf({ waitsFor, heldBy }: ServiceFacts, task: TaskFacts): GapKind {
   const { state } = task;
   if (isTerminal(state)) return "failed";
   const isAwaiting = (waitsFor ?? heldBy) !== undefined && state === "pending";
-  const reason = reasonIn(task);
+  const { reason } = task;
   // These waits of a task that has not started end without a person.
   const passes = reason === undefined || isPull(reason) || isHandover(reason) || awaitsMove(reason);
   return passes || isAwaiting || state === "starting" ? "starting" : "blocked";
@@ -194,10 +193,10 @@ export function describeGap({ kind, task, before }: Gap, nodeOf: NodeOf): string
   if (task.node !== "" && (node?.state ?? "down") === "down") return `its node ${hostname} is down`;
   if (kind === "failed" && before !== undefined)
     return `its task ${describeEnd(before)}, and starts again`;
-  if (before !== undefined && task.desired === "ready" && !isPull(reasonIn(task)))
+  if (before !== undefined && task.desired === "ready" && !isPull(task.reason))
     return `its last task still stops on ${nodeOf(before.node)?.name ?? before.node}`;
   const text = describeWait(task, hostname);
-  return task.message === undefined || isPredicate(reasonIn(task)) ? `its task ${text}` : text;
+  return task.message === undefined || isPredicate(task.reason) ? `its task ${text}` : text;
 }
 
 /** A task that is being removed says nothing of its service. */

@@ -2,21 +2,19 @@
 
 import { exitCauseText } from "../task-reasons/container.ts";
 import { wasUnhealthy } from "../task-reasons/reason.ts";
-import { causeOf } from "../task-reasons/words.ts";
+import { causeOf } from "../task-reasons/cause.ts";
 import { followedBy } from "../task-reasons/words-table.ts";
 import { isTerminal } from "../task-state.ts";
 import type { TaskFacts } from "./facts.ts";
-import { reasonIn } from "./facts.ts";
 
 type Told = Pick<TaskFacts, "state" | "desired" | "message" | "reason">;
 
 /** The result continues a task's name. It leaves a choice of commands to `skep why` and the problems. */
 export function describeWait(task: Told, hostname: string): string {
-  const { state, desired } = task;
-  const message = causeOf(reasonIn(task))?.replace(/\.$/, "") ?? task.message ?? "";
+  const { state, desired, reason } = task;
+  const message = causeOf(reason)?.replace(/\.$/, "") ?? task.message ?? "";
   if (isTerminal(state)) return describeEnd(task);
   if (state === "new" || state === "pending") return message || "waits for a node";
-  const reason = reasonIn(task);
   if (reason?.kind === "not-healthy-yet") return `is not healthy yet on ${hostname}`;
   if (reason !== undefined)
     return reason.kind === "node-down" || "hostname" in reason
@@ -32,14 +30,13 @@ export function describeWait(task: Told, hostname: string): string {
 }
 
 export function isUnhealthy(task: Pick<Told, "message" | "reason">): boolean {
-  const reason = reasonIn(task);
+  const { reason } = task;
   return reason?.kind === "not-healthy-yet" || wasUnhealthy(reason);
 }
 
 /** The result continues a task's name. */
 export function describeEnd(task: Omit<Told, "desired">): string {
-  const { state, message = "" } = task;
-  const reason = reasonIn(task);
+  const { state, message = "", reason } = task;
   if (state === "complete") return "exited with code 0";
   if (isUnhealthy(task)) return "failed its health check";
   if (reason?.kind === "no-container") return "lost its container before its exit code was seen";

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { roleOf } from "./facts.ts";
+import { reasonOf } from "../task-reasons/reason-of.ts";
+import { roleOf } from "./role.ts";
 import { countOwedNodes, replicasOf } from "./replicas.ts";
 import { describeVerdict, headlineOf, verdictOf } from "./verdict.ts";
 
@@ -29,6 +30,7 @@ function judge(service, rows, problems = []) {
       state,
       desired,
       ...times,
+      reason: reasonOf({ err: more?.message }),
       ...more,
     };
   });

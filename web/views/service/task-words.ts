@@ -1,9 +1,8 @@
 /** Says in ordinary words what a task does, and why it failed. */
 
 import { exitCauseText } from "../../../shared/domain/task-reasons/container.ts";
-import { causeOf } from "../../../shared/domain/task-reasons/words.ts";
+import { causeOf } from "../../../shared/domain/task-reasons/cause.ts";
 import type { TaskState } from "../../../shared/domain/task-state.ts";
-import { reasonIn } from "../../../shared/domain/verdict/facts.ts";
 import type { LiveTask } from "../../../shared/features/live/protocol.ts";
 import { shortDigests } from "../../format.ts";
 import type { Tone } from "../../service-state.ts";
@@ -48,7 +47,7 @@ export function taskWord(task: LiveTask, isShaky = false): readonly [word: strin
 
 /** Names the exit code once, although Swarm's message may have it too: "exit code 137, out of memory". */
 export function failureText(task: LiveTask): string {
-  const reason = reasonIn(task);
+  const { reason } = task;
   const { exitCode } = task;
   const message = causeOf(reason) ?? task.message ?? "";
   const rest = reason?.kind === "exit" ? exitCauseText(reason) : message;
