@@ -39,9 +39,7 @@ export function registerVolume(program: Command, context: CliContext): void {
       OldCopies: (OldCopies ?? []).map((copy) => oldCopyText(copy, now)),
       Copies: (Copies ?? []).map((copy) => copyText(copy, now)),
     }));
-    const { table, below } = volumeList(rows, volumes, options);
-    context.write(table);
-    context.note(below);
+    context.write(volumeList(rows, volumes, options, context.screen));
     for (const warning of volumes.flatMap(volumeWarnings)) warn(context, warning);
     for (const choice of choicesOf(volumes)) context.note(choiceText("warning: ", choice));
   });

@@ -21,19 +21,23 @@ const MOVED = {
 };
 
 test("a volume with one copy has all in its row", () => {
-  expect(volumeList([PLAIN], [], {})).toEqual({
-    table: `NAME    HOME     STATE   SERVICES   COPIES\nnotes   node-2   ready   notes      ${CURRENT}\n`,
-    below: "",
-  });
+  expect(volumeList([PLAIN], [], {}, "plain")).toBe(
+    `NAME    HOME     STATE   SERVICES   COPIES\nnotes   node-2   ready   notes      ${CURRENT}\n`,
+  );
 });
 
-test("several copies are listed below the table, each whole on its line", () => {
-  expect(volumeList([MOVED], [], {})).toEqual({
-    table:
-      "NAME        HOME     STATE   SERVICES   OLD COPIES             COPIES\n" +
-      "shop_data   node-2   ready   notes      node-3 (6 days left)   see below\n",
-    below: `\nshop_data, copies:\n  ${CURRENT}\n  ${OLD}\n`,
-  });
+const HEAD =
+  "NAME        HOME     STATE   SERVICES   OLD COPIES             COPIES\n" +
+  "shop_data   node-2   ready   notes      node-3 (6 days left)   ";
+
+test("a terminal lists several copies below the table, each whole on its line", () => {
+  expect(volumeList([MOVED], [], {}, "plain")).toBe(
+    `${HEAD}see below\n\nshop_data, copies:\n  ${CURRENT}\n  ${OLD}\n`,
+  );
+});
+
+test("a pipe gets each volume whole in one row", () => {
+  expect(volumeList([MOVED], [], {}, "none")).toBe(`${HEAD}${CURRENT}, ${OLD}\n`);
 });
 
 test.for([
@@ -41,20 +45,21 @@ test.for([
   ["OldCopies", "old copies"],
   ["Copies", "copies"],
 ])("one long text in %s goes below the table too", ([field, heading]) => {
-  const { table, below } = volumeList([{ ...PLAIN, [field]: [OLD] }], [], {});
+  const [table, below] = volumeList([{ ...PLAIN, [field]: [OLD] }], [], {}, "plain").split("\n\n");
   expect(table).not.toContain(OLD);
-  expect(below).toBe(`\nnotes, ${heading}:\n  ${OLD}\n`);
+  expect(below).toBe(`notes, ${heading}:\n  ${OLD}\n`);
 });
 
 test.for(["{{.Copies}}", "table {{.Name}}\t{{.Copies}}", "json"])(
   "--format %s gets the whole field",
   (format) => {
-    const { table, below } = volumeList([MOVED], [], { format });
-    expect([table.includes(`${CURRENT}, ${OLD}`), below]).toEqual([true, ""]);
+    const text = volumeList([MOVED], [], { format }, "plain");
+    expect(text).toContain(`${CURRENT}, ${OLD}`);
+    expect(text).not.toContain("copies:");
   },
 );
 
 test("--json and --quiet print nothing below", () => {
-  expect(volumeList([MOVED], [], { json: true }).below).toBe("");
-  expect(volumeList([MOVED], [], { quiet: true })).toEqual({ table: "shop_data\n", below: "" });
+  expect(JSON.parse(volumeList([MOVED], [MOVED], { json: true }, "plain"))).toEqual([MOVED]);
+  expect(volumeList([MOVED], [], { quiet: true }, "plain")).toBe("shop_data\n");
 });

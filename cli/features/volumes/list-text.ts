@@ -1,6 +1,7 @@
-/** Lays out `skep volume ls`: one short row for each volume, and what does not fit below the table. */
+/** Lays out `skep volume ls`. A terminal gets short rows, and what does not fit below the table. */
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { joinLines, type OutputOptions, renderRows } from "../../base/output.ts";
+import type { Screen } from "../../context/context.ts";
 
 /** The columns that explain. Each is shown only if some volume has something to say in it. */
 const EXPLANATIONS = { Backup: "LAST BACKUP", OldCopies: "OLD COPIES", Copies: "COPIES" } as const;
@@ -15,21 +16,17 @@ export type VolumeRow = Readonly<
   Record<keyof typeof COLUMNS, string> & Record<Explanation, readonly string[]>
 >;
 
-export interface VolumeList {
-  readonly table: string;
-  /** For standard error, so that each line of standard output stays one volume. */
-  readonly below: string;
-}
-
-/** `--format` and `--json` get every field whole. */
+/** A pipe, `--format` and `--json` get every field whole, because scripts read them. */
 export function volumeList(
   volumes: readonly VolumeRow[],
   raw: readonly unknown[],
   options: OutputOptions,
-): VolumeList {
-  const isPlain = !options.json && !options.quiet && (options.format ?? "table") === "table";
+  screen: Screen,
+): string {
+  const isTable = !options.json && !options.quiet && (options.format ?? "table") === "table";
+  const isShort = isTable && screen !== "none";
   const isBelow = (items: readonly string[]): boolean =>
-    isPlain && (items.length > 1 || items.some(({ length }) => length > MAX_CELL_LENGTH));
+    isShort && (items.length > 1 || items.some(({ length }) => length > MAX_CELL_LENGTH));
   const cellOf = (items: readonly string[]): string =>
     isBelow(items) ? "see below" : items.join(", ");
   const rows = volumes.map((volume) => ({
@@ -49,8 +46,5 @@ export function volumeList(
       ...volume[field].map((item) => `  ${item}`),
     ]),
   );
-  return {
-    table: renderRows(rows, columns, raw, options),
-    below: joinLines(lines.map(escapedLine)),
-  };
+  return renderRows(rows, columns, raw, options) + joinLines(lines.map(escapedLine));
 }

@@ -142,7 +142,7 @@ test("`rm` deletes an unused volume and its home, and leaves its old copy listed
   await ok("skep volume rm data");
   await pass(8);
   expect([volumesOn("b"), volumesOn("c"), operator.cluster.homes()]).toEqual(["data.old", "", {}]);
-  expect(await ok("skep volume ls")).toMatch(/^data(?: .*|, copies:\s+)old \w+ on host-b/m);
+  expect(await ok("skep volume ls")).toMatch(/^data .*old \w+ on host-b/m);
   expect(await refused("skep volume rm data")).toContain("no node that is ready has");
 });
 

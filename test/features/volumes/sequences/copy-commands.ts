@@ -53,7 +53,7 @@ async function play(stage: Stage, engine: EngineName): Promise<void> {
   }
   if (engine !== "podman") await second.engine("system", "prune", "-f", "--volumes");
   assert.equal(await volumesOn(second), "rows.old wal.old");
-  const sized = /current on host-3 \([\d.]+ \w+, written .+\)\s+old \w+ on host-2 \(.+ left\)/;
+  const sized = /current on host-3 \([\d.]+ \w+, written .+\), old \w+ on host-2 \(.+ left\)/;
   await eventually("the list has both sizes", SOON_MS, async () =>
     sized.test(await ok(stage.skep("volume", "ls"))),
   );
