@@ -8,10 +8,11 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { compareNames } from "../../shared/util/compare-names.ts";
 import { shortened } from "../../shared/util/plain-text.ts";
 import { choicesOf, choiceText } from "../base/advice-text.ts";
+import { CliError } from "../base/exit.ts";
 import { capital, type OutputRow, renderRows } from "../base/output.ts";
 import { formatAgo } from "../base/units.ts";
 import type { CliContext, ListOptions } from "../context/context.ts";
-import { filtersQuery, withFilter, withOutput } from "../context/context.ts";
+import { filtersQuery, warn, withFilter, withOutput } from "../context/context.ts";
 
 const COLUMNS = {
   ID: "ID",
@@ -69,9 +70,14 @@ async function noteChoices(
     .filter(({ ID, Spec }) => ids.has(ID) && Spec.TaskTemplate?.ContainerSpec?.Mounts?.length)
     .map(({ Spec }) => Spec.Name);
   if (names.length === 0) return;
-  const volumes = (await context.api().find<readonly VolumeReport[]>("/skep/v1/volumes")) ?? [];
-  const own = volumes.filter(({ Services }) => Services.some((name) => names.includes(name)));
-  for (const choice of choicesOf(own)) context.note(choiceText("warning: ", choice));
+  const asked = context.api().find<readonly VolumeReport[]>("/skep/v1/volumes");
+  // The table is printed, and a script takes the exit code for that.
+  const volumes = await asked.catch((error: unknown) => {
+    if (!(error instanceof CliError)) throw error;
+    warn(context, `the advice on volumes is missing: ${error.message}`);
+  });
+  const own = volumes?.filter(({ Services }) => Services.some((name) => names.includes(name)));
+  for (const choice of choicesOf(own ?? [])) context.note(choiceText("warning: ", choice));
 }
 
 /** Sorts each slot's tasks newest first. */

@@ -1,5 +1,6 @@
 /** What the terminal offers when a database's node is dead, with the real managers and `skep`. */
 import { beforeAll, expect, test } from "vitest";
+import { CliError, EXIT } from "../../../cli/base/exit.ts";
 import { loseDatabase } from "../volumes/data-model/lost-database.ts";
 import { Operator } from "../volumes/data-model/operator.ts";
 
@@ -40,6 +41,22 @@ test.each(["status", "volume ls", "why shop_db", "ps"])(
     expect(backupMs - copyMs).toBeLessThan(60_000);
   },
 );
+
+test("skep ps succeeds with its table, also if the choice can't be read", async () => {
+  const { terminal } = operator;
+  const { skepd } = terminal;
+  terminal.skepd = {
+    call: async (path, options) => {
+      if (path === "/skep/v1/volumes") throw new CliError(EXIT.unavailable, "no leader");
+      return skepd.call(path, options);
+    },
+  };
+  const { exitCode, stdout, text } = await terminal.skep(["ps"]);
+  terminal.skepd = skepd;
+  expect(exitCode).toBe(0);
+  expect(stdout).toContain("shop_db.1");
+  expect(text).toContain("warning: the advice on volumes is missing: no leader");
+});
 
 test("the list of volumes does not call the old copy's writes unique", async () => {
   const text = await printed("volume ls");
