@@ -30,6 +30,12 @@ test.for([
   expect(buildContextOf(join(folder, file))).toBe(isTaken ? folder : undefined);
 });
 
+test("an unreadable .dockerignore leaves nothing out, and is no error", () => {
+  const folder = folderWith({ Dockerfile: "" });
+  mkdirSync(join(folder, ".dockerignore"));
+  expect(buildContextOf(join(folder, "a.key"))).toBe(folder);
+});
+
 test.for([
   "access create jane --role read --output",
   "access update jane --new-key --output",

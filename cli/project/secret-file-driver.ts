@@ -30,11 +30,7 @@ export function buildContextOf(path: string): string | undefined {
 
 /** Knows only the plainest patterns, so it may warn of a file that another pattern leaves out. */
 function isIgnored(folder: string, path: string): boolean {
-  const list = join(folder, ".dockerignore");
-  if (!existsSync(list)) return false;
-  const lines = readFileSync(list, "utf8")
-    .split("\n")
-    .map((line) => line.trim());
+  const lines = ignoreLines(folder);
   const names = [basename(path), `*${extname(path)}`];
   const patterns = names.flatMap((name) => [
     join(relative(folder, dirname(path)), name),
@@ -43,4 +39,15 @@ function isIgnored(folder: string, path: string): boolean {
   // A later line with ! may take the file back in.
   const last = lines.findLastIndex((line) => patterns.includes(line));
   return last > lines.findLastIndex((line) => line.startsWith("!"));
+}
+
+/** A list that is missing or unreadable leaves nothing out. That is a warning, and fails no backup. */
+function ignoreLines(folder: string): readonly string[] {
+  try {
+    return readFileSync(join(folder, ".dockerignore"), "utf8")
+      .split("\n")
+      .map((line) => line.trim());
+  } catch {
+    return [];
+  }
 }
