@@ -100,7 +100,8 @@ function dropFinding(scene: Scene, record: VolumeBackup): Finding | undefined {
       alternatives: [
         {
           command: accept,
-          text: "If the smaller size is right, accept it. Old snapshots then expire again.",
+          text: "If the smaller size is right, accept it.",
+          loses: "the snapshots from before the drop, which then expire again",
         },
         {
           command: restore,

@@ -2,6 +2,7 @@
 
 import { beforeEach, describe, expect, test } from "vitest";
 import { coverageOf } from "../../../manager/features/cluster-backups/coverage.ts";
+import { backupFindings } from "../../../manager/features/problems/backups.ts";
 import { jobsOf } from "../../../manager/features/volume-backups/jobs.ts";
 import { leftOutMounts } from "../../../manager/features/volume-backups/left-out.ts";
 import { newCopy } from "../../../manager/volumes/copies.ts";
@@ -45,6 +46,11 @@ describe("a drop in size", () => {
       "The backup of data is far smaller than before. The volume has 20 B in snapshot 77e0c3d2, " +
         "but had 2.00 KiB in snapshot 5c1f09ab. skep volume backup --accept-size data",
     );
+    const found = cluster.store.view((tx) => backupFindings({ tx, now: cluster.clock.now() }));
+    expect(found.at(-1).next.alternatives.map(({ loses }) => loses)).toEqual([
+      expect.stringContaining("the snapshots from before the drop"),
+      expect.stringContaining("what was written to data"),
+    ]);
     await act("accept-backup-change", { Name: "data", Change: "size" });
     expect([problems().length, summary().Last.Snapshot]).toEqual([1, SMALL]);
     await expect(act("accept-backup-change", { Name: "data", Change: "size" })).rejects.toThrow(
