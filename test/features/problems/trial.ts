@@ -1,7 +1,7 @@
 /** Stages troubles, and compares what the page, `skep status` and the webhook say about them. */
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
-import type { Problem } from "../../../shared/domain/verdict/problem.ts";
+import { adviceOf, type Problem } from "../../../shared/domain/verdict/problem.ts";
 import { eventually } from "../../lib/wait.ts";
 import { pictureTrouble } from "./pictures.ts";
 import type { Trouble } from "./troubles.ts";
@@ -79,16 +79,23 @@ async function explanation(
 ): Promise<readonly Problem[]> {
   const { problems } = await world.problems();
   expect(problems.map(({ kind }) => kind).sort()).toEqual(troubles.map(({ kind }) => kind).sort());
-  const wanted = troubles.flatMap((trouble) => {
-    const { title, cause, next } = problemOf(trouble, problems);
-    return [title, cause, next.text, next.command ?? "", ...trouble.says];
-  });
-  const screen = await firstScreen(world.page);
-  for (const text of wanted) expect(screen).toMatch(text);
+  const wanted = (mostAlternatives?: number) =>
+    troubles.flatMap((trouble) => {
+      const { title, cause, next } = problemOf(trouble, problems);
+      const { intro = "", alternatives } = adviceOf(next);
+      const offered = alternatives
+        .slice(0, mostAlternatives)
+        .flatMap(({ text, command, loses = "" }) => [text, command, loses]);
+      return [title, cause, intro, ...offered, ...trouble.says];
+    });
+  // The page shows a command within a sentence without its backticks.
+  const screen = (await firstScreen(world.page)).replaceAll("`", "");
+  for (const text of wanted(1))
+    expect(screen).toMatch(typeof text === "string" ? text.replaceAll("`", "") : text);
   const worst = world.page.locator(`[data-verdict="${problems[0]?.severity}"]`);
   expect(await worst.count()).toBeGreaterThan(0);
   const { code, stdout } = await world.manager.skep("status");
-  for (const text of wanted) expect(stdout.replace(/\s+/g, " ")).toMatch(text);
+  for (const text of wanted()) expect(stdout.replace(/\s+/g, " ")).toMatch(text);
   expect(code).not.toBe(0);
   return problems;
 }
