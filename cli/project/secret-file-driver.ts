@@ -41,7 +41,7 @@ function isIgnored(folder: string, path: string): boolean {
   return last > lines.findLastIndex((line) => line.startsWith("!"));
 }
 
-/** A list that is missing or unreadable leaves nothing out. That is a warning, and fails no backup. */
+/** An unreadable list leaves nothing out, so it leads to a warning and fails no backup. */
 function ignoreLines(folder: string): readonly string[] {
   try {
     return readFileSync(join(folder, ".dockerignore"), "utf8")
