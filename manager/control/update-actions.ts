@@ -1,22 +1,26 @@
 /** `skep update`: promotes, pauses, resumes and aborts a service's update; and goes back further. */
 
+import { describeDependencies } from "../../shared/domain/labels/after-labels.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
+import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import { withPresentRules } from "../../shared/features/sites/rule-labels.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
+import { isSame } from "../../shared/util/is-same.ts";
 import type { ActionContext } from "../api/action.ts";
 import { isHeldBack, promoted } from "../orchestrator/canary.ts";
 import { historyOf, isFinished } from "../orchestrator/history.ts";
 import { returnedService, rolledBackService } from "../orchestrator/next-spec.ts";
 import { withStatus } from "../orchestrator/update-status.ts";
+import { shown } from "../store/shown.ts";
 import type { WriteTx } from "../store/types.ts";
 import { settleMounts } from "./mount-writes.ts";
 import { checkService } from "./service-checks.ts";
 import { writeSpec } from "./service-writes.ts";
 
 export function promoteUpdate(tx: WriteTx, service: Service, { now }: ActionContext): void {
-  if (isHeld(service)) refuseHold(service);
+  if (isHeld(service)) refuseHold(tx, service);
   if (!isHeldBack(service)) refuseState(service, "an update with a canary");
   tx.update("service", promoted(service, now));
 }
@@ -36,7 +40,7 @@ export function pauseUpdate(tx: WriteTx, service: Service, { now }: ActionContex
 
 export function resumeUpdate(tx: WriteTx, service: Service, { now }: ActionContext): void {
   const state = stateOf(service);
-  if (service.hold?.isStuck) refuseHold(service);
+  if (service.hold?.isStuck) refuseHold(tx, service);
   if (service.canary?.phase === "waiting") {
     refuseState(service, "an update that was paused: its canary waits for promote or abort");
   }
@@ -123,6 +127,14 @@ function refuseState(service: Service, expected: string): never {
   refuse("", `${Name} is ${state}: expected ${expected}`, "FAILED_PRECONDITION", reason);
 }
 
-function refuseHold({ spec, hold }: Service): never {
-  refuse("", `the update of ${spec.Name} ${hold?.reason}`, "FAILED_PRECONDITION");
+/** An update also waits for what its dependencies wait for, and that may be of another stack. */
+function refuseHold(tx: WriteTx, { spec, hold }: Service): never {
+  const reason = reasonOf({ err: hold?.reason });
+  const awaited = reason?.kind === "services" ? reason.dependencies : [];
+  const dependencies = awaited.map((one) => ({
+    ...one,
+    service: shown(tx, "service", one.service),
+  }));
+  const why = isSame(dependencies, awaited) ? hold?.reason : describeDependencies(dependencies);
+  refuse("", `the update of ${spec.Name} ${why}`, "FAILED_PRECONDITION");
 }

@@ -15,6 +15,7 @@ import {
   type Scene,
   serviceSubject,
 } from "./finding.ts";
+import { quotesOthers } from "./quoted-others.ts";
 import { type CheckedService, isWaiting } from "./service-check.ts";
 import { portsTaken } from "./start-errors.ts";
 import type { Trouble } from "./trouble.ts";
@@ -153,7 +154,7 @@ function findingOf(
     next,
     services: all.map((one) => serviceSubject(one.service)),
     nodes,
-    ...ownedBy(members.map((one) => one.service.owner)),
+    ...(!quotesOthers(tx, service, trouble) && ownedBy(members.map((one) => one.service.owner))),
   };
 }
 

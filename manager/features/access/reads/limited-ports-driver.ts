@@ -181,10 +181,7 @@ function limitedViews(views: ViewReader, store: Store, rights: () => Rights): Vi
   const limited = (keeper: ProblemKeeper): ProblemKeeper => ({
     list: () => problemListFor(rights(), keeper.list()),
     verdicts: () =>
-      store.view((tx) => {
-        const own = keeper.verdicts().filter(({ id }) => tx.get("service", id as ServiceId));
-        return verdictsFor(rights(), own, keeper.list().problems);
-      }),
+      store.view((tx) => verdictsFor(rights(), tx, keeper.verdicts(), keeper.list().problems)),
     isSettled: () => keeper.isSettled(),
     onChange: (listener) => keeper.onChange(listener),
     disks: new Map(),

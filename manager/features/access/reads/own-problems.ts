@@ -7,6 +7,9 @@ import {
   withAlternatives,
 } from "../../../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
+import type { ServiceId } from "../../../../shared/util/ids.ts";
+import type { ReadTx } from "../../../store/types.ts";
+import { Verdicts } from "../../problems/verdicts.ts";
 import { namesOf } from "../../problems/wording.ts";
 import { type Rights, sees } from "../rights.ts";
 
@@ -89,19 +92,21 @@ export function problemListFor(rights: Rights, list: ProblemList): ProblemList {
   };
 }
 
-/** A verdict keeps its state. Its reason may be a problem's title, which can name other services. */
+/**
+ * A verdict keeps its state. Its reason may quote a problem's title or a task's error, so it is
+ * worded again from what the caller sees.
+ */
 export function verdictsFor(
   rights: Rights,
-  own: readonly Verdict[],
+  visible: ReadTx,
+  all: readonly Verdict[],
   problems: readonly Problem[],
 ): readonly Verdict[] {
-  const titleIn = (list: readonly Problem[], id: string | undefined): string | undefined =>
-    list.find((problem) => problem.id === id)?.title;
-  const shown = problemsFor(rights, problems);
-  return own.map((verdict) => {
-    const title = titleIn(shown, verdict.problem);
-    return title === titleIn(problems, verdict.problem)
-      ? verdict
-      : { ...verdict, reason: title ?? "" };
+  if (rights.seesAll) return all;
+  const [shown, own] = [problemsFor(rights, problems), new Verdicts()];
+  return all.flatMap((verdict) => {
+    const service = visible.get("service", verdict.id as ServiceId);
+    if (service === undefined) return [];
+    return verdict.isOk ? verdict : { ...verdict, reason: own.of(visible, service, shown).reason };
   });
 }

@@ -4,9 +4,12 @@ import { taskError } from "../../../../shared/domain/task-reasons/words.ts";
 import { META } from "../../../../test/lib/objects.ts";
 import { liveTask } from "../../live/projection.ts";
 import { projectState } from "../../live/testing.ts";
+import { quotesOthers } from "../../problems/quoted-others.ts";
 import { rightsOf } from "../rights.ts";
 import { OwnLines } from "./own-lines.ts";
+import { verdictsFor } from "./own-problems.ts";
 import { START_MS, teamsForTest } from "./testing.ts";
+import { visibleTo } from "./visible.ts";
 
 /** Only level 5 has this kind, so a write of it raises the level in use. */
 const mountRecord = decodeMountRecord({ id: "m", meta: META });
@@ -112,11 +115,21 @@ describe.each([
       ...live.map((task) => ({ err: task.message, reason: task.reason })),
       ...api.map(({ Status }) => ({ err: Status.Err, reason: Status.SkepReason })),
     ];
-    return { error, read, foreignIds: ["boss_db", "shop_x_db"].map(idOf) };
+    const { isQuoted, verdict } = store.view((tx) => {
+      const service = named("service", "shop_db");
+      const whole = { id: service.id, state: "down", isOk: false, reason: error.err };
+      const [verdict] = verdictsFor(rights, visibleTo(tx, rights), [whole], []);
+      return { isQuoted: quotesOthers(tx, service, { kind: "waiting-tasks" }), verdict };
+    });
+    return { error, read, isQuoted, verdict, foreignIds: ["boss_db", "shop_x_db"].map(idOf) };
   }
 
   test.each(HIDDEN)("a team does not learn of %s", async (_name, reasonWith, rest, words) => {
-    const { error, read, foreignIds } = await waiting(reasonWith, rest);
+    const { error, read, isQuoted, verdict, foreignIds } = await waiting(reasonWith, rest);
+    expect(verdict.reason).toContain(words.replace(/\.$/, ""));
+    expect(verdict.reason).not.toMatch(/boss|shop_x/);
+    // The check of a volume leaves out such advice by itself.
+    expect(isQuoted).toBe(!["home", "volume-fault"].includes(error.reason.kind));
     for (const { err, reason } of read) {
       expect([err, reason.kind]).toEqual([words, error.reason.kind]);
       for (const foreign of ["boss", "shop_x", ...foreignIds.map((id) => id.slice(0, 12))])
@@ -125,13 +138,14 @@ describe.each([
   });
 
   test.each(SHOWN)("a team reads the whole error about %s", async (_name, reasonWith, rest) => {
-    const { error, read } = await waiting(reasonWith, rest);
+    const { error, read, isQuoted } = await waiting(reasonWith, rest);
+    expect(isQuoted).toBe(false);
     expect(read.map(({ err }) => err)).toEqual(read.map(() => error.err));
   });
 });
 
 test("a team's held update names a granted service, and no other foreign one", async () => {
-  const { store, ok, named } = await teamsForTest();
+  const { store, ask, ok, named } = await teamsForTest();
   const reason = "waits for boss_db: healthy, boss_job: completed";
   await store.update((tx) => {
     tx.update("access", { ...tx.get("access", "shop"), grants: ["service=boss_db"] });
@@ -145,5 +159,16 @@ test("a team's held update names a granted service, and no other foreign one", a
   expect((await ok("shop", "GET", `/tasks/task${ID}`)).Status).toMatchObject({
     Err: "update waits for boss_db: healthy, [hidden]: completed",
     SkepReason: { kind: "update-held", obstacle: { dependencies: [healthy("boss_db"), { service: "[hidden]" }] } },
+  });
+  const promote = async (login) =>
+    (await ask(login, "POST", `/skep/v1/services/${ID}/promote-update`, {})).json.message;
+  expect(await promote("shop")).toContain("waits for boss_db: healthy, [hidden]: completed");
+  expect(await promote("boss")).toContain(reason);
+  store.view((tx) => {
+    const service = tx.get("service", ID);
+    const after = (value) => ({ ...service, spec: { Labels: { "skep.after": value } } });
+    const isQuoted = (value) => quotesOthers(tx, after(value), { kind: "update" });
+    expect(isQuoted("boss_db:healthy")).toBe(true);
+    expect(isQuoted("boss_db:healthy,boss_job:completed")).toBe(false);
   });
 });
