@@ -11,9 +11,15 @@ import { nodeFrom } from "../../shared/domain/specs/api-node.ts";
 import type { TaskReason } from "../../shared/domain/task-reasons/reason.ts";
 import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import { KILLED } from "../../shared/domain/tasks/interrupted.ts";
-import { awaitedBy, type NodeFacts, type ServiceFacts, type TaskFacts, type UpdateFacts } from "../../shared/domain/verdict/facts.ts";
-import { roleOf } from "../../shared/domain/verdict/role.ts";
+import {
+  awaitedBy,
+  type NodeFacts,
+  type ServiceFacts,
+  type TaskFacts,
+  type UpdateFacts,
+} from "../../shared/domain/verdict/facts.ts";
 import { type NodeOf, replicasOf } from "../../shared/domain/verdict/replicas.ts";
+import { roleOf } from "../../shared/domain/verdict/role.ts";
 import { type Verdict, verdictOf } from "../../shared/domain/verdict/verdict.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { groupBy } from "../../shared/util/group-by.ts";

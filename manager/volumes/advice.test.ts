@@ -252,8 +252,8 @@ test("a dispute offers the copy that a container uses, and then the home's", () 
   ]);
   const withoutC = disputeAdvice(recordsWith({ copies, down: "c" }), ["data"]);
   const away = expect.stringMatching(/^host-c has a copy .* can't offer that/);
-  const alternatives = [OLD, "skep volume use data host-b", "skep volume forget data"].map((command) =>
-    expect.objectContaining({ command }),
+  const alternatives = [OLD, "skep volume use data host-b", "skep volume forget data"].map(
+    (command) => expect.objectContaining({ command }),
   );
   expect(withoutC).toEqual({ text: away, intro: away, alternatives });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { liveMaps } from "../../../shared/features/live/live-tables.ts";
 import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
+import { liveMaps } from "../../../shared/features/live/live-tables.ts";
 import type {
   LiveChanges,
   LiveNode,

@@ -1,12 +1,12 @@
 /** Turns the store's objects into what a verdict needs to know. */
 
-import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
 import { updateReasonIn } from "../../../shared/domain/old-texts/service.ts";
 import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { isHeld, servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import type { NodeFacts, ServiceFacts, TaskFacts } from "../../../shared/domain/verdict/facts.ts";
 import { roleOf } from "../../../shared/domain/verdict/role.ts";
 import { isPerNode, modeOf, replicasOf } from "../../orchestrator/policy.ts";

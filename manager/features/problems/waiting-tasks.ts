@@ -5,18 +5,18 @@ import type { Task, VolumeHome, VolumeMove } from "../../../shared/domain/object
 import { withoutLastResorts } from "../../../shared/domain/old-texts/task.ts";
 import { blamesContainer } from "../../../shared/domain/old-texts/volume.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
+import { causeOf } from "../../../shared/domain/task-reasons/cause.ts";
 import { refusalsText } from "../../../shared/domain/task-reasons/placement.ts";
 import {
   awaitsEnd,
   isHandover,
   isKind,
+  isPredicate,
   isRefusedBy,
   lacksRoom,
 } from "../../../shared/domain/task-reasons/reason.ts";
 import { errorOf, reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
-import { causeOf } from "../../../shared/domain/task-reasons/cause.ts";
-import { isPredicate } from "../../../shared/domain/task-reasons/reason.ts";
-import { type TaskError } from "../../../shared/domain/task-reasons/words.ts";
+import type { TaskError } from "../../../shared/domain/task-reasons/words.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";

@@ -3,8 +3,7 @@
 import type { Instant } from "../../util/clock.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { nodeMeets } from "../specs/constraint.ts";
-import { awaitsMove, isHandover, isPull } from "../task-reasons/reason.ts";
-import { isPredicate } from "../task-reasons/reason.ts";
+import { awaitsMove, isHandover, isPredicate, isPull } from "../task-reasons/reason.ts";
 import { isTerminal } from "../task-state.ts";
 import type { NodeFacts, ServiceFacts, TaskFacts } from "./facts.ts";
 import { describeEnd, describeWait } from "./task-words.ts";

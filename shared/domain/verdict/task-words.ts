@@ -1,8 +1,8 @@
 /** Says in a few words what a task waits for, or how it ended. */
 
+import { causeOf } from "../task-reasons/cause.ts";
 import { exitCauseText } from "../task-reasons/container.ts";
 import { wasUnhealthy } from "../task-reasons/reason.ts";
-import { causeOf } from "../task-reasons/cause.ts";
 import { followedBy } from "../task-reasons/words-table.ts";
 import { isTerminal } from "../task-state.ts";
 import type { TaskFacts } from "./facts.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { reasonOf } from "../task-reasons/reason-of.ts";
-import { roleOf } from "./role.ts";
 import { countOwedNodes, replicasOf } from "./replicas.ts";
+import { roleOf } from "./role.ts";
 import { describeVerdict, headlineOf, verdictOf } from "./verdict.ts";
 
 const NODES = {

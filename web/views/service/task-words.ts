@@ -1,7 +1,7 @@
 /** Says in ordinary words what a task does, and why it failed. */
 
-import { exitCauseText } from "../../../shared/domain/task-reasons/container.ts";
 import { causeOf } from "../../../shared/domain/task-reasons/cause.ts";
+import { exitCauseText } from "../../../shared/domain/task-reasons/container.ts";
 import type { TaskState } from "../../../shared/domain/task-state.ts";
 import type { LiveTask } from "../../../shared/features/live/protocol.ts";
 import { shortDigests } from "../../format.ts";

@@ -158,7 +158,10 @@ test("a team's held update names a granted service, and no other foreign one", a
   expect(UpdateStatus.Message).toBe("waits for boss_db: healthy, [hidden]: completed");
   expect((await ok("shop", "GET", `/tasks/task${ID}`)).Status).toMatchObject({
     Err: "update waits for boss_db: healthy, [hidden]: completed",
-    SkepReason: { kind: "update-held", obstacle: { dependencies: [healthy("boss_db"), { service: "[hidden]" }] } },
+    SkepReason: {
+      kind: "update-held",
+      obstacle: { dependencies: [healthy("boss_db"), { service: "[hidden]" }] },
+    },
   });
   const promote = async (login) =>
     (await ask(login, "POST", `/skep/v1/services/${ID}/promote-update`, {})).json.message;
