@@ -67,12 +67,13 @@ function survivorsOf({ cluster: { hosts, programs } }: Operator): readonly Copy[
   );
 }
 
-/** Leaves out a forgotten volume, unless a later command has brought back its home or a dispute. */
+/** Leaves out a forgotten volume, unless a later command has brought back its data or a dispute. */
 async function wantedVolumes({ cluster, terminal, volumes }: Operator): Promise<readonly string[]> {
   const rows = await terminal.api.call<VolumeReport[]>("/skep/v1/volumes");
   const isForgotten = (volume: string): boolean =>
     cluster.ledger.allowsAnyStart(volume) &&
-    rows.some(({ Name, State }) => Name === volume && State === "no home yet");
+    (rows.some(({ Name, State }) => Name === volume && State === "no home yet") ||
+      cluster.store.view((tx) => tx.get("volumeHome", volume)?.used === false));
   return volumes.filter((volume) => !isForgotten(volume));
 }
 

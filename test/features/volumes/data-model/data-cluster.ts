@@ -187,10 +187,19 @@ export class DataCluster extends VolumeCluster {
     this.writeOnce();
   }
 
+  /** `forget` gives up a task that is stopping, along with its last writes to the forgotten copy. */
+  #isForgottenWhileStopping(nodeId: NodeId, volume: string): boolean {
+    const tasks = this.store.view((tx) => tx.by("task", "node", nodeId));
+    const message = `the home of volume ${volume} was forgotten`;
+    const last = tasks.toSorted((a, b) => a.meta.createdMs - b.meta.createdMs).at(-1);
+    return last?.status.message === message && this.clock.now() < last.status.timestampMs + 2_000;
+  }
+
   #writeVolumes(): void {
     const writers = new Map<string, string>();
-    for (const { machine, name } of this.hosts) {
+    for (const { machine, name, nodeId } of this.hosts) {
       for (const volume of machine.written) {
+        if (this.#isForgottenWhileStopping(nodeId, volume)) continue;
         const other = writers.get(volume);
         const detail = `${volume} is written on ${other} and on ${name}`;
         if (other) this.ledger.violate("starts", "a volume has two writers", detail);

@@ -59,7 +59,7 @@ export class Ledger {
   /** What the next task of each volume must find: the writes of the copy that served last. */
   readonly #heads = new Map<string, Writes>();
   /** The other contents that a volume's task may start with. Each allows one start. */
-  readonly #wishes = new Set<{ readonly volume: string; readonly content: Writes | "any" }>();
+  readonly #wishes = new Set<{ volume: string; content: Writes | "any"; isRestore: boolean }>();
   readonly #destroyed: { readonly writes: Writes; readonly atMs: number }[] = [];
   #count = 0;
 
@@ -87,8 +87,8 @@ export class Ledger {
   }
 
   /** Returns a function that takes the permission back. */
-  allowStart(volume: string, content: Writes | "any"): () => void {
-    const wish = { volume, content: content === "any" ? content : new Set(content) };
+  allowStart(volume: string, content: Writes | "any", isRestore = false): () => void {
+    const wish = { volume, content: content === "any" ? content : new Set(content), isRestore };
     this.#wishes.add(wish);
     return () => void this.#wishes.delete(wish);
   }
@@ -120,7 +120,9 @@ export class Ledger {
         content === "any" || (content.size === copy.writes.size && includes(content, copy.writes))
       );
     });
-    for (const wish of granted) this.#wishes.delete(wish);
+    // A task that starts during a restore may find the snapshot's content in the old copy.
+    const isPending = ({ isRestore }) => isRestore && copy.hasServed && this.isUpToDate(copy, volume);
+    for (const wish of granted) if (!isPending(wish)) this.#wishes.delete(wish);
     const isAsked = granted.length > 0 || this.failingOver.has(volume);
     const detail = `${who} finds ${describe(copy.writes)} in ${volume}, which had ${describe(this.headOf(volume))}`;
     if (copy.isTorn) this.violate("starts", "a task starts on a torn copy", detail);

@@ -175,7 +175,7 @@ export class Operator {
     const { ledger, programs } = this.cluster;
     for (const [, volume, id] of printed.matchAll(/^(\w+): snapshot (\w+), taken/gm)) {
       const found = programs.snapshots.find(({ snapshot }) => snapshot.id.startsWith(id));
-      if (found !== undefined) ledger.allowStart(volume, found.copy.writes);
+      if (found !== undefined) ledger.allowStart(volume, found.copy.writes, true);
     }
   }
 
