@@ -66,9 +66,7 @@ test("no source compares or searches a message of Skep's own", () => {
   const wrong = searches
     .filter(({ file }) => !excused.includes(file))
     .map(({ file, line, ownPhrase }) => `${file}:${line} searches ${ownPhrase ?? "a message"}`);
-  // These places are still to be converted. The bound goes when the list is empty.
-  console.log(wrong.join("\n"));
-  expect(wrong.length).toBeLessThanOrEqual(230);
+  expect(wrong).toEqual([]);
   expect(excused.filter((file) => !searches.some((one) => one.file === file))).toEqual([]);
 }, 120_000);
 
