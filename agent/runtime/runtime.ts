@@ -175,15 +175,20 @@ export async function lastChunks(
   return count === 0 ? [] : kept.slice(-count);
 }
 
-/** A retry is useless, so the task is rejected. */
-export class TaskRejected extends Error {
-  override readonly name = "TaskRejected";
+/** If the step fails for good, the task gets this reason. */
+export class StepFailed extends Error {
+  override readonly name: string = "StepFailed";
   readonly reason: TaskReason | undefined;
 
   constructor(error: string | TaskError, options?: ErrorOptions) {
     super(typeof error === "string" ? error : error.err, options);
     this.reason = typeof error === "string" ? undefined : error.reason;
   }
+}
+
+/** A retry is useless, so the task is rejected. */
+export class TaskRejected extends StepFailed {
+  override readonly name = "TaskRejected";
 }
 
 /**

@@ -19,6 +19,7 @@ import {
   type HealthStatus,
   type Observed,
   PartRemoved,
+  StepFailed,
   TaskRejected,
 } from "../runtime/runtime.ts";
 import {
@@ -378,7 +379,7 @@ export class TaskLoop {
       ? error instanceof TaskRejected || this.#failures >= MAX_ATTEMPTS
       : this.#status.state === "assigned" && this.#failures >= MAX_FIRST_INSPECTIONS;
     if (isFinal) {
-      const reason = error instanceof TaskRejected ? error.reason : undefined;
+      const reason = error instanceof StepFailed ? error.reason : undefined;
       this.#become(verdictOfError(this.#status, err, reason));
       return;
     }

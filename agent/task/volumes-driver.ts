@@ -26,6 +26,7 @@ import {
   type Observed,
   type RunnableTask,
   type Runtime,
+  StepFailed,
   TaskRejected,
 } from "../runtime/runtime.ts";
 
@@ -95,7 +96,7 @@ export class TaskVolumes {
     // A pull may take minutes.
     const beforeCreate = async (): Promise<void> => {
       const fault = await this.#look(signal);
-      if (fault !== undefined) throw new Error(fault.err);
+      if (fault !== undefined) throw new StepFailed(fault);
       for (const name of this.#missing()) made.add(name);
     };
     const marked = withMarks(runnable, this.#missing());

@@ -15,7 +15,7 @@ import {
 } from "../../shared/domain/task-state.ts";
 import { INTERRUPTED } from "../../shared/domain/tasks/interrupted.ts";
 import { succeeds } from "../../shared/domain/tasks/successor.ts";
-import { PORT_WAIT_MS } from "../../shared/domain/tasks/taken-port.ts";
+import { PORT_WAIT_MS, takenPortOf } from "../../shared/domain/tasks/taken-port.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { isLostRun } from "../features/cron/scheduled-job.ts";
 import { serviceForTask } from "./canary-plan.ts";
@@ -134,7 +134,7 @@ function planRestart(
  * interrupted task's creation, so that a machine that keeps interrupting is slowed too.
  */
 function restartDelayMs(task: Task, { delayMs }: RestartRules, now: Instant): number {
-  if (reasonOf(task.status)?.kind === "port-taken") {
+  if (takenPortOf(reasonOf(task.status)) !== undefined) {
     // Its wait for the port counts, so that some task is always waiting for it.
     const waitedMs = Math.max(0, now - (task.startAfterMs ?? task.meta.createdMs));
     return Math.max(0, delayMs - Math.min(waitedMs, PORT_WAIT_MS));

@@ -1,6 +1,7 @@
 /** Explains the errors of tasks that never began to run. */
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import { takenPortOf } from "../../../shared/domain/tasks/taken-port.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { Failure } from "./streak.ts";
@@ -26,7 +27,7 @@ export function cannotStart(scene: ServiceScene, failure: Failure): Omit<Trouble
     const advice = noImage(scene, plainLine(image, MAX_IMAGE), reason.detail ?? "");
     return { ...base, ...advice, sharedKey: `image ${image}`, evidence: withError };
   }
-  const port = reason?.kind === "port-taken" ? reason.port?.toString() : undefined;
+  const port = takenPortOf(reason)?.port?.toString();
   if (port !== undefined) {
     const advice = portsTaken([port], [where]);
     return { ...base, ...advice, sharedKey: "port", port, evidence: { task: taskId } };
