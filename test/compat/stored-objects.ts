@@ -258,7 +258,9 @@ export async function readObjects(
   objects["schedules"] = byId(await manager.api<Stored[]>("/skep/v1/schedules"));
   objects["tokens"] = byId((await manager.api<{ Tokens: Stored[] }>("/skep/v1/ui/tokens")).Tokens);
   if (!hasLevel3(release)) return objects;
-  objects["stack"] = await manager.api("/skep/v1/stacks/shop/history");
+  const history = await manager.api<{ Origin?: unknown }[]>("/skep/v1/stacks/shop/history");
+  // The origin follows from the stored cause, and releases before 0.5.0 do not list it.
+  objects["stack"] = history.map(({ Origin: _, ...stored }) => stored);
   objects["receivers"] = (await manager.api<Stored[]>("/skep/v1/receivers")).map((one) =>
     ["Name", "Format", "Severity", "Deploys", "CreatedAt"].map((field) => one[field]),
   );
