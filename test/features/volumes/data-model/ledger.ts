@@ -121,7 +121,8 @@ export class Ledger {
       );
     });
     // A task that starts during a restore may find the snapshot's content in the old copy.
-    const isPending = ({ isRestore }) => isRestore && copy.hasServed && this.isUpToDate(copy, volume);
+    const isPending = ({ isRestore }) =>
+      isRestore && copy.hasServed && this.isUpToDate(copy, volume);
     for (const wish of granted) if (!isPending(wish)) this.#wishes.delete(wish);
     const isAsked = granted.length > 0 || this.failingOver.has(volume);
     const detail = `${who} finds ${describe(copy.writes)} in ${volume}, which had ${describe(this.headOf(volume))}`;
