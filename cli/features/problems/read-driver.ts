@@ -1,9 +1,10 @@
 /** Asks a manager how its cluster is. */
 
-import type { ApiNode, ApiService } from "../../../shared/domain/api/api-types.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import type { ProblemList } from "../../../shared/domain/verdict/problem.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
+import { verdictsOf } from "../../api/api-verdict.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
-import { refuseTooOld } from "../../api/node-versions.ts";
 import type { RaftStatus } from "../../api/raft-status.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { NO_CLUSTER_YET } from "../../base/system-errors.ts";
@@ -60,9 +61,12 @@ async function readConfirmed(context: CliContext): Promise<ClusterStatus> {
   ]);
   const list = await readProblems(context);
   if (!isClear(list)) return { list };
-  // Without verdicts, an empty list is no proof that the services are well.
-  if (list.services === undefined) refuseTooOld(nodes);
-  return { list, summary: { nodes, services } };
+  const summary = { nodes, services };
+  if (list.services !== undefined) return { list, summary };
+  // A manager of 0.3.0 sends no verdicts, and its empty list is no proof that the services are well.
+  const verdicts = verdictsOf(services, await ask<ApiTask[]>(context, "/tasks"), nodes);
+  const byName = verdicts.toSorted((a, b) => compareNames(a.name, b.name));
+  return { list: { ...list, services: byName }, summary };
 }
 
 async function readProblems(context: CliContext): Promise<ProblemList> {
