@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { refusalIn } from "../../shared/domain/api/docker-api.ts";
 import { leaveWarning, SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { EXIT } from "../base/exit.ts";
-import { ApiClient, errorOf, targetFrom } from "./api-client.ts";
+import { ApiClient, errorOf, targetFrom, withoutRoute } from "./api-client.ts";
 
 test.each([
   ["a bad request", 400, "Name: 5: expected a string", EXIT.failed],
@@ -44,6 +44,15 @@ test("tells once of a skepd that is too old, and does not take its missing route
     message: expect.stringContaining("runs Skep 0.3.0, which is too old for this command"),
   });
 });
+
+test.each(["0.3.0", "0.4.0"])(
+  "lets a command do without a route that %s lacks",
+  async (version) => {
+    const { client } = await clientOf(version);
+    expect(await client.call("/other").catch(withoutRoute)).toBeUndefined();
+    expect(() => withoutRoute(errorOf(refusalIn("service web not found", 404)))).toThrow("web");
+  },
+);
 
 test("says nothing of a skepd of the previous release", async () => {
   const { client, told } = await clientOf("0.4.0");

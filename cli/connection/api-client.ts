@@ -78,6 +78,12 @@ interface Listeners {
 /** A skepd that is too old has no such route. The object that the request names may well exist. */
 class MissingRouteError extends CliError {}
 
+/** For `catch`, where a command can do without a route that an old skepd or a Docker Swarm lacks. */
+export function withoutRoute(error: unknown): undefined {
+  if (error instanceof MissingRouteError || isBecause(error, "no-route")) return undefined;
+  throw error;
+}
+
 export class ApiClient {
   readonly target: ApiTarget;
   readonly #client: DockerClient;

@@ -7,6 +7,7 @@ import { messageOf } from "../../../shared/util/errors.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { framesOf, isMultiplexed } from "../../base/frames.ts";
+import { withoutRoute } from "../../connection/api-client.ts";
 import { type CliContext, parsed, warn } from "../../context/context.ts";
 import { namedServices } from "../../project/names/named-services.ts";
 import { folderProject } from "../../project/names/read-project-driver.ts";
@@ -105,9 +106,12 @@ async function logs(
         return undefined;
       });
   if (services === undefined || since !== undefined) {
-    const answer = await openSearch(context, names, options);
-    const isWhole = await printSearch(context, answer, options);
-    if (!follow) return requireWhole(isWhole);
+    const opening = openSearch(context, names, options);
+    // A cluster that can't search has only the logs of the tasks that it lists.
+    const needsSearch = !follow && (json || grep !== undefined);
+    const answer = await (needsSearch ? opening : opening.catch(withoutRoute));
+    const isWhole = answer && (await printSearch(context, answer, options));
+    if (!follow && isWhole !== undefined) return requireWhole(isWhole);
   }
   const running = services ?? (await namedServices(context, names));
   requireWhole(await printRunning(context, running, options, matches));

@@ -89,7 +89,7 @@ function timeoutMsOf({ timeout }: TimeoutOption): number {
 async function listStacks(context: CliContext, options: OutputOptions): Promise<void> {
   const query = { status: true, filters: filtersQuery([`label=${STACK_LABEL}`]) };
   const services = await context.api().call<readonly ApiService[]>("/services", { query });
-  const versions = await context.api().call<readonly StackSummary[]>("/skep/v1/stacks");
+  const versions = (await context.api().find<readonly StackSummary[]>("/skep/v1/stacks")) ?? [];
   const stackOf = ({ Spec }: ApiService): string => Spec.Labels?.[STACK_LABEL] ?? "";
   const stacks = [...new Set(services.map(stackOf))].sort(compareNames).map((Name) => {
     const own = services.filter((service) => stackOf(service) === Name);

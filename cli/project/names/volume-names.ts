@@ -2,6 +2,7 @@
 import { normalize } from "node:path/posix";
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import { surveyCopies } from "../../api/survey.ts";
+import { withoutRoute } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
 import { volumeOfFolder } from "../paths/data-folders.ts";
 import { twoMeanings } from "./meanings.ts";
@@ -31,8 +32,11 @@ export async function fullVolumeName(
   const project = await folderProject(context, refusesTwo);
   const full = project && volumeCalled(project, name);
   if (full === undefined || full === name) return name;
-  // A volume that no service has mounted is known only to its node.
-  if (!isKnown && !(await surveyCopies(context, name)).Volumes[0]?.Copies.length) return full;
+  if (!isKnown) {
+    // A volume that no service has mounted is known only to its node.
+    const survey = await surveyCopies(context, name).catch(withoutRoute);
+    if (!survey?.Volumes[0]?.Copies.length) return full;
+  }
   if (!refusesTwo) return name;
   const other = `the volume ${name}, which is not the project's (run the command in another folder)`;
   throw twoMeanings(name, [`the project's volume (type ${full})`, other]);

@@ -9,6 +9,7 @@ import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { stackPath } from "../../../api/stack-api.ts";
 import { CliError } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
+import { withoutRoute } from "../../../connection/api-client.ts";
 import { type CliContext, warn } from "../../../context/context.ts";
 import { fullName } from "../../../project/convert/scope.ts";
 import type { Project } from "../../../project/read/model.ts";
@@ -37,12 +38,14 @@ export async function readStackVolumes(
     return context.api().call(stackPath(stack, "volumes"), { method: "POST", body, signal });
   };
   const deadline = context.now() + (deletes ? LISTING_MS : SHORT_LISTING_MS);
-  const answer = await poll(context, {
+  const listing = poll(context, {
     everyMs: POLL_MS,
     deadline,
     ask: (round) => ask(round === 1),
     until: ({ IsDone }) => IsDone,
   });
+  const answer = await (deletes ? listing : listing.catch(withoutRoute));
+  if (answer === undefined) return { IsDone: false, Volumes: [], Unlisted: [] };
   if (!answer.IsDone) warn(context, "a node has not listed its volumes, so some may be missing");
   return answer;
 }
