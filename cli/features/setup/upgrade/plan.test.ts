@@ -54,6 +54,15 @@ describe("the plan", () => {
     ]);
   });
 
+  test.each([
+    [worker("w", OLD), /by hand, or run `skep upgrade` with the skep of 0\.4\.0\.$/],
+    [worker("w", { SkepVersion: "0.2.0" }), /Install each package by hand\.$/],
+    [worker("w", { ...OLD, ...DOWN }), /gone for good: `skep node rm w`\.$/],
+    [manager("m", { ...OLD, ...DOWN }), /`skep node demote m`, then `skep node rm m`\.$/],
+  ])("names a step that works for an older node (%#)", (node, step) => {
+    expect(versionObstacles([node], "0.5.0")).toEqual([expect.stringMatching(step)]);
+  });
+
   test("refuses a package that would skip a version", () => {
     expect(versionObstacles([manager("a", { SkepVersion: "0.4.0" })], "0.6.0")).toEqual([
       "a runs Skep 0.4.0, and 0.6.0 would skip a version. Upgrade it to 0.5 first.",

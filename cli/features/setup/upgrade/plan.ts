@@ -1,7 +1,9 @@
 /** Decides whether a cluster can be upgraded, and in which order, and words the plan. */
 
 import type { ApiNode, ApiService, ApiTask } from "../../../../shared/domain/api/api-types.ts";
-import { isTooOld, tooOldText } from "../../../../shared/domain/live-peers.ts";
+import { isTooOld, PREVIOUS_RELEASE, tooOldText } from "../../../../shared/domain/live-peers.ts";
+import { removalOf } from "../../../../shared/domain/nodes/node-removal.ts";
+import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
 import type { Problem } from "../../../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
@@ -37,7 +39,7 @@ export function needsUpgrade(node: ApiNode, version: string): boolean {
 export function versionObstacles(nodes: readonly ApiNode[], version: string): readonly string[] {
   return nodes.flatMap((node) => {
     const own = versionOf(node);
-    if (isTooOld(own)) return `${tooOldText(nameOf(node), own)}.`;
+    if (isTooOld(own)) return `${tooOldText(nameOf(node), own)}. ${stepFor(node)}.`;
     const runs = `${nameOf(node)} runs Skep ${own}`;
     const step = stepBetween(own, version);
     if (step === undefined) return `${runs}, which can't be compared with ${version}.`;
@@ -49,6 +51,15 @@ export function versionObstacles(nodes: readonly ApiNode[], version: string): re
     }
     return [];
   });
+}
+
+/** This command takes no node that is too old, whichever package it is given. */
+function stepFor(node: ApiNode): string {
+  if (node.Status.State === "down")
+    return `If it is gone for good: ${removalOf({ ...nodeFrom(node), status: { state: "down" } })}`;
+  const byHand = "Install each package by hand";
+  if (stepBetween(versionOf(node), PREVIOUS_RELEASE) !== "next") return byHand;
+  return `${byHand}, or run \`skep upgrade\` with the skep of ${PREVIOUS_RELEASE}`;
 }
 
 /** With one manager away, the restart of another may cost the quorum. */
