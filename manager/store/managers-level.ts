@@ -23,7 +23,7 @@ function managers(tx: ReadTx): readonly Node[] {
   return tx.by("node", "certifiedRole", "manager");
 }
 
-/** A manager that is stored with a version before the previous release can't come back with it. */
+/** A manager that is stored with a version before the previous release holds no write back. */
 function leastLevelOf(node: Node): number {
   return Math.max(PEER_LEVEL, levelOf(node));
 }
