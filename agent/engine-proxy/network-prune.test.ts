@@ -45,6 +45,7 @@ test.each([
 });
 
 test.each([{ name: ["old"] }, { until: ["soon"] }])("%j deletes nothing", async (filters) => {
-  const answer = { message: expect.stringMatching(/^filters: /) };
+  const reason = { kind: "bad-field", field: "filters" };
+  const answer = { message: expect.stringMatching(/^filters: /), reason };
   expect(await prune(filters)).toEqual({ answer, deleted: [] });
 });

@@ -4,6 +4,7 @@ import { systemClock } from "../../shared/node/clock.ts";
 import { GrpcServer } from "../../shared/node/grpc/server.ts";
 import { createRoot, createSigningRequest, issueCertificate } from "../../shared/node/pki.ts";
 import { TlsIdentity } from "../../shared/node/tls.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { TaskStreamClient } from "./task-streams.ts";
@@ -22,6 +23,10 @@ test("close() breaks off the streams of tasks", async () => {
     logger: silentLogger,
     serve: () => {},
   });
+  // The direct connection fails, so the stream goes over gRPC.
+  server.serverStream(taskStreamsService.connect, (_request, call) =>
+    call.fail(new ClusterError("DEADLINE_EXCEEDED", "the connection did not arrive")),
+  );
   const ended = new Promise((resolve) => {
     server.stream(taskStreamsService.open, (stream) => {
       stream.onClose(resolve);

@@ -54,6 +54,10 @@ function explained(error: CliError, name: string, action: string): CliError {
         "Change fewer secrets, configs or services at a time",
     );
   }
+  if (isBecause(error, "no-route")) {
+    const why = "this cluster keeps no versions of stacks, so it is a Docker Swarm or an old Skep";
+    return new CliError(exitCode, `${why}. Nothing has changed. Use \`docker stack deploy\` there`);
+  }
   const isInterrupted = exitCode === EXIT.interrupted;
   const isUnsure =
     isInterrupted ||

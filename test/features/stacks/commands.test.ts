@@ -155,27 +155,10 @@ describe("rm", () => {
   });
 });
 
-describe("with a manager that lacks the routes", () => {
-  const older = () => cliForTest(FEATURES.filter((feature) => feature !== STACKS));
-
-  test("a deploy goes object by object, with a notice", async () => {
-    const { send, skep, notes, dataOf, service } = await older();
-    expect(changesOf(await send(stack(1, app("old"), app("same"))))).toHaveLength(5);
-    expect(notes).toEqual([expect.stringContaining("one by one")]);
-    await send(stack(2, app("same")), { Prune: true });
-    expect([dataOf("shop_web"), service("shop_old")]).toEqual([["key 2"], undefined]);
-    expect(service("shop_same").specVersion).toBe(1);
-    expect(await skep("ls", "-q")).toBe("shop\n");
-    await expect(skep("rollback", "shop")).rejects.toThrow("keeps no versions");
-  });
-
-  test("a missing object is refused first, and another refusal says what was sent", async () => {
-    const { send, index } = await older();
-    const before = index();
-    await expect(send(stack(1, app("lost", secret("absent"))))).rejects.toThrow("absent not found");
-    expect(index()).toBe(before);
-    await expect(send(stack(1, app("bad", { Env: [""] })))).rejects.toThrow(
-      /^service shop_bad: .*\nAlready sent: shop_default, shop_key, shop_web\.$/,
-    );
-  });
+test("a deploy to a cluster without the stacks' routes says so, and changes nothing", async () => {
+  const { send, skep, index } = await cliForTest(FEATURES.filter((one) => one !== STACKS));
+  const before = index();
+  await expect(send(stack(1))).rejects.toThrow(/keeps no versions.*docker stack deploy/);
+  expect(index()).toBe(before);
+  expect(await skep("ls", "-q")).toBe("");
 });
