@@ -10,7 +10,6 @@ import { registerStop } from "../../../cli/features/stop/command.ts";
 import { STACKS } from "../../../manager/features/stacks/feature.ts";
 import {
   app,
-  changesOf,
   file,
   NETWORK,
   secret,
