@@ -59,7 +59,7 @@ const DOCKER = "#!/bin/sh\nset -e\nseq 100000\nseq 100000 >&2\ntouch done\n";
 let program: string;
 
 beforeAll(() => {
-  const resolveDir = fileURLToPath(new URL("..", import.meta.url));
+  const resolveDir = fileURLToPath(new URL(".", import.meta.url));
   program = buildSync({
     stdin: { contents: PROGRAM, resolveDir },
     bundle: true,
