@@ -84,7 +84,8 @@ export function plugins(site: Site): void {
     if (!ON_SWARM) await logs("silent", /does not support reading/);
 
     await site.removeServices();
-    await worker.engine("volume", "rm", "files");
+    // The task has stopped, but its container may not be removed yet.
+    await eventually("the volume is free", WAIT_MS, () => worker.engine("volume", "rm", "files"));
     await worker.dockerOk("plugin", "rm", "--force", "store");
     await eventually("the node has no plugin", WAIT_MS, async () => {
       return (await listed(worker)).length === 0;
