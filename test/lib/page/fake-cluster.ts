@@ -1,5 +1,6 @@
 /** A cluster in memory that changes by a seed: for the page's tests, benchmark and development. */
 
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import type {
   LiveChanges,
   LiveNode,
@@ -208,9 +209,9 @@ export class FakeCluster {
     const since = { sinceMs: now - 3 * MINUTE, createdMs: now - 3 * MINUTE };
     // One service has no room for its last task, another one crashes.
     if (service.name === "shop_search" && slot === service.replicas)
-      return { ...task, ...since, node: "", state: "pending", message: FULL };
+      return { ...task, ...since, node: "", state: "pending", ...withReason(FULL) };
     if (service.name === "mail_spam" && slot === 1)
-      return { ...task, ...since, state: "failed", message: "exit code 137: out of memory" };
+      return { ...task, ...since, state: "failed", ...withReason("exit code 137: out of memory") };
     if (service.name === "shop_api" && slot > 1) return { ...task, version: 3 };
     if (service.name === "mail_smtp" && slot === 1) return { ...task, ...since, unhealthy: true };
     return task;
@@ -257,4 +258,9 @@ export function fakeHistory(cluster: FakeCluster, now: Instant): readonly Timeli
     return { id: `e${i}`, atMs, kind: "election", text: "manager-1 leads (term 12)" };
   });
   return events.sort((a, b) => a.atMs - b.atMs);
+}
+
+/** A manager sends each task's error with its reason. */
+export function withReason(message: string): Pick<LiveTask, "message" | "reason"> {
+  return { message, reason: reasonOf({ err: message }) };
 }

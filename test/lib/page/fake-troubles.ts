@@ -3,7 +3,7 @@
 import type { Problem, Subject } from "../../../shared/domain/verdict/problem.ts";
 import type { LiveChanges, LiveNode } from "../../../shared/features/live/protocol.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import type { FakeCluster } from "./fake-cluster.ts";
+import { type FakeCluster, withReason } from "./fake-cluster.ts";
 
 interface Staged {
   readonly changes: LiveChanges;
@@ -113,9 +113,9 @@ function quorum(cluster: FakeCluster, now: Instant): Staged {
 
 function waitingTasks(cluster: FakeCluster, now: Instant): Staged {
   const loki = subject(cluster.services, "metrics_loki");
-  const message = "no suitable node (insufficient resources on all nodes)";
+  const error = withReason("no suitable node (insufficient resources on all nodes)");
   return {
-    changes: cluster.change(firstTask(cluster, loki), { node: "", state: "pending", message }),
+    changes: cluster.change(firstTask(cluster, loki), { node: "", state: "pending", ...error }),
     problem: {
       ...NOTHING,
       severity: "warning",

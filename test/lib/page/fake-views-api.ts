@@ -4,7 +4,7 @@ import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { ActivityChart } from "../../../shared/features/live/activity.ts";
 import type { LiveChanges, LiveService } from "../../../shared/features/live/protocol.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
-import type { FakeCluster } from "./fake-cluster.ts";
+import { type FakeCluster, withReason } from "./fake-cluster.ts";
 import { fakeDifference, fakeRollback, fakeSettings, fakeStackHistory } from "./fake-specs.ts";
 
 const MINUTE = 60_000;
@@ -176,7 +176,7 @@ export function addJobs({ services, tasks, nodes }: FakeCluster): LiveChanges {
       desired: "complete",
       createdMs,
       sinceMs: createdMs + 42_000,
-      ...(state === "failed" && { exitCode: 2, message: "task: non-zero exit (2)" }),
+      ...(state === "failed" && { exitCode: 2, ...withReason("task: non-zero exit (2)") }),
     };
     services.set(service.id, service);
     tasks.set(task.id, task);
