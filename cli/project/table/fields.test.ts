@@ -6,7 +6,7 @@ import { PROJECT } from "./fields.ts";
 /** The specification is no part of the project. */
 const SCHEMA =
   process.env["COMPOSE_SPEC"] ??
-  new URL("../../../../../../shared/reference/compose-spec.json", import.meta.url);
+  new URL("../../../../shared/reference/compose-spec.json", import.meta.url);
 if (!existsSync(SCHEMA)) console.warn("skipped: no compose-spec.json; name it in COMPOSE_SPEC");
 
 /** Returns paths like `services.*.ports.target`, each with its entry. */
