@@ -13,7 +13,7 @@ export interface Poller {
 export const UNINTERRUPTED: Poller = { now: () => Date.now() };
 
 export interface Poll<Answer> {
-  /** @param round 1 at first */
+  /** @param round counts from 1 */
   readonly ask: (round: number) => Answer | Promise<Answer>;
   readonly until: (answer: Answer) => boolean;
   /** Gets each answer after which the poll goes on. */

@@ -95,7 +95,7 @@ export class ReportLoop {
     this.#nodeWriter.wake();
   }
 
-  /** Storing a node's devices would raise the level in use unasked. */
+  /** Storing a node's devices would raise the level in use, although nobody asked for that. */
   #storable(nodeId: NodeId, update: NodeUpdate): NodeUpdate {
     if (update.description === undefined) return update;
     this.#withheld.delete(nodeId);
