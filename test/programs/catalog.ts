@@ -31,6 +31,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/stacks/scenario.ts",
       "compares Compose files under Compose and under Skep, and deploys an application under load",
     ],
+    "deploy-sequences": [
+      "features/stacks/sequences/scenario.ts",
+      "plays deploys that could ship something else than was meant",
+    ],
     daily: [
       "features/daily/scenario.ts",
       "spends a day with Gitea from a laptop over ssh, and compares each verb with Compose's",

@@ -39,6 +39,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     sites: { args: [], minutes: 12 },
     run: { args: [], minutes: 5 },
     stacks: { args: [], minutes: 8 },
+    "deploy-sequences": { args: [], minutes: 20 },
     daily: { args: [], minutes: 10 },
     teams: { args: [], minutes: 8 },
     autoscale: { args: [], minutes: 5 },

@@ -1,6 +1,3 @@
-import { inspect } from "node:util";
-import { oneOf, words } from "../../../lib/options.ts";
-import { declare } from "../../../programs/program.ts";
 import { BACKUPS } from "./backups.ts";
 import { COPIES } from "./copies.ts";
 import { COPY_COMMANDS } from "./copy-commands.ts";
@@ -8,10 +5,10 @@ import { DEPLOYS } from "./deploys.ts";
 import { EDITS } from "./edits.ts";
 import { IMAGE_VOLUMES } from "./image-volumes.ts";
 import { MIGRATION } from "./migration.ts";
-import { type Sequence, Stage } from "./stage.ts";
+import { sequenceProgram } from "./runner.ts";
 import { UPDATES } from "./updates.ts";
 
-const SECTIONS = {
+export const program = sequenceProgram({
   copies: COPIES,
   "copy-commands": COPY_COMMANDS,
   "image-volumes": IMAGE_VOLUMES,
@@ -20,51 +17,4 @@ const SECTIONS = {
   migration: MIGRATION,
   edits: EDITS,
   deploys: DEPLOYS,
-};
-
-const all = Object.entries(SECTIONS).flatMap(([section, sequences]) =>
-  Object.entries(sequences).map(([name, sequence]) => ({ section, name, sequence })),
-);
-const known = [...Object.keys(SECTIONS), ...all.map(({ name }) => name)];
-
-export const program = declare({
-  needs: "debian",
-  options: { names: words("sequences or sections; all by default", "NAME", oneOf(known)) },
-  async run({ names }, run) {
-    const chosen = all
-      .filter(
-        ({ section, name }) => !names.length || names.includes(section) || names.includes(name),
-      )
-      // Those that share hosts come first, so that only one set of hosts runs at a time.
-      .sort((a, b) => Number("hosts" in a.sequence) - Number("hosts" in b.sequence));
-    let stage: Stage | undefined;
-    const stopHosts = (): void => {
-      stage?.hosts.stop();
-      stage = undefined;
-    };
-    const play = async (sequence: Sequence): Promise<void> => {
-      const isAlone = sequence.hosts !== undefined;
-      if (isAlone) stopHosts();
-      stage ??= await Stage.start(sequence.hosts);
-      if (sequence.postgres) await stage.loadPostgres();
-      await sequence.play(stage);
-      if (isAlone || stage.isShifted) stopHosts();
-      else await stage.removeServices();
-    };
-    run.atEnd(stopHosts);
-    for (const { name, sequence } of chosen) {
-      const since = performance.now();
-      let result = "ok";
-      try {
-        await play(sequence);
-      } catch (error) {
-        result = "FAILED";
-        run.fault(name);
-        console.log(`${(await stage?.describe()) ?? ""}\n${inspect(error)}`);
-        stopHosts();
-      }
-      const seconds = Math.round((performance.now() - since) / 1000);
-      console.log(`${result} ${name}: ${sequence.title} (${seconds} s)`);
-    }
-  },
 });

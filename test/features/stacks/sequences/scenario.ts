@@ -1,0 +1,16 @@
+import { sequenceProgram } from "../../volumes/sequences/runner.ts";
+import { BOUNDED } from "./bounded.ts";
+import { IMAGES } from "./images.ts";
+import { ORDER } from "./order.ts";
+import { ORIGIN } from "./origin.ts";
+import { REPORTS } from "./reports.ts";
+import { STEPS } from "./steps.ts";
+
+export const program = sequenceProgram({
+  images: IMAGES,
+  bounded: BOUNDED,
+  order: ORDER,
+  steps: STEPS,
+  origin: ORIGIN,
+  reports: REPORTS,
+});
