@@ -3198,6 +3198,10 @@ export namespace skep {
 
             goesBackTo: number;
 
+            commit: string;
+
+            isDirty?: (boolean|null);
+
             static encode(message: skep.v1.StackVersion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackVersion & skep.v1.StackVersion.$Shape;
@@ -3230,6 +3234,10 @@ export namespace skep {
                 networks?: (skep.v1.StackNetwork.$Properties[]|null);
 
                 goesBackTo?: (number|null);
+
+                commit?: (string|null);
+
+                isDirty?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

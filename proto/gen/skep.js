@@ -9697,6 +9697,19 @@ export const skep = $root.skep = (() => {
 
             StackVersion.prototype.goesBackTo = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
+            StackVersion.prototype.commit = "";
+
+            StackVersion.prototype.isDirty = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StackVersion.prototype, "_isDirty", {
+                get: $util.oneOfGetter($oneOfFields = ["isDirty"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
             StackVersion.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -9732,6 +9745,10 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.StackNetwork.encode(message.networks[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
                 if (message.goesBackTo != null && $Object.hasOwnProperty.call(message, "goesBackTo") && (typeof message.goesBackTo === "object" ? message.goesBackTo.low || message.goesBackTo.high : message.goesBackTo !== 0))
                     writer.uint32(/* id 12, wireType 0 =*/96).uint64(message.goesBackTo);
+                if (message.commit != null && $Object.hasOwnProperty.call(message, "commit") && message.commit !== "")
+                    writer.uint32(/* id 20, wireType 2 =*/162).string(message.commit);
+                if (message.isDirty != null && $Object.hasOwnProperty.call(message, "isDirty"))
+                    writer.uint32(/* id 21, wireType 0 =*/168).bool(message.isDirty);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9864,6 +9881,22 @@ export const skep = $root.skep = (() => {
                                 message.goesBackTo = value;
                             else
                                 delete message.goesBackTo;
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.commit = value;
+                            else
+                                delete message.commit;
+                            continue;
+                        }
+                    case 21: {
+                            if (wireType !== 0)
+                                break;
+                            message.isDirty = reader.bool();
+                            message._isDirty = "isDirty";
                             continue;
                         }
                     }

@@ -3,10 +3,11 @@
 import type { Command } from "commander";
 import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { notFound } from "../../../shared/domain/api/refusals.ts";
-import type {
-  StackRollback,
-  StackSummary,
-  StackVersionReport,
+import {
+  commitText,
+  type StackRollback,
+  type StackSummary,
+  type StackVersionReport,
 } from "../../../shared/domain/api/stack.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
@@ -123,13 +124,16 @@ async function listVersions(
 ): Promise<void> {
   const path = stackPath(name, "history");
   const versions = await context.api().call<readonly StackVersionReport[]>(path);
-  const rows = versions.map(({ Version, CreatedAt, Client, Cause, Changes }) => ({
+  const hasCommits = versions.some(({ Commit }) => Commit !== undefined);
+  const rows = versions.map(({ Version, CreatedAt, Client, Cause, Changes, ...git }) => ({
     Version,
     CreatedAt: formatAgo(CreatedAt, context.now()),
     Client,
     Change: Changes.length === 0 ? Cause : `${Cause}: ${Changes.join("; ")}`,
+    Commit: commitText(git),
   }));
-  context.write(renderRows(rows, VERSION_COLUMNS, versions, options));
+  const columns = { ...VERSION_COLUMNS, ...(hasCommits && { Commit: "COMMIT" }) };
+  context.write(renderRows(rows, columns, versions, options));
 }
 
 async function rollBack(

@@ -96,7 +96,8 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   const retries = wanted
     .filter(isUnchanged)
     .flatMap((one) => keepService(write, one, renewed, deploy));
-  const version = finishWrite(write, history, files, "deploy");
+  const { Commit: commit, IsDirty: isDirty } = deploy.checkout ?? {};
+  const version = finishWrite(write, history, files, "deploy", { commit, isDirty });
   acceptRollbacks(tx, wanted.filter(isUnchanged));
   for (const service of retries) outcome.note("update", "service", nameOf(service), service.id);
   const Started = startStopped(write, wanted);

@@ -1,10 +1,13 @@
 /** Parses the frame of a deploy. Each object in it gets the checks of its own route later. */
 
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
-import type {
-  FoundVolumes,
-  SeenVolumes,
-  StackObjectKind,
+import {
+  type Checkout,
+  type FoundVolumes,
+  MAX_REMOTE_LENGTH,
+  MAX_REMOTES,
+  type SeenVolumes,
+  type StackObjectKind,
 } from "../../../shared/domain/api/stack.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { parseVolumePaths } from "../../../shared/domain/volumes/image-volumes.ts";
@@ -38,6 +41,7 @@ const SEEN = object({
   Paths: list(string),
   Container: object({ TaskID: string, Volumes: map(string) }),
 });
+const CHECKOUT = object({ Commit: string, Root: string, Remotes: list(string), IsDirty: boolean });
 const DEPLOY = object({
   Spec: object({ Networks: OBJECTS, Secrets: OBJECTS, Configs: OBJECTS, Services: OBJECTS }),
   Prune: boolean,
@@ -49,6 +53,7 @@ const DEPLOY = object({
   IsPart: boolean,
   RerunJobs: boolean,
   FoundVolumes: object({ NodeID: string, Names: list(string) }),
+  Checkout: CHECKOUT,
   AnonymousVolumes: choice("keep", "renew"),
   SeenVolumes: map(SEEN),
 });
@@ -66,6 +71,7 @@ export interface Deploy {
   readonly isPart: boolean;
   readonly rerunsJobs: boolean;
   readonly found: FoundVolumes;
+  readonly checkout: Checkout | undefined;
   readonly anonymousVolumes: "keep" | "renew" | undefined;
   /** By the service's name. */
   readonly seen: ReadonlyMap<string, SeenVolumes>;
@@ -110,10 +116,24 @@ export function parseDeploy(document: unknown): Deploy {
     isPart: given.IsPart === true,
     rerunsJobs: RerunJobs,
     found,
+    checkout: given.Checkout && parseCheckout(given.Checkout),
     logins,
     anonymousVolumes: given.AnonymousVolumes || undefined,
     seen: new Map(seen.map(([name, one]) => [name, parseSeen(name, one)])),
   };
+}
+
+function parseCheckout({ Commit = "", Remotes = [], ...rest }: TypeOf<typeof CHECKOUT>): Checkout {
+  for (const [field, hash] of Object.entries({ Commit, Root: rest.Root ?? Commit })) {
+    if (!/^([0-9a-f]{40}|[0-9a-f]{64})$/.test(hash))
+      refuse(`Checkout.${field}`, `${show(hash)}: expected the full hash of a commit`);
+  }
+  // The refusal quotes no remote, which may have a password.
+  const isName = (one: string): boolean =>
+    one.length <= MAX_REMOTE_LENGTH && /^(\/|[^@?#]+$)/.test(one);
+  if (Remotes.length > MAX_REMOTES || !Remotes.every(isName))
+    refuse("Checkout.Remotes", `expected at most ${MAX_REMOTES} names like github.com/acme/shop`);
+  return { ...rest, Commit, Remotes };
 }
 
 function parseSeen(service: string, { Paths, Container }: TypeOf<typeof SEEN>): SeenVolumes {

@@ -97,7 +97,13 @@ function apply(write: StackWrite, to: number | undefined): StackRollback {
   const cause = `rollback of the stack ${stack} to its version ${version.version}`;
   writeServices(write, changed, { kind: "rollback", cause });
   settleStackMounts(write, { changes: changesOf(write, changed), removed });
-  const next = finishWrite(write, history, files, `rollback to version ${version.version}`);
+  const next = finishWrite(
+    write,
+    history,
+    files,
+    `rollback to version ${version.version}`,
+    version,
+  );
   acceptRollbacks(write.tx, wanted.filter(isUnchanged));
   return { ...outcome.result(next), To: version.version };
 }

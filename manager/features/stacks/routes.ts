@@ -82,13 +82,15 @@ const listVersions: Handler = (request, ports) =>
     const { versions } = historyOfStack(tx, stack);
     if (versions.length === 0) refuseMissing("stack", stack);
     const rows = versions.map(
-      ({ version, sinceMs, cause, client, changes }): StackVersionReport => ({
+      ({ version, sinceMs, cause, client, changes, commit, isDirty }): StackVersionReport => ({
         Version: version,
         CreatedAt: timestamp(sinceMs),
         Cause: cause,
         Origin: stackOriginIn(cause),
         Client: client,
         Changes: changes,
+        ...(commit !== undefined && { Commit: commit }),
+        ...(isDirty !== undefined && { IsDirty: isDirty }),
       }),
     );
     return json(rows.reverse());

@@ -41,7 +41,7 @@ export interface StackHistory {
   readonly endsUnfinished: boolean;
 }
 
-type Origin = Pick<StackVersion, "cause" | "client" | "sinceMs">;
+type Origin = Pick<StackVersion, "cause" | "client" | "sinceMs" | "commit" | "isDirty">;
 
 /** @param running the last version */
 export type IsFailing = (service: Service, running: StackVersion | undefined) => boolean;

@@ -36,6 +36,8 @@ export interface StackDeploy {
   /** Unchanged jobs without a schedule run again, as with `docker stack deploy`. */
   readonly RerunJobs?: boolean;
   readonly FoundVolumes?: FoundVolumes;
+  /** The git checkout that has the project. A leader of 0.4.0 ignores this field. */
+  readonly Checkout?: Checkout;
   /**
    * Single replicas keep the data in their image's `VOLUME`, as under Compose. With `renew`, all
    * anonymous volumes start empty.
@@ -45,6 +47,24 @@ export interface StackDeploy {
   readonly Unbuilt?: readonly string[];
   /** skepd adds this for `AnonymousVolumes`, by the service's name. */
   readonly SeenVolumes?: Readonly<Record<string, SeenVolumes>>;
+}
+
+export const MAX_REMOTES = 8;
+export const MAX_REMOTE_LENGTH = 256;
+
+/** What tells a git repository from others. */
+export interface GitRepository {
+  /** The commit that was checked out. */
+  readonly Commit: string;
+  /** The first commit of its history. A shallow clone does not know it. */
+  readonly Root?: string;
+  /** Like `github.com/acme/shop`: without a scheme, credentials, a port or `.git`. */
+  readonly Remotes: readonly string[];
+}
+
+export interface Checkout extends GitRepository {
+  /** True if it has changed or untracked files. Absent if git did not tell. */
+  readonly IsDirty?: boolean;
 }
 
 export interface SeenVolumes {
@@ -132,6 +152,14 @@ export interface StackVersionReport {
   readonly Origin?: StackVersionOrigin;
   readonly Client: string;
   readonly Changes: readonly string[];
+  /** Of the git checkout that it was deployed from. A rollback has those of its target. */
+  readonly Commit?: string;
+  readonly IsDirty?: boolean;
+}
+
+/** Like "3f2a9c1 with changes". Empty for a version without a commit. */
+export function commitText({ Commit, IsDirty }: Partial<Checkout>): string {
+  return Commit === undefined ? "" : `${Commit.slice(0, 7)}${IsDirty ? " with changes" : ""}`;
 }
 
 /** A row of `GET /skep/v1/stacks`. */

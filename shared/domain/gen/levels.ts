@@ -59,6 +59,10 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field VolumeHome.isRestored","level":4,"path":["isRestored"]},
     {"name":"the field VolumeHome.isBound","level":4,"path":["isBound"]},
   ],
+  stackVersion: [
+    {"name":"the field StackVersion.commit","level":5,"path":["commit"]},
+    {"name":"the field StackVersion.isDirty","level":5,"path":["isDirty"]},
+  ],
   volumeMove: [
     {"name":"the field MoveSnapshot.fromVolume","level":5,"path":["volumes","snapshot","fromVolume"]},
     {"name":"the field MovedVolume.copy","level":4,"path":["volumes","copy"]},

@@ -704,6 +704,10 @@ export interface StackVersion {
   readonly networks: readonly StackNetwork[];
   /** Where a rollback goes, if the version before this one never came up. */
   readonly goesBackTo?: number;
+  /** of the git checkout that it was deployed from */
+  readonly commit?: string;
+  /** that checkout had changes; absent if git did not tell */
+  readonly isDirty?: boolean;
 }
 
 export function encodeStackVersion(value: StackVersion): skep.v1.StackVersion.$Properties {
@@ -721,6 +725,8 @@ export function encodeStackVersion(value: StackVersion): skep.v1.StackVersion.$P
   if (value.files.length > 0) wire.files = value.files.map(encodeStackFile);
   if (value.networks.length > 0) wire.networks = value.networks.map(encodeStackNetwork);
   if (value.goesBackTo !== undefined) wire.goesBackTo = value.goesBackTo;
+  if (value.commit !== undefined) wire.commit = value.commit;
+  if (value.isDirty !== undefined) wire.isDirty = value.isDirty;
   return wire;
 }
 
@@ -739,6 +745,8 @@ export function decodeStackVersion(wire: skep.v1.StackVersion.$Properties): Stac
     networks: decodeList(wire.networks, decodeStackNetwork),
   };
   if (wire.goesBackTo) value.goesBackTo = wire.goesBackTo;
+  if (wire.commit) value.commit = wire.commit;
+  if (wire.isDirty !== undefined && wire.isDirty !== null) value.isDirty = wire.isDirty;
   return value;
 }
 

@@ -1,7 +1,7 @@
 /** Lists a stack's versions, and shows the difference between any two. The address names the two. */
 import type { JSX } from "preact";
 import type { ServiceDifference } from "../../../shared/domain/api/settings-report.ts";
-import type { StackVersionReport } from "../../../shared/domain/api/stack.ts";
+import { commitText, type StackVersionReport } from "../../../shared/domain/api/stack.ts";
 import { address, setParams } from "../../address-client.ts";
 import { session } from "../../api-client.ts";
 import { shownAt } from "../../cluster.ts";
@@ -78,7 +78,7 @@ interface VersionProps {
 }
 
 function Version({ stack, version, isCurrent, isChosen }: VersionProps): JSX.Element {
-  const { Version: number, Cause, Client, CreatedAt } = version;
+  const { Version: number, Cause, Client, CreatedAt, Commit } = version;
   return (
     <li>
       <button
@@ -98,6 +98,11 @@ function Version({ stack, version, isCurrent, isChosen }: VersionProps): JSX.Ele
           {capitalized(Cause)}
           {Client !== "" && ` by ${Client}`}
         </span>
+        {Commit !== undefined && (
+          <span class="detail" title={Commit}>
+            Commit {commitText(version)}
+          </span>
+        )}
         <span class="detail">{changesText(stack, version)}</span>
       </button>
     </li>

@@ -17,6 +17,7 @@ import { type Conversion, convert } from "../../../project/convert/convert.ts";
 import { withImagesOfOwners, withSteps } from "../../../project/convert/pre-start.ts";
 import type { ClusterFacts } from "../../../project/convert/scope.ts";
 import { placePaths } from "../../../project/paths/place-paths-driver.ts";
+import { readCheckout } from "../../../project/read/git-driver.ts";
 import { placesIn } from "../../../project/read/lines.ts";
 import type { Project } from "../../../project/read/model.ts";
 import type { ResolvedProject } from "../../../project/read/project-driver.ts";
@@ -61,6 +62,7 @@ export async function deployProject(
   const { project, folder, sources } = resolved;
   const { name: stack } = project;
   const { prune = false, strict = false, isPlan } = options;
+  const reading = readCheckout(folder);
   await requireGuards(context, options);
   const { cluster, ...converted } = await convertForCluster(context, resolved, options);
   const { running, isLimited = false } = cluster;
@@ -90,6 +92,7 @@ export async function deployProject(
   const isRefused = remarks.some(({ verdict }) => verdict === "refused");
   const checked = isRefused ? undefined : await check(context, project, paths.spec, pruning);
   report(context, resolved, [...remarks, ...(checked?.remarks ?? [])], strict);
+  const Checkout = await reading;
 
   const builds = isPlan
     ? { built: builtServices(resolved, options) }
@@ -113,6 +116,7 @@ export async function deployProject(
     RerunJobs: options.rerunsJobs === true,
     AnonymousVolumes: options.renewAnonVolumes ? ("renew" as const) : ("keep" as const),
     ...(isPlan && isLimited && { Unbuilt: buildableImages(project) }),
+    ...(Checkout && { Checkout }),
     ...(volumes.found && { FoundVolumes: volumes.found }),
   };
   // These go first, as in a prune, because a new service may take their ports or volumes.
