@@ -2,8 +2,10 @@
 
 import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
 import type { ListedImage, PrunedNode } from "../../shared/domain/api/node-reports.ts";
+import { isHostImage } from "../../shared/domain/images/host-image.ts";
 import { parseDigest } from "../../shared/domain/images/image-manifest.ts";
 import type { ImageProgress } from "../../shared/domain/images/image-progress.ts";
+import type { BuildRequest, SharedBuild } from "../../shared/domain/images/shared-build.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { Slots } from "../../shared/node/slots.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
@@ -90,6 +92,11 @@ export class ClusterImages {
         yield { Node, Error: messageOf(error) };
       }
     }
+  }
+
+  async shareBuild(build: BuildRequest): Promise<SharedBuild> {
+    const isShared = this.#options.images.hasEngine && !isHostImage(build.Name);
+    return isShared ? this.#resolver.shareBuild(build) : { Platforms: [], Warnings: [] };
   }
 
   /** @param accessId of a limited caller, which sees only the pulls for its own deploys */

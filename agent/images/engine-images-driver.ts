@@ -5,7 +5,7 @@ import { type EngineClient, jsonLines } from "../engine/client-driver.ts";
 import type { EnginePullLine } from "../engine/engine-types.ts";
 import { imagePath, parseImageReference } from "../engine/image-reference.ts";
 import { isOwn, pushRepository } from "./image-names.ts";
-import type { Registry } from "./registry-server.ts";
+import { isDiskFull, type Registry } from "./registry-server.ts";
 
 interface ListedImage {
   readonly RepoTags?: readonly string[] | null;
@@ -38,6 +38,7 @@ export class EngineImages {
     const tag = parseImageReference(name).tag ?? "latest";
     const tagged = { query: { repo, tag } };
     await this.#client.call("POST", `${imagePath(id)}/tag`, tagged, signal);
+    registry.failure = undefined;
     try {
       // Podman uses TLS with registries by default.
       const request = {
@@ -50,7 +51,10 @@ export class EngineImages {
       response.socket.setTimeout(PUSH_SILENCE_MS);
       for await (const line of jsonLines<EnginePullLine>(response)) {
         const error = line.errorDetail?.message ?? line.error;
-        if (error !== undefined) throw new ClusterError("UNAVAILABLE", `${name}: ${error}`);
+        // On a full disk, the engine would try again for a minute.
+        if (error !== undefined || isDiskFull(registry.failure)) {
+          throw registry.failure ?? new ClusterError("UNAVAILABLE", `${name}: ${error}`);
+        }
         onLine?.(line);
       }
       return registry.takePushed();

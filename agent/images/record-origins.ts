@@ -4,6 +4,7 @@
  */
 
 import { taggedImage } from "../../shared/domain/images/image-name.ts";
+import { isBuildTag } from "../../shared/domain/images/own-builds.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 import { isPushName } from "./image-names.ts";
@@ -52,7 +53,7 @@ export function timeOf({ timeNano = 0 }: EngineImageEvent): Instant {
 export function namesOf({ RepoTags }: EngineImage): readonly string[] {
   // Before API 1.43, an image without a tag has the tag <none>:<none>.
   const tags = (RepoTags ?? []).filter((name) => name !== "<none>:<none>" && !isPushName(name));
-  return tags.map(taggedImage);
+  return tags.filter((name) => !isBuildTag(name)).map(taggedImage);
 }
 
 function untagged(name: string): string {
@@ -117,7 +118,7 @@ class Recorder {
   }
 
   #name(name: string, id: string, origin: Origin, atMs: Instant): void {
-    if (isPushName(name)) return;
+    if (isPushName(name) || isBuildTag(name)) return;
     this.names.set(name, { ...this.names.get(name), image: { id, origin, atMs } });
   }
 

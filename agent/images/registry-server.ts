@@ -46,9 +46,11 @@ export class Registry {
   readonly #password = randomBytes(32).toString("base64url");
   readonly #uploads = new Map<string, Upload>();
   #pushed: Digest | undefined;
+  /** Why a request of the present push has failed. An engine reports only the status. */
+  failure: unknown;
   /** One request carries a whole layer, which takes longer than Node allows by default. */
   readonly #server = createServer(HTTP_LIMITS, (request, response) => {
-    this.#answer(request, response).catch((error: unknown) => this.#fail(response, error));
+    this.#answer(request, response).catch((error: unknown) => this.#fail(request, response, error));
   });
 
   constructor(options: RegistryOptions) {
@@ -193,7 +195,9 @@ export class Registry {
     sendEmpty(response, 201);
   }
 
-  #fail(response: ServerResponse, error: unknown): void {
+  #fail({ method }: IncomingMessage, response: ServerResponse, error: unknown): void {
+    const isWrite = method !== "GET" && method !== "HEAD";
+    if (isWrite && (isDiskFull(error) || !response.destroyed)) this.failure = error;
     // Engines break off transfers that they do not need.
     if (response.destroyed) return;
     this.#options.logger.warn({ error: messageOf(error) }, "an image could not be transferred");
@@ -201,6 +205,10 @@ export class Registry {
     else
       sendError(response, error instanceof ClusterError ? error.httpStatus : 500, messageOf(error));
   }
+}
+
+export function isDiskFull(error: unknown): boolean {
+  return ["RESOURCE_EXHAUSTED", "ENOSPC", "EDQUOT"].includes(Object(error).code);
 }
 
 function sendEmpty(response: ServerResponse, status: number): void {

@@ -15,6 +15,8 @@ export interface Resolution {
   readonly answer: DistributionAnswer | undefined;
   /** The cluster's image, if the answer describes that. */
   readonly candidate?: Candidate;
+  /** Set if the name means an image that was made in the cluster, and the nodes cannot get it. */
+  readonly failure?: string;
   readonly reports: readonly NameReport[];
   readonly warnings: readonly string[];
 }

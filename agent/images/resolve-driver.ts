@@ -5,6 +5,7 @@
 
 import { parseDigest } from "../../shared/domain/images/image-manifest.ts";
 import type { ImageProgress } from "../../shared/domain/images/image-progress.ts";
+import type { BuildRequest, SharedBuild } from "../../shared/domain/images/shared-build.ts";
 import { BUILDER_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Clock } from "../../shared/util/clock.ts";
@@ -26,6 +27,7 @@ import { type NameReport, parseReport } from "./name-report.ts";
 import { type ClusterNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
 import { applySighting, isLocal } from "./origin.ts";
 import { type DistributionAnswer, type Resolution, wordOf } from "./resolution.ts";
+import { pinnedImage } from "./service-image.ts";
 
 export interface ResolverOptions {
   readonly images: Pick<
@@ -88,6 +90,25 @@ export class Resolver {
     if (candidate !== undefined) return this.#share(resolution, candidate, authors);
     if (word.kind !== "refusal") return resolution;
     return { ...resolution, warnings: [...warnings, ...(await this.#warnOfUntrusted(name))] };
+  }
+
+  /** Shares one image of this node's engine, whichever image the name means by now. */
+  async shareBuild({ Name: name, ID: id }: BuildRequest): Promise<SharedBuild> {
+    const { images, signal } = this.#options;
+    const report = await images.report(name, signal);
+    const named = report.record.image ?? { id, atMs: report.nowMs };
+    // A later build that has taken the name stays the newest.
+    const atMs = named.id === id ? named.atMs : named.atMs - 1;
+    const place = { kind: "engine", report: 0, id } as const;
+    const shared = await this.#share(
+      { name, reports: [report], answer: undefined, warnings: [] },
+      { host: report.host, origin: "built", atMs, digests: [], mayBePushed: false, place },
+      [undefined],
+    );
+    const { image, platforms } =
+      pinnedImage(shared, false) ??
+      refuse("", shared.failure ?? `${name}: its copy was removed`, "FAILED_PRECONDITION");
+    return { Image: image, Platforms: platforms, Warnings: shared.warnings };
   }
 
   /** @returns undefined for an image that this manager does not keep */
@@ -218,7 +239,9 @@ export class Resolver {
     } catch (error) {
       logger.warn({ image: name, error: messageOf(error) }, "the cluster cannot share an image");
       const message = `${name}: the nodes cannot get ${describe(candidate)}: ${messageOf(error)}`;
-      return { ...resolution, answer: { status: 503, value: { message } }, warnings: [message] };
+      const answer = { status: 503, value: { message } };
+      const failed = isLocal(candidate.origin) && { failure: message };
+      return { ...resolution, answer, warnings: [message], ...failed };
     } finally {
       this.#sharing.delete(sharing);
     }

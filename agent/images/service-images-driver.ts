@@ -60,6 +60,8 @@ export interface SettledWrite {
   /** Replaces the client's. */
   readonly document?: object;
   readonly warnings: readonly string[];
+  /** As in `Resolution`. The warnings have it too. */
+  readonly failure?: string;
   /** The service's image, if a limited caller may run it, or an admin's name has led to an upload. */
   readonly allowed?: string;
 }
@@ -146,15 +148,16 @@ export class ServiceImages {
       answered === undefined || asksAgain
         ? await this.#options.resolver.resolve(name, ask, needsAnswer)
         : answered;
+    const failed = resolution.failure !== undefined && { failure: resolution.failure };
     const why = pinned && whyKeep(resolution, await this.#running(pinned, resolution, ask));
     if (pinned !== undefined && why !== undefined) {
       // The warnings of a cluster's image would say that it is used.
       const others = resolution.candidate === undefined ? resolution.warnings : [];
-      return { document: give(pinned), warnings: [...others, why] };
+      return { document: give(pinned), warnings: [...others, why], ...failed };
     }
     const warnings = [...resolution.warnings, ...notesOf(resolution, answered)];
     const found = image.includes("@") ? undefined : pinnedImage(resolution, pinsRegistry);
-    return { ...(found && { document: give(found) }), warnings };
+    return { ...(found && { document: give(found) }), warnings, ...failed };
   }
 
   /** @returns the resolution from which a client made `image`, if it has just asked */

@@ -48,15 +48,14 @@ class World {
   service: { image: string; sinceMs: number; credentials: string } | undefined;
   containerLabels = {};
   readonly names: ServiceImages;
+  readonly resolver: Resolver;
 
   constructor() {
     const clock = { ...systemClock, now: () => this.nowMs++ };
     const { signal } = new AbortController();
     const common = { images: this, nodes: this, clock, signal };
-    this.names = new ServiceImages({
-      ...common,
-      resolver: new Resolver({ ...common, logger: silentLogger }),
-    });
+    this.resolver = new Resolver({ ...common, logger: silentLogger });
+    this.names = new ServiceImages({ ...common, resolver: this.resolver });
   }
 
   holds(id: Digest, origin: Origin, atMs = this.nowMs++): void {
@@ -391,5 +390,22 @@ describe("who is given a digest", () => {
   test("refuses another wish", async () => {
     const refused = world.write(NAME, { query: "resolveImage=yes" });
     await expect(refused).rejects.toThrow('resolveImage: "yes": expected always or never');
+  });
+});
+
+describe("a deploy's build", () => {
+  test("is shared by its id, and the name still means the later build", async () => {
+    world.holds(V2, "built");
+    const shared = await world.resolver.shareBuild({ Name: NAME, ID: V1 });
+    expect(shared).toEqual({ Image: `${NAME}@${V1}`, Platforms: AMD64, Warnings: [] });
+    expect((await world.deploy(LOGIN)).image).toBe(`${NAME}@${V2}`);
+  });
+
+  test("fails with the cause when the cluster cannot keep it", async () => {
+    world.holds(V1, "built");
+    world.isDiskFull = true;
+    await expect(world.resolver.shareBuild({ Name: NAME, ID: V1 })).rejects.toThrow(
+      "no space left",
+    );
   });
 });

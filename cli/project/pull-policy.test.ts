@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { sourceOf } from "./pull-policy.ts";
+import { asksForNewest, sourceOf, withPullPolicy } from "./pull-policy.ts";
 
 test.each([
   [undefined, "build", "missing"],
@@ -19,4 +19,23 @@ test("a service without an image's name is never pulled, and one without build n
   const unnamed = { build: {}, pull_policy: "always" };
   expect([sourceOf(unnamed, undefined), sourceOf(unnamed, false)]).toEqual(["build", "never"]);
   expect(sourceOf({ image: "web:1" }, true)).toBeUndefined();
+});
+
+test("--pull replaces the policy of the services that are not built", () => {
+  const services = {
+    web: { image: "web:1", build: {} },
+    db: { image: "db:1", pull_policy: "never" },
+  };
+  const policies = (flag) =>
+    Object.values(withPullPolicy({ services }, "always", flag).services).map(
+      (one) => one.pull_policy,
+    );
+  expect(policies(undefined)).toEqual([undefined, "always"]);
+  expect(policies(false)).toEqual(["always", "always"]);
+});
+
+test("only a policy that refreshes the image asks for the newest", () => {
+  const policies = [undefined, "missing", "always", "daily"];
+  const asks = policies.map((pull_policy) => asksForNewest({ image: "db:1", pull_policy }));
+  expect(asks).toEqual([false, false, true, true]);
 });

@@ -1,10 +1,27 @@
 /** Decides where the image of a service with `build` comes from, as Compose's `pull_policy` says. */
-import type { Service } from "./read/model.ts";
+import type { Project, Service } from "./read/model.ts";
 
 /** All but `build` use an image that exists, and build only if there is none. */
 export type ImageSource = "build" | "always" | "missing" | "never";
 
 const KEEPING_POLICIES = ["missing", "if_not_present", "never"];
+
+export const PULL_CHOICES = ["always", "missing", "never"] as const;
+export type PullChoice = (typeof PULL_CHOICES)[number];
+
+/** As in `docker compose up --build --pull`, the flag replaces the policy of all that is not built. */
+export function withPullPolicy(
+  project: Project,
+  pull_policy: PullChoice | undefined,
+  flag: boolean | undefined,
+): Project {
+  if (pull_policy === undefined) return project;
+  const services = Object.entries(project.services ?? {}).map(([name, service]) => [
+    name,
+    sourceOf(service, flag) === "build" ? service : { ...service, pull_policy },
+  ]);
+  return { ...project, services: Object.fromEntries(services) };
+}
 
 /**
  * Returns undefined for a service without `build`, whose image the nodes pull.
@@ -25,4 +42,12 @@ export function followedBy(service: Service): "build" | "name" | "registry" {
   if (build !== undefined && (image === undefined || ["", "build"].includes(policy)))
     return "build";
   return KEEPING_POLICIES.includes(policy) ? "name" : "registry";
+}
+
+/** False for a service that follows its tag only by default. */
+export function asksForNewest(service: Service): boolean {
+  return (
+    followedBy(service) === "build" ||
+    !["", ...KEEPING_POLICIES].includes(service.pull_policy ?? "")
+  );
 }

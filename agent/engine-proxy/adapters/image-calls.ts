@@ -1,14 +1,18 @@
 /** Answers calls about images, and gives each service that is written its image. */
 
 import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
+import { parseDigest } from "../../../shared/domain/images/image-manifest.ts";
+import { taggedImage } from "../../../shared/domain/images/image-name.ts";
 import { IMAGE_PROGRESS_PATH } from "../../../shared/domain/images/image-progress.ts";
+import { BUILDS_PATH } from "../../../shared/domain/images/shared-build.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
-import { refuse } from "../../../shared/util/document.ts";
+import { conform, object, refuse, show, string } from "../../../shared/util/document.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { encodeImageName } from "../../engine/image-reference.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import type { DistributionAnswer } from "../../images/resolution.ts";
+import { isResolvable } from "../../images/service-image.ts";
 import type { RegistryAccess } from "../../images/service-images-driver.ts";
 import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
 import { notingRefusal } from "./audit-notes.ts";
@@ -27,6 +31,7 @@ import { specIn, volumeWarnings } from "./volume-warnings.ts";
 
 /** The engine has no limit for a registry that accepts connections and is silent. */
 const REGISTRY_TIMEOUT_MS = 30_000;
+const BUILD = object({ Name: string, ID: string });
 const AUTH_HEADER = "x-registry-auth";
 /** Podman's words for the route that it lacks. */
 const NO_ROUTE = /^Not Found$|^Path .* is not supported$/;
@@ -65,6 +70,14 @@ export const IMAGE_ROUTES: readonly NodeRoute[] = [
   },
   {
     method: "POST",
+    path: BUILDS_PATH,
+    access: "admin",
+    handler: shareBuild,
+    waitsForManager: true,
+    about: "Has the managers keep the image `ID` of this engine as `Name`, and returns its digest.",
+  },
+  {
+    method: "POST",
     path: "/skep/v1/images/prune",
     access: "admin",
     handler: pruneImages,
@@ -99,6 +112,15 @@ async function listMissing(parts: ProxyParts, exchange: Exchange): Promise<void>
 async function listProgress(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { accessId } = limitedCallerOf(parts, exchange);
   sendJson(exchange.response, (await parts.images?.()?.progress(accessId)) ?? []);
+}
+
+async function shareBuild(parts: ProxyParts, { incoming, response }: Exchange): Promise<void> {
+  requireManager(parts);
+  const { Name = "", ID = "" } = conform((await readDocument(incoming)).document, BUILD, "");
+  if (!isResolvable(Name)) refuse("Name", `${show(Name)}: expected a name without a digest`);
+  if (parseDigest(ID) === undefined) refuse("ID", `${show(ID)}: expected an image's whole id`);
+  const shared = await parts.images?.()?.shareBuild({ Name: taggedImage(Name), ID });
+  sendJson(response, shared ?? { Platforms: [], Warnings: [] });
 }
 
 async function pruneImages(parts: ProxyParts, { response, signal }: Exchange): Promise<void> {

@@ -1,6 +1,7 @@
 /** Does for each object of a stack's deploy what skepd does on that object's own route. */
 
 import { type ApiCaller, callerHeaders, SKEPD } from "../../../shared/domain/api/api-caller.ts";
+import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
 import {
   refusalText,
   type SeenVolumes,
@@ -215,7 +216,10 @@ async function settle(
   write: ServiceWrite & { readonly document: object },
   { name, serviceId, keeps }: { name: string; serviceId: string | undefined; keeps: boolean },
 ): Promise<Settled> {
-  const { document = write.document, warnings, allowed } = await names.settle(write);
+  const { document = write.document, warnings, allowed, failure } = await names.settle(write);
+  if (failure !== undefined && write.query.get(RESOLVE_IMAGE) === "always") {
+    refuse("", failure, "FAILED_PRECONDITION");
+  }
   const spec = specIn(document) ?? {};
   const settled = { name, document, spec, warnings, allowed };
   if (caller !== SKEPD && allowed === undefined) return { ...settled, seen: {} };

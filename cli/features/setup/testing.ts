@@ -8,7 +8,7 @@ export function outputOf(name, number, ...lines) {
     ...lines,
     "time 1000000",
     "os ID=debian",
-    'os VERSION_ID="12"',
+    'os VERSION_ID="13"',
     "kernel Linux",
     "architecture amd64",
     `hostname ${name}`,

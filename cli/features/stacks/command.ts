@@ -5,6 +5,7 @@ import { CliError, EXIT } from "../../base/exit.ts";
 import { usageError } from "../../base/units.ts";
 import { type CliContext, gather, parsed } from "../../context/context.ts";
 import { DEFAULT_TIMEOUT_MS } from "../../project/convert/lifecycle.ts";
+import { PULL_CHOICES } from "../../project/pull-policy.ts";
 import { type ProjectOptions, resolveProject } from "../../project/read/project-driver.ts";
 import { awaitStack } from "../../waiting/await-stack.ts";
 import { registerStackCommands } from "./commands.ts";
@@ -63,6 +64,10 @@ export function registerStack(program: Command, context: CliContext): void {
 
 export function withProjectOptions(command: Command): Command {
   const resolving = new Option("--resolve-image <when>", "Ask for the digests of images");
+  const pulling = new Option(
+    "--pull [policy]",
+    "Replace the pull_policy of what is not built. Alone: always, and pull the builds' base images",
+  );
   const given = new Set<string>();
   const choose = (flag: string) => (): void => {
     if (given.add(flag).size > 1)
@@ -76,12 +81,14 @@ export function withProjectOptions(command: Command): Command {
     .option("-c, --compose-file <file>", "Default: as docker compose; can be repeated", gather)
     .option("--env-file <file>", "Default: .env; can be repeated", gather)
     .option("--profile <name>", "Enable a profile; can be repeated", gather)
+    .addOption(pulling.choices(PULL_CHOICES))
     .addOption(resolving.choices(RESOLVE_CHOICES));
 }
 
 function withDeployOptions(command: Command): Command {
   return withGuards(withProjectOptions(command))
     .option("--dry-run", "Print the project as a stack file, and change nothing")
+    .option("--no-cache", "Build as with --build, and without the build cache")
     .option("--prune", "Remove services that the file no longer has")
     .option(
       "-V, --renew-anon-volumes",
@@ -100,6 +107,9 @@ async function deploy(
   if (timeoutMs !== undefined && timeoutMs < 1_000) {
     throw usageError("--timeout", `${timeoutMs}ms`, "at least 1s");
   }
+  if (options.cache === false && options.build === false) {
+    throw new CliError(EXIT.usage, "--no-cache and --no-build exclude each other");
+  }
   if (options.dryRun !== true) context.api().logInEarly();
   const resolved = await resolveProject(context, stack, options);
   if (options.dryRun === true) return printStackFile(context, resolved, options.strict === true);
@@ -108,6 +118,7 @@ async function deploy(
   const { isLikeDocker = false } = options;
   const result = await deployProject(context, resolved, {
     ...options,
+    ...(options.cache === false && { build: true }),
     timeoutMs,
     isPlan,
     rerunsJobs: isLikeDocker,

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { labelsOf } from "../../../manager/api/feature.ts";
 import { FEATURES } from "../../../manager/process/features.ts";
-import { withLabelSecrets } from "./label-secrets.ts";
+import { withLabelSecrets, withoutBuildSecrets } from "./label-secrets.ts";
 
 test("keeps the secrets that labels name, however they are spelled, and no others", () => {
   const labels = { "skep.http.tls": "Secret: site", "skep.backup.password": "shop_word" };
@@ -21,4 +21,17 @@ test("keeps the secret of every label that takes a secret's name", () => {
     const { secrets = {} } = withLabelSecrets(project, { ...project, secrets: { word: {} } });
     expect(Object.keys(secrets), name).toEqual(["word"]);
   }
+});
+
+test("drops a build's secret, unless a task, a step or a label needs it too", () => {
+  const keys = ["npm", "task", "step", "site"];
+  const web = {
+    build: { secrets: keys.map((source) => ({ source })) },
+    secrets: [{ source: "task" }],
+    pre_start: [{ secrets: [{ source: "step" }] }],
+    labels: { "skep.http.tls": "secret:shop_site" },
+  };
+  const secrets = Object.fromEntries(keys.map((key) => [key, { name: `shop_${key}` }]));
+  const project = withoutBuildSecrets({ name: "shop", services: { web }, secrets });
+  expect(Object.keys(project.secrets)).toEqual(["task", "step", "site"]);
 });

@@ -19,7 +19,7 @@ export interface Project {
 
 export interface Service extends Limits {
   readonly annotations?: Texts;
-  readonly build?: object;
+  readonly build?: Build;
   readonly cap_add?: readonly string[];
   readonly cap_drop?: readonly string[];
   readonly cgroup?: string;
@@ -188,6 +188,11 @@ export interface Healthcheck {
 }
 
 /** A container that runs to its end before its service starts. */
+export interface Build {
+  readonly platforms?: readonly string[];
+  readonly secrets?: readonly FileUse[];
+}
+
 export interface Step extends Service {
   readonly per_replica?: boolean;
 }

@@ -9,7 +9,7 @@ import { filesOf, variablesOf } from "../convert/convert.ts";
 import type { FileFact, Input } from "../convert/scope.ts";
 import { MISSING, type Run, runDocker } from "../docker-driver.ts";
 import { withIncludedVariables } from "./includes-driver.ts";
-import { labelSecretsIn, withLabelSecrets } from "./label-secrets.ts";
+import { labelSecretsIn, withLabelSecrets, withoutBuildSecrets } from "./label-secrets.ts";
 import type { Source } from "./lines.ts";
 import {
   dependsOnVersion,
@@ -40,8 +40,8 @@ export interface ResolvedProject extends Pick<Input, "project" | "folder" | "fil
   readonly sources: readonly Source[];
   /** False if a file is a pipe or a URL. */
   readonly hasAllSources: boolean;
-  /** Runs a command of `docker compose` on this project. */
-  readonly compose: (args: readonly string[], run?: Run) => Promise<string>;
+  /** Runs a command of `docker compose` on this project, with `override` as one more file. */
+  readonly compose: (args: readonly string[], run?: Run, override?: string) => Promise<string>;
 }
 
 export const DEFAULT_FILES: readonly string[] = [
@@ -50,6 +50,9 @@ export const DEFAULT_FILES: readonly string[] = [
   "docker-compose.yml",
   "docker-compose.yaml",
 ];
+const OVERRIDE_FILES = ["compose", "docker-compose"].flatMap((name) =>
+  ["yml", "yaml"].map((ending) => `${name}.override.${ending}`),
+);
 const CONFIG = ["config", "--format", "json"];
 const STDIN = "-";
 const UNREADABLE =
@@ -73,8 +76,6 @@ export async function resolveProject(
     ...envFlags(envFile),
     ...profile.flatMap((name) => ["--profile", name]),
   ];
-  const compose: ResolvedProject["compose"] = (args, run) =>
-    runDocker(context, ["compose", ...flags, ...args], { ...run, input });
   const { printed, warnings } = config ?? (await readConfig(context, flags, input));
   if (warnings !== "") context.note(warnings);
   const probe = async (
@@ -87,8 +88,18 @@ export async function resolveProject(
     return parseProbe(await runDocker(context, args, { input: probeFor(variables) }));
   };
   const paths = composeFile.length > 0 ? composeFile : await defaultFiles(envFile, probe);
+  const compose: ResolvedProject["compose"] = (args, run, override) => {
+    const start = (files: readonly string[], more: Run): Promise<string> =>
+      runDocker(context, ["compose", ...flags, ...files, ...args], { ...run, ...more });
+    if (override === undefined) return start([], { input });
+    if (input !== undefined) return start([], { input: `${input}\n---\n${override}` });
+    if (composeFile.length > 0) return start(["--file", STDIN], { input: override });
+    // With a flag, Compose would no longer read the `.env` of the current folder.
+    const named = { COMPOSE_FILE: [...paths, STDIN].join("\n"), COMPOSE_PATH_SEPARATOR: "\n" };
+    return start([], { input: override, env: { ...(run?.env ?? process.env), ...named } });
+  };
   const folder = resolve(dirname(paths.find((path) => path !== STDIN) ?? STDIN));
-  let given = parsePrinted(printed);
+  let given = withoutBuildSecrets(parsePrinted(printed));
   if (labelSecretsIn(given).length > 0) {
     const failure =
       "a secret that only a label names needs a Compose that has the flag --all-resources";
@@ -166,7 +177,7 @@ export function nearestFiles(): readonly string[] {
         .filter(existsSync)
         .slice(0, 1);
     const main = first(DEFAULT_FILES);
-    const override = first(DEFAULT_FILES.map((name) => name.replace(".", ".override.")));
+    const override = first(OVERRIDE_FILES);
     if (main.length > 0) return [...main, ...override];
     if (folder === dirname(folder)) return [];
   }

@@ -29,6 +29,7 @@ import { ensureFile } from "./file-writes.ts";
 import { adoptVolumes } from "./found-volumes.ts";
 import { membersOf, nameOf, ownObject } from "./members.ts";
 import { changesOf, composeFilesOf, noteDeploy, settleStackMounts } from "./mount-writes.ts";
+import { guardMovedTags } from "./moved-tags.ts";
 import { ensureNetwork } from "./network-writes.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
@@ -78,6 +79,7 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
     .flatMap((service) => follower(write, service, files));
   const changed = [...wanted.filter((one) => !isUnchanged(one)), ...followers];
   writeServices(write, changed, { kind: "deploy", cause: `deploy of the stack ${stack}` });
+  guardMovedTags(write, wanted, deploy);
   adoptVolumes(tx, stack, deploy.found);
   const leaving = settleStackMounts(write, {
     changes: changesOf(write, changed, deploy),

@@ -56,6 +56,7 @@ const DEPLOY = object({
   Checkout: CHECKOUT,
   AnonymousVolumes: choice("keep", "renew"),
   SeenVolumes: map(SEEN),
+  GuardedTags: list(string),
 });
 
 export interface Deploy {
@@ -67,6 +68,8 @@ export interface Deploy {
   readonly files: readonly string[] | undefined;
   /** The keys of the names that those files don't define. */
   readonly orphans: ReadonlySet<string>;
+  /** Names of services. */
+  readonly guardedTags: ReadonlySet<string>;
   readonly isCheck: boolean;
   readonly isPart: boolean;
   readonly rerunsJobs: boolean;
@@ -112,6 +115,7 @@ export function parseDeploy(document: unknown): Deploy {
     kept: new Set(given.Keep?.map(nameKey)),
     files: given.Files,
     orphans: new Set(given.Orphans?.map(nameKey)),
+    guardedTags: new Set(given.GuardedTags),
     isCheck: Check,
     isPart: given.IsPart === true,
     rerunsJobs: RerunJobs,

@@ -43,6 +43,8 @@ export interface StackDeploy {
    * anonymous volumes start empty.
    */
   readonly AnonymousVolumes?: "keep" | "renew";
+  /** The names of services for which nobody has asked for a newer image. A moved tag is guarded. */
+  readonly GuardedTags?: readonly string[];
   /** In a plan: the images that a deploy would build first. skepd does not refuse their names. */
   readonly Unbuilt?: readonly string[];
   /** skepd adds this for `AnonymousVolumes`, by the service's name. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempFolder } from "../../../../test/lib/temp-folder.ts";
 import { writeContext } from "../../../connection/docker-context.ts";
-import { architectureFor, enginesToTry } from "./own-engine.ts";
+import { architectureFor, enginesToTry, platformsOfNodes } from "./own-engine.ts";
 
 const CLUSTER = "tcp://localhost:2378";
 
@@ -41,4 +41,11 @@ test.each([
   ["amd64", [""], "amd64"],
 ])("an engine of %s builds for the nodes %j as %s", (own, nodes, expected) => {
   expect(architectureFor(own, nodes)).toBe(expected);
+});
+
+test("chooses the listed platforms that the nodes have, the preferred one first", () => {
+  const listed = ["windows/amd64", "linux/s390x", "linux/amd64", "linux/arm64/v8"];
+  expect(platformsOfNodes(listed, "amd64", ["x86_64"])).toEqual(["linux/amd64"]);
+  const mixed = platformsOfNodes(listed, "arm64", ["x86_64", "aarch64"]);
+  expect(mixed).toEqual(["linux/arm64/v8", "linux/amd64"]);
 });

@@ -83,6 +83,19 @@ export function architectureFor(own: string, nodes: readonly string[]): string {
   return all.includes(own) ? own : (all.toSorted((a, b) => count(b) - count(a))[0] ?? own);
 }
 
+/** Returns one of the listed platforms for each architecture of the nodes, the preferred one first. */
+export function platformsOfNodes(
+  listed: readonly string[],
+  preferred: string,
+  nodes: readonly string[],
+): readonly string[] {
+  const fits = (architecture: string) => (platform: string) =>
+    platform.startsWith("linux/") &&
+    imageArchitectureOf(platform.split("/")[1] ?? "") === architecture;
+  const architectures = new Set([preferred, ...nodes.map(imageArchitectureOf)]);
+  return [...architectures].flatMap((one) => listed.find(fits(one)) ?? []);
+}
+
 export function imageArchitectureOf(kernels: string): string {
   return normalizeArchitecture(kernels)
     .replace(/^armv\d.*/, "arm")

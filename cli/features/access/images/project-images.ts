@@ -3,43 +3,64 @@ import { taggedImage } from "../../../../shared/domain/images/image-name.ts";
 import type { Upload } from "../../../../shared/features/access/uploads.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { CliContext } from "../../../context/context.ts";
+import {
+  type Build,
+  type BuildEngine,
+  type BuiltImage,
+  buildOn,
+} from "../../../project/build-driver.ts";
 import { type ClusterFacts, imageOf } from "../../../project/convert/scope.ts";
+import { runDocker } from "../../../project/docker-driver.ts";
 import { sourceOf } from "../../../project/pull-policy.ts";
 import type { ResolvedProject } from "../../../project/read/project-driver.ts";
-import { architectureFor, findOwnEngine, type OwnEngine } from "./own-engine.ts";
-import { readUploads, uploadImage } from "./upload-driver.ts";
+import { architectureFor, findOwnEngine, type OwnEngine, platformsOfNodes } from "./own-engine.ts";
+import { engineIdOf, readUploads, uploadImage } from "./upload-driver.ts";
 
 /** By the service's name in the file. */
 export type ServiceUploads = ReadonlyMap<string, Upload>;
 
-interface Build {
-  readonly resolved: ResolvedProject;
+interface LimitedBuild extends Build {
   readonly cluster: ClusterFacts;
   /** `--build` or `--no-build`. */
   readonly flag: boolean | undefined;
-  /** For Compose, beside the user's. */
-  readonly variables: NodeJS.ProcessEnv;
   /** True if the cluster finds an image under the name. */
   readonly isFound: (image: string) => Promise<boolean>;
 }
 
+const UNTAG_TIMEOUT_MS = 10_000;
+
 /** For a limited login, which reaches no engine of the cluster. */
-export async function buildAndUpload(context: CliContext, build: Build): Promise<ServiceUploads> {
-  const { resolved, cluster, variables } = build;
+export async function buildAndUpload(
+  context: CliContext,
+  build: LimitedBuild,
+): Promise<ServiceUploads> {
+  const { resolved, cluster } = build;
   const names = await servicesToBuild(context, build);
   if (names.length === 0) return new Map();
   const { run, architecture } = await findOwnEngine(context);
-  const wanted = architectureFor(architecture, architecturesOf(cluster));
+  const nodes = architecturesOf(cluster);
+  const wanted = architectureFor(architecture, nodes);
   const platform = wanted !== architecture && { DOCKER_DEFAULT_PLATFORM: `linux/${wanted}` };
-  const env = { ...variables, ...platform, ...run.env };
-  await resolved.compose(["build", ...names], { ...run, env, shown: true });
-  return uploadAll(context, run, resolved, cluster, names);
+  const engine: BuildEngine = {
+    run: { ...run, env: { ...platform, ...run.env } },
+    choosePlatforms: async (listed) => platformsOfNodes(listed, wanted, nodes).slice(0, 1),
+    find: async (name) => {
+      const Id = await engineIdOf(context, run, name);
+      return Id === undefined ? undefined : { Id };
+    },
+    untag: (name) => {
+      const lasting = { ...context, signal: AbortSignal.timeout(UNTAG_TIMEOUT_MS) };
+      return runDocker(lasting, ["image", "rm", "--no-prune", name], run);
+    },
+  };
+  const images = await buildOn(context, engine, build, names);
+  return uploadAll(context, run, resolved, cluster, [...images]);
 }
 
 /** Follows `pull_policy`: a service that need not be built is built only if nobody has its image. */
 async function servicesToBuild(
   context: CliContext,
-  { resolved: { project }, cluster, flag, isFound }: Build,
+  { resolved: { project }, cluster, flag, isFound }: LimitedBuild,
 ): Promise<readonly string[]> {
   const names: string[] = [];
   for (const [name, service] of Object.entries(project.services ?? {})) {
@@ -78,12 +99,13 @@ export async function replaceUploads(
   context: CliContext,
   resolved: ResolvedProject,
   cluster: ClusterFacts,
-  { built, uploaded }: { readonly built: readonly string[]; readonly uploaded: readonly string[] },
+  images: ReadonlyMap<string, BuiltImage>,
+  uploaded: readonly string[],
 ): Promise<ServiceUploads> {
-  const names = built.filter((name) => uploaded.includes(imageIn(resolved, name)));
-  if (names.length === 0) return new Map();
+  const replacing = [...images].filter(([, { name }]) => uploaded.includes(name));
+  if (replacing.length === 0) return new Map();
   const engine = { flags: await context.dockerFlags(), env: process.env };
-  return uploadAll(context, engine, resolved, cluster, names);
+  return uploadAll(context, engine, resolved, cluster, replacing);
 }
 
 async function uploadAll(
@@ -91,20 +113,16 @@ async function uploadAll(
   engine: OwnEngine["run"],
   resolved: ResolvedProject,
   cluster: ClusterFacts,
-  names: readonly string[],
+  images: readonly (readonly [string, BuiltImage])[],
 ): Promise<ServiceUploads> {
   const to = { stack: resolved.project.name, architectures: architecturesOf(cluster) };
   const uploads = new Map<string, Upload>();
-  for (const name of names) {
-    uploads.set(name, await uploadImage(context, engine, imageIn(resolved, name), to));
+  for (const [key, { name, Id }] of images) {
+    uploads.set(key, await uploadImage(context, engine, name, to, Id));
   }
   return uploads;
 }
 
-function imageIn({ project }: ResolvedProject, name: string): string {
-  return taggedImage(imageOf(project, name, project.services?.[name] ?? {}));
-}
-
-function architecturesOf({ nodes = [] }: ClusterFacts): readonly string[] {
+export function architecturesOf({ nodes = [] }: ClusterFacts): readonly string[] {
   return nodes.map(({ architecture }) => architecture);
 }

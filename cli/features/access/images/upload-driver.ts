@@ -46,7 +46,7 @@ export async function readUploads(
 }
 
 /** Returns undefined if the engine lacks the image. */
-async function engineIdOf(
+export async function engineIdOf(
   context: CliContext,
   engine: OwnEngine["run"],
   image: string,
@@ -57,14 +57,16 @@ async function engineIdOf(
   return id && `sha256:${id.trim().replace(/^sha256:/, "")}`;
 }
 
+/** @param id by default, that of the image which has the name now */
 export async function uploadImage(
   context: CliContext,
   engine: OwnEngine["run"],
   image: string,
   to: Destination,
+  id?: string,
 ): Promise<Upload> {
   const Name = parseUploadName(image);
-  const EngineID = await engineIdOf(context, engine, Name);
+  const EngineID = id ?? (await engineIdOf(context, engine, Name));
   if (EngineID === undefined) {
     throw new CliError(
       EXIT.notFound,

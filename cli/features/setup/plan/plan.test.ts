@@ -26,6 +26,15 @@ describe("a new cluster", () => {
     expect(rolesOf(planOf(bare(letters), { managers }))).toBe(roles);
   });
 
+  test.each([
+    [['os VERSION_ID="12"'], 1],
+    [["has dockerd", 'engine {"ServerVersion":"20.10.24+dfsg1"}'], 1],
+    [['os VERSION_ID="12"', "has dockerd", 'engine {"ServerVersion":"28.5.2"}'], 0],
+  ])("says if a manager's engine is old: %j", (lines, count) => {
+    const { warnings } = planOf([machine("a", ...lines)]);
+    expect(warnings.filter((text) => text.includes("# syntax="))).toHaveLength(count);
+  });
+
   test("on public addresses is encrypted, and gets WireGuard", () => {
     const plan = planOf([machine("a"), machine("b", "has dockerd", "has wg", "has wireguard")]);
     expect(plan).toMatchObject({ isEncrypted: true, pool: undefined });

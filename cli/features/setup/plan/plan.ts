@@ -211,8 +211,11 @@ function cautions(
   const isFew = wanted === undefined && managers === 1 && nodes.length >= DEFAULT_MANAGERS;
   const isOlder = (one: string): boolean => one.localeCompare(version, "en", { numeric: true }) < 0;
   const older = cluster?.nodes.filter((node) => node.version !== "" && isOlder(node.version)) ?? [];
+  const oldBuilders = joining.filter(({ isManager, facts }) => isManager && facts.hasOldDocker);
   if (nodes.length === 0) return [];
   return [
+    oldBuilders.length > 0 &&
+      `the engine of ${oldBuilders.map(({ facts }) => facts.name).join(", ")} is the old Docker 20.10. To use COPY --link or here-documents there, a Dockerfile needs the first line \`# syntax=docker/dockerfile:1\`. Debian 13 has a newer engine`,
     wanted !== undefined &&
       managers !== wanted &&
       `the number of managers is ${managers}, not ${wanted}. ${roles}`,

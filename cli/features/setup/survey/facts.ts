@@ -39,6 +39,8 @@ export interface Facts {
   readonly wireguardPort: number;
   /** "chosen": skepd's configuration names one. "podman" counts from version 5 on. */
   readonly engine: "none" | "docker" | "podman" | "chosen";
+  /** It has Docker 20.10, or will get that. */
+  readonly hasOldDocker: boolean;
   readonly hasDockerCli: boolean;
   readonly hasSnapDocker: boolean;
   readonly isInSwarm: boolean;
@@ -137,6 +139,8 @@ export function parseFacts(output: string, timeMs: number): Facts {
   const isDocker = has("dockerd") || (engine !== undefined && !isPodman);
   const isWhole = ["", "installed", "not-installed"].includes(one("package"));
   const cidrs = [...all("address"), ...all("route")].map((line) => /[\da-f:.]+\/\d+/.exec(line));
+  const getsOldDocker =
+    !isDocker && !isPodman && os("ID") === "debian" && os("VERSION_ID") === "12";
   return {
     identity: one("identity"),
     name: parseHostname(setting("hostname") || one("hostname")),
@@ -159,6 +163,7 @@ export function parseFacts(output: string, timeMs: number): Facts {
     raftPort: portIn(setting("raft-port")),
     wireguardPort: portIn(setting("wireguard-port")),
     engine: setting("engine") ? "chosen" : isDocker ? "docker" : isPodman ? "podman" : "none",
+    hasOldDocker: getsOldDocker || one("engine").includes('"ServerVersion":"20.'),
     hasDockerCli: has("docker"),
     hasSnapDocker: has("snap-docker"),
     isInSwarm: engine ? !["", "inactive"].includes(engine.state) : has("swarm-state"),

@@ -13,11 +13,13 @@ import { requirePeers } from "../../../api/node-versions.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
 import { type CliContext, warn } from "../../../context/context.ts";
+import { type Holds, withHolds } from "../../../project/build-driver.ts";
 import { type Conversion, convert } from "../../../project/convert/convert.ts";
 import { withImagesOfOwners, withSteps } from "../../../project/convert/pre-start.ts";
 import type { ClusterFacts } from "../../../project/convert/scope.ts";
 import { placePaths } from "../../../project/paths/place-paths-driver.ts";
 import { readCheckout } from "../../../project/read/git-driver.ts";
+import { withoutBuildSecrets } from "../../../project/read/label-secrets.ts";
 import { placesIn } from "../../../project/read/lines.ts";
 import type { Project } from "../../../project/read/model.ts";
 import type { ResolvedProject } from "../../../project/read/project-driver.ts";
@@ -30,6 +32,7 @@ import {
   builtServices,
   type ImageOptions,
   nameImages,
+  withPullFlag,
 } from "./images/images-driver.ts";
 import { filesIn, type Pruning, planPruning } from "./orphans-driver.ts";
 import { withoutRefusedLabels } from "./refused-labels.ts";
@@ -54,10 +57,20 @@ export interface DeployOptions extends ImageOptions, GuardOptions {
 const LOOKS_FOR_DEVICES = 26;
 const LOOK_AGAIN_MS = 1_000;
 
-export async function deployProject(
+export function deployProject(
   context: CliContext,
   resolved: ResolvedProject,
   options: DeployOptions,
+): Promise<StackResult> {
+  const pulling = withPullFlag(resolved, options);
+  return withHolds(context, (holds) => buildAndDeploy(context, pulling, options, holds));
+}
+
+async function buildAndDeploy(
+  context: CliContext,
+  resolved: ResolvedProject,
+  options: DeployOptions,
+  holds: Holds,
 ): Promise<StackResult> {
   const { project, folder, sources } = resolved;
   const { name: stack } = project;
@@ -96,11 +109,11 @@ export async function deployProject(
 
   const builds = isPlan
     ? { built: builtServices(resolved, options) }
-    : await buildImages(context, resolved, cluster, options);
+    : await buildImages(context, resolved, cluster, options, holds);
   const { built } = builds;
   if (isPlan && built.length > 0) context.note(unbuiltNote(built));
   const { spec } = checked ?? paths;
-  const { services, logins } = await nameImages(
+  const { services, logins, guardedTags } = await nameImages(
     context,
     { ...resolved, project: withSteps(project).project },
     spec.Services,
@@ -113,6 +126,7 @@ export async function deployProject(
     ...pruning,
     ...(removals.length > 0 && { Prune: false, Keep: [] }),
     RegistryAuth: logins,
+    GuardedTags: guardedTags,
     RerunJobs: options.rerunsJobs === true,
     AnonymousVolumes: options.renewAnonVolumes ? ("renew" as const) : ("keep" as const),
     ...(isPlan && isLimited && { Unbuilt: buildableImages(project) }),
@@ -183,7 +197,8 @@ export function printStackFile(
   const cluster = { level: FEATURE_LEVEL, nodes: undefined, running: [] };
   const { remarks } = convert({ ...resolved, cluster, startTimeoutMs: undefined });
   report(context, resolved, remarks, isStrict);
-  const { file, lacks } = toStackFile(resolved.project.name, JSON.parse(resolved.printed));
+  const printed = withoutBuildSecrets(JSON.parse(resolved.printed));
+  const { file, lacks } = toStackFile(resolved.project.name, printed);
   if (lacks.length > 0) context.note(`A stack file cannot express ${lacks.join(", ")}.\n`);
   for (const warning of unknownLabelWarnings(file)) warn(context, warning);
   context.write(`${JSON.stringify(file, null, 2)}\n`);

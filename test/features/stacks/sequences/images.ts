@@ -1,4 +1,177 @@
 /** A deploy runs the images that it built and resolved. */
-import type { Sequences } from "../../volumes/sequences/stage.ts";
+import assert from "node:assert/strict";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { SKEP } from "../../../lib/cluster.ts";
+import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
+import { eventually } from "../../../lib/wait.ts";
+import { ok, refused, type Sequences, type Stage } from "../../volumes/sequences/stage.ts";
+import { BUILT, builtProject, contentOf } from "./built-project.ts";
 
-export const IMAGES: Sequences = {};
+const IDLE = { init: true, command: ["sleep", "1d"] };
+const PLATFORMS = ["linux/s390x", "linux/arm64", "linux/amd64"];
+
+async function specOf({ manager }: Stage, service: string) {
+  return (await manager.api(`/services/${service}`)).Spec;
+}
+
+async function tagsOf({ manager }: Stage): Promise<string> {
+  return manager.engine("images", "--format", "{{.Repository}}:{{.Tag}}");
+}
+
+/** Runs a line of the shell in the folder, where `skep` is the admin's. */
+function shell({ manager }: Stage, folder: string, line: string) {
+  const skep = `${process.execPath} ${SKEP} -H ${manager.host}`;
+  return manager.run("env", "-C", folder, "sh", "-c", line.replace("skep ", `${skep} `));
+}
+
+/** Returns a function that runs `skep` as a limited login. Its own engine is the manager's. */
+async function logIn(stage: Stage, stack: string) {
+  const { manager, hosts } = stage;
+  const [login, file] = [`${stack}-ci`, join(hosts.folder, `${stack}.login`)];
+  await manager.skepOk("access", "listen");
+  const rights = ["--role", "deploy", "--stack", stack, "--address", manager.address];
+  await manager.skepOk("access", "create", login, ...rights, "-o", file);
+  const env = ["-u", "DOCKER_HOST", "-u", "SKEP_HOST", `DOCKER_CONFIG=${file}.docker`];
+  const skep = [process.execPath, SKEP];
+  await ok(manager.run("env", ...env, ...skep, "login", file));
+  return (folder: string, ...args: readonly string[]) =>
+    manager.run("env", "-C", folder, ...env, `DOCKER_CONTEXT=skep-${login}`, ...skep, ...args);
+}
+
+/** While the first deploy still builds `slow`, the second takes the name of its `web`. */
+async function race(stage: Stage, stack: string, skepIn = stage.skepIn.bind(stage)) {
+  const image = `${stack}:1`;
+  const web = { ...BUILT, image, build: { context: ".", platforms: PLATFORMS } };
+  const dockerfile_inline = `FROM ${BUSYBOX_IMAGE}\nRUN sleep 8 # ${stack}`;
+  const slow = { ...IDLE, build: { context: ".", dockerfile_inline } };
+  const compose = { services: { web, slow, worker: { ...IDLE, image } } };
+  const folder = builtProject(stage, stack, "first", { compose });
+  const other = builtProject(stage, `${stack}-b`, "second", { compose: { services: { web } } });
+  const first = ok(skepIn(folder, "up"));
+  const isNamed = async () => (await tagsOf(stage)).includes(image);
+  await Promise.race([first, eventually("the first build has the name", 60_000, isNamed)]);
+  await Promise.all([first, ok(stage.skepIn(other, "up"))]);
+  assert.equal(await contentOf(stage, `${stack}_web`), "first");
+  assert.equal(await contentOf(stage, `${stack}_worker`), "first");
+  assert.equal(await contentOf(stage, `${stack}-b_web`), "second");
+  assert.doesNotMatch(await ok(skepIn(folder, "up")), /Updating/);
+  assert.doesNotMatch(await tagsOf(stage), /\.hold-/);
+  const { Image } = (await specOf(stage, `${stack}_web`)).TaskTemplate.ContainerSpec;
+  assert.ok(Image.startsWith(`${image}@sha256:`), Image);
+}
+
+async function fullDisk(stage: Stage): Promise<void> {
+  const { manager } = stage;
+  await ok(stage.skepIn(builtProject(stage, "full", "old"), "up"));
+  const before = await specOf(stage, "full_web");
+  const folder = builtProject(stage, "full", "new");
+  const incoming = join(manager.plan.dataRoot, "swarm/images/incoming");
+  const cause = /only \d+ MB are free on this node's disk/;
+  await manager.runOk("mount", "-t", "tmpfs", "-o", "size=100m", "small", incoming);
+  try {
+    assert.match(await refused(stage.skepIn(folder, "up")), cause);
+    assert.match(
+      await refused(stage.skepIn(folder, "stack", "deploy", "full", "--no-build")),
+      cause,
+    );
+    const update = ["service", "update", "-d", "--image", "full-web", "full_web"];
+    assert.match(await ok(manager.docker(...update)), cause);
+    assert.deepEqual((await specOf(stage, "full_web")).TaskTemplate, before.TaskTemplate);
+  } finally {
+    await manager.runOk("umount", incoming);
+  }
+  await ok(stage.skepIn(folder, "up", "--no-build"));
+  assert.equal(await contentOf(stage, "full_web"), "new");
+}
+
+async function movedTag(stage: Stage): Promise<void> {
+  const move = (content: string) =>
+    stage.manager.engine("build", "-t", "db:1", builtProject(stage, "db", content));
+  const db = { ...IDLE, image: "db:1", volumes: ["rows:/rows"] };
+  const compose = { services: { db, cache: { ...IDLE, image: "db:1" } }, volumes: { rows: {} } };
+  const folder = stage.project("moved", compose);
+  const doubt = /moved_db has data, and gets another image only because the tag db:1 has moved/;
+  await move("16");
+  await ok(stage.skepIn(folder, "up"));
+  await move("17");
+  const before = await specOf(stage, "moved_cache");
+  const refusal = await refused(stage.skepIn(folder, "up", "--careful"));
+  assert.match(refusal, doubt);
+  assert.doesNotMatch(refusal, /moved_cache/);
+  assert.match(
+    await refused(shell(stage, folder, 'echo n | script -qec "skep up" /dev/null')),
+    doubt,
+  );
+  await ok(stage.skepIn(folder, "up", "--careful", "--pull", "missing"));
+  assert.deepEqual(await specOf(stage, "moved_cache"), before);
+  assert.equal(await contentOf(stage, "moved_db"), "16");
+  assert.doesNotMatch(await ok(stage.skepIn(folder, "up", "--careful", "--pull", "always")), doubt);
+  assert.equal(await contentOf(stage, "moved_db"), "17");
+  await move("18");
+  assert.match(await ok(stage.skepIn(folder, "up")), doubt);
+  assert.equal(await contentOf(stage, "moved_db"), "18");
+}
+
+async function buildSecret(stage: Stage): Promise<void> {
+  const web = { ...BUILT, build: { context: ".", secrets: ["npm", "both"] }, secrets: ["both"] };
+  const secrets = { npm: { file: "content" }, both: { file: "content" } };
+  const steps = ["RUN --mount=type=secret,id=npm cp /run/secrets/npm /seen"];
+  const compose = { services: { web }, secrets };
+  await ok(stage.skepIn(builtProject(stage, "token", "s3cret", { compose, steps }), "up"));
+  assert.equal(await stage.exec("token_web", "cat /seen"), "s3cret");
+  const names = await stage.manager.dockerOk("secret", "ls", "--format", "{{.Name}}");
+  assert.deepEqual(names.match(/^token_.*/gm), ["token_both"]);
+}
+
+async function buildFlags(stage: Stage): Promise<void> {
+  const steps = ["ARG WORD", "RUN echo $WORD > /word; cat /proc/sys/kernel/random/uuid > /random"];
+  const web = { ...BUILT, build: { context: ".", args: { WORD: "$WORD" } } };
+  const root = builtProject(stage, "flags", "one", { compose: { services: { web } }, steps });
+  mkdirSync(join(root, "deploy"));
+  writeFileSync(join(root, "deploy/all.yaml"), "name: flags\ninclude: [../compose.yaml]\n");
+  writeFileSync(join(root, ".env"), "COMPOSE_FILE=deploy/all.yaml\nWORD=hello\n");
+  await ok(stage.skepIn(root, "up"));
+  assert.equal(await stage.exec("flags_web", "cat /word"), "hello");
+  const random = await stage.exec("flags_web", "cat /random");
+  assert.doesNotMatch(await ok(shell(stage, root, "skep up -f - < compose.yaml")), /Updating/);
+  await ok(stage.skepIn(root, "up", "-f", "compose.yaml", "--no-cache"));
+  assert.notEqual(await stage.exec("flags_web", "cat /random"), random);
+  assert.equal((await tagsOf(stage)).match(/^skep-build:flags-web_latest-\w+$/gm)?.length, 2);
+  assert.match(
+    await refused(stage.skepIn(root, "up", "--pull", "often")),
+    /always, missing, never/,
+  );
+}
+
+async function afterUpgrade(stage: Stage): Promise<void> {
+  const compose = { services: { web: BUILT, worker: { ...IDLE, image: "kept-web" } } };
+  const folder = builtProject(stage, "kept", "one", { compose });
+  await ok(stage.releasedSkep("0.4.0", folder, "up"));
+  assert.doesNotMatch(await ok(stage.skepIn(folder, "up")), /Updating/);
+  await stage.upgradeAll();
+  assert.doesNotMatch(await ok(stage.skepIn(folder, "up")), /Updating/);
+  assert.doesNotMatch(await tagsOf(stage), /skep-build/);
+}
+
+export const IMAGES: Sequences = {
+  P1: { title: "a build that the cluster cannot keep fails the deploy", play: fullDisk },
+  P6: { title: "a moved tag is guarded for a service with data", play: movedTag },
+  P9: { title: "a build's secret stays out of the cluster", play: buildSecret },
+  "shared-name": {
+    title: "two builds of one name each reach their own stack, also from a limited login",
+    async play(stage) {
+      await race(stage, "admins");
+      await race(stage, "team", await logIn(stage, "team"));
+    },
+  },
+  "build-flags": { title: "builds follow the project's files and --no-cache", play: buildFlags },
+  "containerd-builds": {
+    title: "with the containerd store, the upgrade keeps a build, and a name is shared",
+    hosts: { engine: "docker-28-containerd", release: "0.4.0" },
+    async play(stage) {
+      await afterUpgrade(stage);
+      await race(stage, "admins");
+    },
+  },
+};

@@ -7,11 +7,18 @@ import { pinOfUpload, type Upload } from "../../../../../shared/features/access/
 import { NEW_IMAGE_TIMEOUT_MS } from "../../../../api/stack-api.ts";
 import { CliError, EXIT } from "../../../../base/exit.ts";
 import type { CliContext } from "../../../../context/context.ts";
+import { type BuiltImage, buildOn, type Holds } from "../../../../project/build-driver.ts";
 import { IMAGE_LABEL } from "../../../../project/convert/convert.ts";
 import type { ClusterFacts } from "../../../../project/convert/scope.ts";
 import { imageOf } from "../../../../project/convert/scope.ts";
 import { loginFor } from "../../../../project/logins-driver.ts";
-import { followedBy, sourceOf } from "../../../../project/pull-policy.ts";
+import {
+  asksForNewest,
+  followedBy,
+  type PullChoice,
+  sourceOf,
+  withPullPolicy,
+} from "../../../../project/pull-policy.ts";
 import type { ResolvedProject } from "../../../../project/read/project-driver.ts";
 import {
   buildAndUpload,
@@ -19,6 +26,7 @@ import {
   type ServiceUploads,
   uploadedNames,
 } from "../../../access/images/project-images.ts";
+import { managersEngine, type Pin, shareBuild } from "./builds-driver.ts";
 
 export const RESOLVE_CHOICES = ["always", "changed", "never"] as const;
 
@@ -28,12 +36,18 @@ export interface ImageOptions {
   readonly withRegistryAuth?: boolean;
   /** `--build` or `--no-build`. */
   readonly build?: boolean;
+  /** False for `--no-cache`. */
+  readonly cache?: boolean;
+  /** Without a value, builds pull their base images too. */
+  readonly pull?: PullChoice | true;
 }
 
 export interface NamedImages {
   readonly services: readonly ServiceSpec[];
   /** By the service's name. */
   readonly logins: Readonly<Record<string, string>>;
+  /** As in `StackDeploy`. */
+  readonly guardedTags: readonly string[];
 }
 
 export interface Builds {
@@ -41,26 +55,22 @@ export interface Builds {
   readonly built: readonly string[];
   /** Only a team's stack has any. */
   readonly uploads?: ServiceUploads;
-}
-
-interface Pin {
-  readonly image: string;
-  readonly platforms: readonly Platform[];
-}
-
-interface Platform {
-  readonly Architecture?: string;
-  readonly OS?: string;
+  /** What an admin has built. */
+  readonly images?: ReadonlyMap<string, BuiltImage>;
+  /** Those of `images` that the nodes can get. */
+  readonly pins?: ReadonlyMap<string, Pin>;
 }
 
 /** From this level on, skepd leaves a service its image's id while the digest stays the same. */
 const KEEPS_ID_LEVEL = 5;
 
-/**
- * With the containerd image store, attestations give each build another id, and every deploy would
- * replace the tasks.
- */
-const BUILD_VARIABLES = { BUILDX_NO_DEFAULT_ATTESTATIONS: "1" };
+export function withPullFlag(
+  resolved: ResolvedProject,
+  { pull, build }: ImageOptions,
+): ResolvedProject {
+  const policy = pull === true ? "always" : pull;
+  return { ...resolved, project: withPullPolicy(resolved.project, policy, build) };
+}
 
 /** Returns the services that a deploy builds, whichever images there are. */
 export function builtServices(
@@ -84,8 +94,14 @@ export async function buildImages(
   resolved: ResolvedProject,
   cluster: ClusterFacts,
   options: ImageOptions,
+  holds: Holds,
 ): Promise<Builds> {
   const { project } = resolved;
+  const flags = [
+    ...(options.cache === false ? ["--no-cache"] : []),
+    ...(options.pull === true ? ["--pull"] : []),
+  ];
+  const build = { resolved, flags, holds };
   if (cluster.isLimited) {
     const isFound = async (image: string): Promise<boolean> => {
       const login = options.withRegistryAuth
@@ -93,10 +109,36 @@ export async function buildImages(
         : undefined;
       return isInRegistry(context, image, login);
     };
-    const build = { resolved, cluster, flag: options.build, variables: BUILD_VARIABLES, isFound };
-    const uploads = await buildAndUpload(context, build);
+    const limited = { ...build, cluster, flag: options.build, isFound };
+    const uploads = await buildAndUpload(context, limited);
     return { built: [...uploads.keys()], uploads };
   }
+  const built = await pullOrBuild(context, resolved, cluster, options);
+  if (built.length === 0) return { built };
+  const [uploaded, images] = await Promise.all([
+    uploadedNames(context, project.name),
+    buildOn(context, managersEngine(context, cluster), build, built),
+  ]);
+  const uploads = await replaceUploads(context, resolved, cluster, images, uploaded);
+  const pins = new Map<string, Pin>();
+  const share = async ([key, image]: readonly [string, BuiltImage]): Promise<void> => {
+    if (uploads.has(key) || options.resolveImage === "never") return;
+    const stored = cluster.running.find(({ Name }) => Name === `${project.name}_${key}`);
+    const pin = await shareBuild(context, image, pinOf(stored ?? {}));
+    if (pin !== undefined) pins.set(key, pin);
+  };
+  await Promise.all([...images].map(share));
+  return { built, uploads, images, pins };
+}
+
+/** Pulls for an admin, and returns the services that need a build. */
+async function pullOrBuild(
+  context: CliContext,
+  resolved: ResolvedProject,
+  cluster: ClusterFacts,
+  options: ImageOptions,
+): Promise<readonly string[]> {
+  const { project } = resolved;
   const names = [...builtServices(resolved, options)];
   for (const [name, service] of Object.entries(project.services ?? {})) {
     const source = sourceOf(service, options.build);
@@ -111,7 +153,10 @@ export async function buildImages(
     // The pull also ends the claim that an earlier build has on the name.
     if (source === "always" || (source === "missing" && !(await isThere()))) {
       const pull = ["pull", "--ignore-pull-failures", name];
-      await resolved.compose(pull, { shown: true, usesEngine: true });
+      // Compose would follow the file's policy in place of the flag's.
+      const override =
+        options.pull && JSON.stringify({ services: { [name]: { pull_policy: "always" } } });
+      await resolved.compose(pull, { shown: true, usesEngine: true }, override);
     }
     if (await isThere()) continue;
     // Another manager may have built it, or only other nodes have its platform.
@@ -123,14 +168,7 @@ export async function buildImages(
     }
     names.push(name);
   }
-  if (names.length === 0) return { built: names };
-  const env = { ...BUILD_VARIABLES, ...process.env };
-  const [uploaded] = await Promise.all([
-    uploadedNames(context, project.name),
-    resolved.compose(["build", ...names], { shown: true, usesEngine: true, env }),
-  ]);
-  const uploads = await replaceUploads(context, resolved, cluster, { built: names, uploaded });
-  return { built: names, uploads };
+  return names;
 }
 
 export async function nameImages(
@@ -139,10 +177,13 @@ export async function nameImages(
   wanted: readonly ServiceSpec[],
   cluster: ClusterFacts,
   options: ImageOptions,
-  { built, uploads }: Builds,
+  { built, uploads, images, pins }: Builds,
 ): Promise<NamedImages> {
   const services: ServiceSpec[] = [];
   const logins: Record<string, string> = {};
+  const guardedTags: string[] = [];
+  const imageIn = (key: string): string =>
+    taggedImage(imageOf(project, key, project.services?.[key] ?? {}));
   for (const spec of wanted) {
     const { Name: name = "" } = spec;
     const key = name.slice(project.name.length + 1);
@@ -173,10 +214,20 @@ export async function nameImages(
       (service.build !== undefined && !isSame) ||
       (isRebuilt && cluster.level >= KEEPS_ID_LEVEL);
     const takesId = mayDiffer && seesEngine && !kept?.image.includes("@");
-    const id = takesId ? await builtId(context, image, before) : idOf(before);
-    services.push(withImage(spec, kept ?? { image: taggedImage(image), platforms: [] }, id));
+    // A service may name the image that another one builds.
+    const builder = built.includes(key) ? key : built.find((one) => imageIn(one) === imageIn(key));
+    const theirs = uploads?.get(builder ?? "");
+    const shared = theirs ? pinFor(theirs) : pins?.get(builder ?? "");
+    const keptId = shared?.image === pinOf(stored ?? {}).image ? idOf(stored) : undefined;
+    const id = takesId
+      ? (keptId ?? images?.get(key)?.Id ?? (await builtId(context, image, before)))
+      : idOf(before);
+    const pin = kept ?? shared ?? { image: taggedImage(image), platforms: [] };
+    services.push(withImage(spec, pin, id));
+    const isAskedFor = builder !== undefined || isRebuilt || asksForNewest(service);
+    if (isSame && !isAskedFor) guardedTags.push(name);
   }
-  return { services, logins };
+  return { services, logins, guardedTags };
 }
 
 /** Another deploy may upload the same name meanwhile, so the digest says which build is meant. */

@@ -49,3 +49,28 @@ test("a rebuilt image brings its id, so that a rebuild of the earlier one is not
   // The service may have that image already, and a skepd of 0.4.0 would replace its tasks.
   expect(await deploy(service, { engine: "new", level: 4 })).toEqual([NAME, "old"]);
 });
+
+test("a build reaches each service of its name, and only other images are guarded", async () => {
+  const services = {
+    web: { image: NAME, build: BUILD },
+    worker: { image: NAME },
+    db: { image: "db:1" },
+  };
+  const specs = Object.entries(services).map(([key, { image }]) => ({
+    ...specOf(`${image}@sha256:a`, undefined, image),
+    Name: `app_${key}`,
+  }));
+  const builds = {
+    built: ["web"],
+    images: new Map([["web", { name: NAME, Id: "own" }]]),
+    pins: new Map([["web", { image: `${NAME}@sha256:b`, platforms: [] }]]),
+  };
+  const project = { name: "app", services };
+  const named = await nameImages({}, { project }, specs, { running: specs }, {}, builds);
+  expect(named.services.map((one) => one.TaskTemplate.ContainerSpec)).toEqual([
+    { Image: `${NAME}@sha256:b`, Labels: { "skep.image-id": "own" } },
+    { Image: `${NAME}@sha256:b`, Labels: {} },
+    { Image: "db:1", Labels: {} },
+  ]);
+  expect(named.guardedTags).toEqual(["app_db"]);
+});

@@ -1,0 +1,80 @@
+/** Builds on the manager's engine, and has the managers keep those very images. */
+
+import { markOf } from "../../../../../shared/domain/images/own-builds.ts";
+import {
+  BUILDS_PATH,
+  type BuildRequest,
+  type SharedBuild,
+} from "../../../../../shared/domain/images/shared-build.ts";
+import { withImageProgress } from "../../../../api/image-progress.ts";
+import { NEW_IMAGE_TIMEOUT_MS } from "../../../../api/stack-api.ts";
+import { withoutRoute } from "../../../../connection/api-client.ts";
+import { type CliContext, warn } from "../../../../context/context.ts";
+import type { BuildEngine, BuiltImage } from "../../../../project/build-driver.ts";
+import type { ClusterFacts } from "../../../../project/convert/scope.ts";
+import {
+  architectureFor,
+  imageArchitectureOf,
+  platformsOfNodes,
+} from "../../../access/images/own-engine.ts";
+import { architecturesOf } from "../../../access/images/project-images.ts";
+
+export interface Pin {
+  readonly image: string;
+  readonly platforms: SharedBuild["Platforms"];
+}
+
+interface EngineInfo {
+  readonly Architecture?: string;
+  readonly DriverStatus?: readonly (readonly string[])[] | null;
+}
+
+/** From this level on, skepd removes old builds. A mark would hide them from `docker image prune`. */
+const MARKS_LEVEL = 5;
+
+export function managersEngine(context: CliContext, cluster: ClusterFacts): BuildEngine {
+  const api = context.api();
+  const mark = ({ name, Id }: BuiltImage): Promise<unknown> => {
+    const [repo, tag] = markOf(name, Id).split(":");
+    return api.call(`/images/${Id}/tag`, { method: "POST", query: { repo, tag } });
+  };
+  return {
+    run: { usesEngine: true, env: process.env },
+    choosePlatforms: async (listed) => {
+      const { Architecture = "", DriverStatus } = await api.call<EngineInfo>("/info");
+      const nodes = architecturesOf(cluster);
+      const preferred = architectureFor(imageArchitectureOf(Architecture), nodes);
+      // Only the containerd image store holds an image for several platforms.
+      const holdsSeveral = DriverStatus?.flat().includes("io.containerd.snapshotter.v1");
+      return platformsOfNodes(listed, preferred, nodes).slice(0, holdsSeveral ? undefined : 1);
+    },
+    find: (name) => api.find(`/images/${name}/json`),
+    ...(cluster.level >= MARKS_LEVEL && { mark }),
+    untag: (name) => api.call(`/images/${name}`, { method: "DELETE", query: { noprune: true } }),
+  };
+}
+
+/**
+ * Returns undefined where skepd can't take a build by its id, so that the deploy names it as usual.
+ * @param stored what the service runs
+ */
+export async function shareBuild(
+  context: CliContext,
+  { name, Id, RepoDigests }: BuiltImage,
+  stored: Pin,
+): Promise<Pin | undefined> {
+  const [storedName, digest] = stored.image.split("@");
+  // The service has this build from a registry. The classic store may give a copy another digest.
+  const isPushed = digest !== Id && RepoDigests?.includes(name.replace(/:[^:]+$/, `@${digest}`));
+  if (isPushed && storedName === name) return stored;
+  const asked = context.api().call<SharedBuild>(BUILDS_PATH, {
+    method: "POST",
+    body: { Name: name, ID: Id } satisfies BuildRequest,
+    signal: context.signal,
+    timeoutMs: NEW_IMAGE_TIMEOUT_MS,
+  });
+  const shared = await withImageProgress(context, [name], asked).catch(withoutRoute);
+  if (shared?.Image === undefined) return undefined;
+  for (const warning of shared.Warnings) warn(context, warning);
+  return { image: shared.Image, platforms: shared.Platforms };
+}

@@ -1,0 +1,139 @@
+/**
+ * Builds services' images, and finds each by a tag that no other build has. The project's own name
+ * for an image may mean another command's build by the time that Compose ends.
+ */
+import { randomBytes } from "node:crypto";
+import { taggedImage } from "../../shared/domain/images/image-name.ts";
+import { holdOf } from "../../shared/domain/images/own-builds.ts";
+import { isBecause } from "../../shared/util/error-reason.ts";
+import { messageOf } from "../../shared/util/errors.ts";
+import { CliError, EXIT } from "../base/exit.ts";
+import { type CliContext, warn } from "../context/context.ts";
+import { imageOf } from "./convert/scope.ts";
+import { type Run, runDocker } from "./docker-driver.ts";
+import type { Service } from "./read/model.ts";
+import type { ResolvedProject } from "./read/project-driver.ts";
+
+export interface EngineImage {
+  readonly Id: string;
+  readonly RepoDigests?: readonly string[] | null;
+}
+
+export interface BuiltImage extends EngineImage {
+  /** The project's name for it, with its tag. */
+  readonly name: string;
+}
+
+export interface BuildEngine {
+  readonly run: Run;
+  /** Returns those of a service's `build.platforms` that the engine builds for this cluster. */
+  readonly choosePlatforms: (listed: readonly string[]) => Promise<readonly string[]>;
+  readonly find: (name: string) => Promise<EngineImage | undefined>;
+  /** Set if the engine keeps marks: see own-builds.ts. */
+  readonly mark?: (image: BuiltImage) => Promise<unknown>;
+  /** Also works after Ctrl-C. */
+  readonly untag: (name: string) => Promise<unknown>;
+}
+
+export interface Build {
+  readonly resolved: ResolvedProject;
+  /** For `docker compose build`. */
+  readonly flags: readonly string[];
+  readonly holds: Holds;
+}
+
+/** Each function ends one hold. */
+export type Holds = (() => Promise<unknown>)[];
+
+/**
+ * With the containerd image store, attestations give each build another id, and every deploy would
+ * replace the tasks.
+ */
+const VARIABLES = { BUILDX_NO_DEFAULT_ATTESTATIONS: "1" };
+
+/** Ends the holds of a deploy's builds, however the deploy ends. */
+export async function withHolds<Result>(
+  context: CliContext,
+  deploy: (holds: Holds) => Promise<Result>,
+): Promise<Result> {
+  const holds: Holds = [];
+  const report = (error: unknown): void =>
+    warn(context, `a build keeps its temporary tag in skep-build: ${messageOf(error)}`);
+  try {
+    return await deploy(holds);
+  } finally {
+    await Promise.all(holds.map((end) => end().catch(report)));
+  }
+}
+
+/** Returns the images by the service's name in the file. */
+export async function buildOn(
+  context: CliContext,
+  engine: BuildEngine,
+  { resolved: { project, compose }, flags, holds }: Build,
+  keys: readonly string[],
+): Promise<ReadonlyMap<string, BuiltImage>> {
+  const images = new Map<string, BuiltImage>();
+  const prepare = async (key: string) => {
+    const service = project.services?.[key] ?? {};
+    const name = taggedImage(imageOf(project, key, service));
+    const before = engine.mark && (await engine.find(name))?.Id;
+    const hold = holdOf(name, before, randomBytes(8).toString("hex"));
+    holds.push(async () => {
+      // A build that fails may have finished some images.
+      const image = images.get(key) ?? (await engine.find(hold));
+      if (image === undefined) return;
+      if (image.Id !== before) await engine.mark?.({ ...image, name });
+      await engine.untag(hold);
+    });
+    return { key, name, hold, fields: overrideOf(hold, await platformsFor(engine, service)) };
+  };
+  const builds = await Promise.all(keys.map(prepare));
+  const entries = builds.map(({ key, fields }) => `  ${JSON.stringify(key)}: ${fields}\n`);
+  const run = { ...engine.run, env: { ...VARIABLES, ...engine.run.env }, shown: true };
+  await compose(["build", ...flags, ...keys], run, `services:\n${entries.join("")}`).catch(
+    async (error: unknown) => {
+      throw (isBecause(error, "docker-failed") && (await oldEngineError(context, engine))) || error;
+    },
+  );
+  const read = async ({ key, name, hold }: (typeof builds)[number]): Promise<void> => {
+    const image = await engine.find(hold);
+    const message = `${key}: the build left no image in the engine. Does the builder load its images?`;
+    if (image === undefined) throw new CliError(EXIT.failed, message);
+    images.set(key, { ...image, name });
+  };
+  await Promise.all(builds.map(read));
+  return images;
+}
+
+/** `docker compose build` would build all of `build.platforms`. */
+async function platformsFor(
+  engine: BuildEngine,
+  { build: { platforms = [] } = {}, platform }: Service,
+): Promise<readonly string[]> {
+  if (platforms.length < 2) return [];
+  const named = platform ?? process.env["DOCKER_DEFAULT_PLATFORM"];
+  return named ? platforms.filter((one) => one === named) : engine.choosePlatforms(platforms);
+}
+
+function overrideOf(hold: string, platforms: readonly string[]): string {
+  const tags = `tags: ["${hold}"]`;
+  if (platforms.length === 0) return `{ build: { ${tags} } }`;
+  const build = `build: { ${tags}, platforms: !override ${JSON.stringify(platforms)} }`;
+  return `{ ${build}, platform: ${JSON.stringify(platforms[0])} }`;
+}
+
+/** Returns undefined unless the engine is older than Docker 23. */
+async function oldEngineError(
+  context: CliContext,
+  { run }: BuildEngine,
+): Promise<CliError | undefined> {
+  const args = ["version", "--format", "{{.Server.Version}}"];
+  // The build has said what is wrong with an engine that does not answer.
+  const answer = await runDocker(context, args, { ...run, failure: "" }).catch(() => "");
+  if (!answer.startsWith("20.")) return undefined;
+  const message =
+    "the build failed on Docker 20.10, which knows neither COPY --link nor here-documents. " +
+    "A Dockerfile that uses them needs this first line: # syntax=docker/dockerfile:1";
+  return new CliError(EXIT.failed, message, { kind: "docker-failed" });
+}

@@ -1,0 +1,16 @@
+/** The request with which a deploy has the managers keep its build, and their answer. */
+
+export const BUILDS_PATH = "/skep/v1/images/builds";
+
+export interface BuildRequest {
+  readonly Name: string;
+  /** In the engine of the manager that takes the request. Another image may have the name by now. */
+  readonly ID: string;
+}
+
+export interface SharedBuild {
+  /** The name with its digest. Absent if this manager exchanges no images with its engine. */
+  readonly Image?: string;
+  readonly Platforms: readonly { readonly Architecture?: string; readonly OS?: string }[];
+  readonly Warnings: readonly string[];
+}
