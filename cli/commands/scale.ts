@@ -3,8 +3,10 @@ import type { Command } from "commander";
 import type { ApiService } from "../../shared/domain/api/api-types.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { requireGuards, withGuards } from "../api/guard-driver.ts";
+import { CliError, EXIT } from "../base/exit.ts";
 import { parseCount, usageError } from "../base/units.ts";
 import { ApiClient, targetFrom } from "../connection/api-client.ts";
+import { Declined } from "../context/confirm-driver.ts";
 import { type CliContext, oldSpelling } from "../context/context.ts";
 import { addAutoscaling } from "../features/autoscale/command.ts";
 import { planOf } from "../features/plan/plan-driver.ts";
@@ -98,6 +100,10 @@ async function send(
     const spec = scaledServiceSpec(Spec, replicas);
     await writeService(context, `/services/${ID}/update`, spec, options, {
       version: Version.Index,
+    }).catch((error: unknown) => {
+      if (!(error instanceof Declined) || scaled.length === 0) throw error;
+      const rest = wanted.slice(scaled.length).map((one) => one.name);
+      throw new CliError(EXIT.failed, `not scaled: ${rest.join(", ")}`);
     });
     // The manager's warning has said why the count of such a service stays.
     if (rangeOf(Spec) === undefined) context.write(`${name} scaled to ${replicas}\n`);

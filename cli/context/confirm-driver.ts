@@ -3,6 +3,9 @@ import { createInterface } from "node:readline/promises";
 import { CliError, EXIT } from "../base/exit.ts";
 import type { CliContext } from "./context.ts";
 
+/** The person has not said yes. */
+export class Declined extends CliError {}
+
 export async function confirm(context: CliContext, question: string): Promise<void> {
   const lines = createInterface({ input: process.stdin, terminal: false, signal: context.signal });
   context.nameCluster?.();
@@ -15,5 +18,5 @@ export async function confirm(context: CliContext, question: string): Promise<vo
   if (/^\s*y(?:es)?\s*$/i.test(answer ?? "")) return;
   const isUnanswered = answer === undefined && !context.signal.aborted;
   const hint = isUnanswered ? ": there was no answer. Add --yes in a script" : "";
-  throw new CliError(EXIT.failed, `nothing was changed${hint}`);
+  throw new Declined(EXIT.failed, `nothing was changed${hint}`);
 }

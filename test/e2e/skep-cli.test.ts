@@ -4,8 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { findCommand } from "../../agent/network/installed-driver.ts";
 import { receiverForTest } from "../../manager/features/notify/testing.ts";
 import { addressFlags, type CommandResult, runCommand, TestCluster } from "../lib/cluster.ts";
+import { skipBecause } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
 const SKEP = fileURLToPath(new URL("../../cli/bin/skep.js", import.meta.url));
@@ -203,6 +205,12 @@ describe("skep", () => {
       "shop_app scaled to 2\nshop_db scaled to 1",
     );
     expect(await counts()).toBe("2/2\n1/1");
+    if (!skipBecause(findCommand("script") ? undefined : "a terminal needs script")) {
+      const typed = `${process.execPath} ${SKEP} -H ${cluster.node(0).host} scale -p shop app=1 db=2`;
+      const declined = await runCommand("script", ["-qec", typed, "/dev/null"], { input: "n\n" });
+      expect(declined.stdout).toMatch(/shop_app scaled to 1.*not scaled: shop_db/s);
+      expect(declined.code).toBe(1);
+    }
     await ok("service", "rm", "shop_app", "shop_db");
   });
 
