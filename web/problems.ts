@@ -1,6 +1,6 @@
 /** The problems and the verdicts at the shown moment, as signals. The managers decide what a problem is. */
 import { computed, type ReadonlySignal } from "@preact/signals";
-import { type Problem, SEVERITIES } from "../shared/domain/verdict/problem.ts";
+import { type Problem, SEVERITIES, type TwinWriters } from "../shared/domain/verdict/problem.ts";
 import { moment } from "./address-client.ts";
 import { connection, hasLeader, nodes, past, problemList, services, shownAt } from "./cluster.ts";
 import type { ServiceRow } from "./service-state.ts";
@@ -30,6 +30,11 @@ export const isStale: ReadonlySignal<boolean> = computed(
 /** The critical problems come first. */
 export const problems: ReadonlySignal<readonly Problem[]> = computed(() => known.value ?? []);
 
+/** The history does not record them. */
+export const twinWriters: ReadonlySignal<readonly TwinWriters[]> = computed(
+  () => (moment.value === undefined && problemList.value?.twinWriters) || [],
+);
+
 /** It follows the tasks only once a second, because rows and numbers that flicker can't be read. */
 export const serviceRows: ReadonlySignal<readonly ServiceRow[]> = computed(() => {
   shownAt.value;
@@ -44,7 +49,8 @@ function verdictWith(hasLeader: boolean): ClusterVerdict {
     ? [...new Set(services.peekAll().flatMap(({ stack }) => stack ?? []))]
     : undefined;
   const facts = { problems: known.value, hasLeader, nodes: nodes.all.value, stacks };
-  return clusterVerdict({ ...facts, services: verdicts });
+  const hasTwinWriters = twinWriters.value.length > 0;
+  return clusterVerdict({ ...facts, services: verdicts, hasTwinWriters });
 }
 
 export const verdict: ReadonlySignal<ClusterVerdict> = computed(() => {

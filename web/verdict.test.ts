@@ -28,6 +28,11 @@ test.each([
   expect(clusterVerdict(facts)).toEqual({ kind, text });
 });
 
+test("two writers of one volume are not green", () => {
+  const facts = { problems: [], hasLeader: true, services: [], nodes: [], hasTwinWriters: true };
+  expect(clusterVerdict(facts).kind).toBe("unsure");
+});
+
 test.each([
   ["ok", "All is well in shop", ["shop"]],
   ["ok", "All is well in 2 stacks", ["shop", "blog"]],

@@ -41,6 +41,7 @@ export interface ClusterFacts {
   readonly nodes: readonly LiveNode[];
   /** The stacks of the shown services, if the visitor sees no others. */
   readonly stacks?: readonly string[] | undefined;
+  readonly hasTwinWriters?: boolean;
 }
 
 export function clusterVerdict(facts: ClusterFacts): ClusterVerdict {
@@ -54,6 +55,7 @@ export function clusterVerdict(facts: ClusterFacts): ClusterVerdict {
   const headline = headlineOf(services);
   if (headline.kind !== "ok") return headline;
   if (nodes.some(isSilent)) return { kind: "unsure", text: "A node is not answering" };
+  if (facts.hasTwinWriters) return { kind: "unsure", text: "Several services write the same data" };
   if (stacks === undefined) return headline;
   // Its stack may run, and not be handed over yet.
   if (services.length === 0) return { kind: "unknown", text: "No services to show" };

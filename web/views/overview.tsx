@@ -10,7 +10,7 @@ import { Stat, Stats } from "../parts/facts.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Meter } from "../parts/meter.tsx";
 import { ProblemCards } from "../parts/problem-card.tsx";
-import { isStale, problems, serviceRows, verdict } from "../problems.ts";
+import { isStale, problems, serviceRows, twinWriters, verdict } from "../problems.ts";
 import { type ServiceRow, type Tone, worstTone } from "../service-state.ts";
 import { VERDICT_TONES } from "../verdict.ts";
 import { NoCluster } from "./no-cluster.tsx";
@@ -39,6 +39,12 @@ export function OverviewView(): JSX.Element {
   return (
     <div class="view">
       <Headline summary={shown} />
+      {twinWriters.value.map(({ storage, services }) => (
+        <p key={`${storage} ${services}`}>
+          {services.join(", ")} write the {storage} with the same image and command. After a rename,
+          remove the old service.
+        </p>
+      ))}
       <ProblemCards problems={problems.value} />
       <UnwellCard rows={shown.services} />
       <Totals summary={shown} />

@@ -6,7 +6,6 @@ import {
   type Problem,
   type ProblemList,
   SEVERITIES,
-  type TwinWriters,
 } from "../../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
 import {
@@ -28,7 +27,6 @@ import { asking } from "../../api/ask-leader.ts";
 import type { ActingPorts, ManagerFeature } from "../../api/feature.ts";
 import { json } from "../../api/route.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
-import { twinWritersOf } from "../../volumes/mounts/writers.ts";
 import { LOCAL_BACKUP_ERRORS } from "./local-backups.ts";
 import type { Symptoms } from "./sickness.ts";
 import { followSickness } from "./sickness-loop.ts";
@@ -128,9 +126,9 @@ function verdictFamilies(verdicts: readonly Verdict[]): readonly MetricFamily[] 
   ];
 }
 
-function statusOf(keeper: ProblemKeeper, twinWriters: readonly TwinWriters[]): ProblemList {
+function statusOf(keeper: ProblemKeeper): ProblemList {
   const services = keeper.verdicts().toSorted((a, b) => compareNames(a.name, b.name));
-  return { ...keeper.list(), services, ...(twinWriters.length > 0 && { twinWriters }) };
+  return { ...keeper.list(), services };
 }
 
 export const PROBLEMS: ManagerFeature = {
@@ -141,8 +139,7 @@ export const PROBLEMS: ManagerFeature = {
       method: "GET",
       path: "/skep/v1/problems",
       access: "read",
-      handler: async (_request, { views, store }) =>
-        json(statusOf(keeperOf(views), store.view(twinWritersOf))),
+      handler: async (_request, { views }) => json(statusOf(keeperOf(views))),
       page: "read-only",
       about:
         "Lists the cluster's problems and its services' verdicts, also without a quorum (`skep status`).",

@@ -9,6 +9,7 @@ import {
   type Problem,
   type ProblemList,
   QUORUM_LOST,
+  type TwinWriters,
 } from "../../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
 import type { BackupCoverage } from "../../../shared/features/cluster-backups/coverage.ts";
@@ -22,6 +23,7 @@ import type { Consensus } from "../../raft/consensus.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { Change, ReadTx, Store, Subscription } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
+import { twinWritersOf } from "../../volumes/mounts/writers.ts";
 import { changesCoverage, coverageOf } from "../cluster-backups/coverage.ts";
 import { Judge } from "./judge.ts";
 import { EMPTY_LEDGER, type Ledger } from "./ledger.ts";
@@ -74,6 +76,7 @@ export class ProblemsLoop implements ProblemKeeper {
   #judging: Judging | undefined;
   #quorumLost: Problem | undefined;
   #coverage: BackupCoverage | undefined;
+  #twins: readonly TwinWriters[] | undefined;
   #hasLedger = false;
   #isSettled = false;
   /** What the listeners were told last. */
@@ -90,6 +93,10 @@ export class ProblemsLoop implements ProblemKeeper {
       ({ reset, changes }) => {
         if (reset) this.#verdicts.reset();
         if (reset || changes.some(changesCoverage)) this.#coverage = undefined;
+        // A task that ends can only shorten the list.
+        const isListed = (this.#twins?.length ?? 0) > 0;
+        if (reset || isListed || changes.some(({ table }) => table !== "task"))
+          this.#twins = undefined;
         for (const change of changes) this.#verdicts.apply(change);
       },
     );
@@ -102,11 +109,13 @@ export class ProblemsLoop implements ProblemKeeper {
 
   list(): ProblemList {
     const open = this.#ledger.open.map(({ problem }) => problem);
+    const twinWriters = this.#twinWriters();
     return {
       cluster: this.#clusterName(),
       atMs: this.#ports.clock.now(),
       problems: this.#quorumLost === undefined ? open : [this.#quorumLost, ...open],
       backups: this.#backups(),
+      ...(twinWriters.length > 0 && { twinWriters }),
       ...(!this.#isSettled && { settling: true }),
     };
   }
@@ -154,6 +163,11 @@ export class ProblemsLoop implements ProblemKeeper {
   #backups(): BackupCoverage {
     this.#coverage ??= this.#ports.store.view(coverageOf);
     return this.#coverage;
+  }
+
+  #twinWriters(): readonly TwinWriters[] {
+    this.#twins ??= this.#ports.store.view(twinWritersOf);
+    return this.#twins;
   }
 
   #clusterName(): string {
@@ -301,7 +315,7 @@ export class ProblemsLoop implements ProblemKeeper {
 
   #tell(): void {
     const state = [this.#version, this.#isSettled, this.#quorumLost, this.#clusterName()];
-    const text = JSON.stringify([state, this.#backups()]);
+    const text = JSON.stringify([state, this.#backups(), this.#twinWriters()]);
     if (text === this.#told) return;
     this.#told = text;
     for (const listener of [...this.#listeners]) listener();

@@ -12,6 +12,7 @@ import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
+import { commonOwner } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../labels.ts";
 import { hasOneUser } from "../policy.ts";
@@ -81,7 +82,9 @@ export function twinWritersOf(tx: ReadTx): readonly TwinWriters[] {
     const [first] = twins;
     if (first === undefined) return [];
     const names = new Set(twins.map(({ service }) => service.spec.Name ?? service.id));
-    return { storage: titleOf(first.storage.name), services: [...names].sort(compareNames) };
+    const owner = commonOwner(twins.map(({ service }) => service.owner));
+    const services = [...names].sort(compareNames);
+    return { storage: titleOf(first.storage.name), services, ...(owner && { owner }) };
   });
 }
 

@@ -140,6 +140,8 @@ export interface TwinWriters {
   /** Like "volume shop_data". */
   readonly storage: string;
   readonly services: readonly string[];
+  /** Set if all of them are one team's. */
+  readonly owner?: string;
 }
 
 /** `GET /skep/v1/problems`. Every manager answers, also without a quorum. */
@@ -155,7 +157,7 @@ export interface ProblemList {
   readonly services?: readonly Verdict[];
   /** A notice, which is no problem. */
   readonly backups?: BackupCoverage;
-  /** A notice too, because such services may be meant. Absent if empty, and in the live stream. */
+  /** A notice too, because such services may be meant. Absent if empty. */
   readonly twinWriters?: readonly TwinWriters[];
   /** For some seconds after a start and around an election, the list may be out of date. */
   readonly settling?: true;

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { on, ProblemCluster } from "../../../../test/features/problems/problem-cluster.ts";
 import { META } from "../../../../test/lib/objects.ts";
 import { mounting } from "../../../../test/lib/volume-cluster.ts";
-import { problemsFor } from "./own-problems.ts";
+import { problemListFor, problemsFor } from "./own-problems.ts";
 
 const RIGHTS = { owners: new Map([["team", "shop"]]), seesAll: false };
 
@@ -51,4 +51,14 @@ test("a team gets the choice for its lost volume, unless that names another stac
   await cluster.setState("d", "down");
   await cluster.run(20);
   expect(JSON.stringify(problemsFor(RIGHTS, cluster.problems()))).not.toMatch(/other|skep volume/);
+});
+
+test("a team learns of two writers only if both are its own", () => {
+  const twinWriters = ["team", "other", undefined].map((owner) => ({
+    storage: `volume of ${owner}`,
+    services: ["db", "pg"],
+    owner,
+  }));
+  const list = problemListFor(RIGHTS, { cluster: "c", atMs: 0, problems: [], twinWriters });
+  expect(list.twinWriters).toEqual([twinWriters[0]]);
 });

@@ -83,11 +83,13 @@ export function problemListFor(rights: Rights, list: ProblemList): ProblemList {
   if (rights.seesAll) return list;
   const { cluster, atMs, problems, settling } = list;
   const stacks = [...rights.owners.values()];
+  const twinWriters = list.twinWriters?.filter(({ owner }) => sees(rights, owner)) ?? [];
   return {
     cluster,
     stacks,
     atMs,
     problems: problemsFor(rights, problems),
+    ...(twinWriters.length > 0 && { twinWriters }),
     ...(settling && { settling }),
   };
 }
