@@ -27,6 +27,17 @@ const OPTIONS = [
   "RemoteCommand=none",
 ];
 
+/**
+ * Waits until its input ends, and removes what a tunnel leaves. A shared connection (ControlMaster)
+ * keeps a forwarding until somebody cancels it. `-O cancel` would also cancel the forwardings of
+ * the user's configuration, so it gets only the connection's path.
+ */
+const CLEAN_UP = `folder=$1 forwarding=$2; shift 2
+read -r _
+rm -rf "$folder"
+shared=$(ssh -G "$@" | sed -n 's/^controlpath //p')
+[ -S "$shared" ] && exec ssh -F /dev/null -S "$shared" -O cancel -L "$forwarding" skepd`;
+
 /** Returns the local socket that leads to skepd. After an `early` call, the process may still end. */
 export type Tunnel = (when?: "early") => Promise<string>;
 
@@ -63,12 +74,19 @@ async function openTunnel(
 ): Promise<string> {
   const folder = makeSocketFolder();
   const path = join(folder, "api.sock");
+  const forwarding = `${path}:${socketPath}`;
+  const login = [...(port === undefined ? [] : ["-p", port]), "--", host];
+  // Its own session lets it outlive this process, also after Ctrl-C or SIGKILL.
+  const cleaner = startProgram(["/bin/sh", "-c", CLEAN_UP, "sh", folder, forwarding, ...login], {
+    stdio: ["pipe", "ignore", "ignore"],
+    detached: true,
+    isOwned: true,
+  });
   const child = startProgram(
     [
       "ssh",
       ...OPTIONS.flatMap((option) => ["-o", option]),
-      ...(port === undefined ? [] : ["-p", port]),
-      ...["-T", "-L", `${path}:${socketPath}`, "--", host],
+      ...["-T", "-L", forwarding, ...login],
       // Says when the tunnel is open, and ends with its input, so with this process.
       "echo open; exec cat >/dev/null",
     ],
@@ -83,6 +101,7 @@ async function openTunnel(
   child.once("close", () => {
     process.off("exit", end);
     removeFolder();
+    cleaner.stdin.destroy();
     onClosed();
   });
   const errors = readText(child.stderr);
@@ -90,8 +109,8 @@ async function openTunnel(
   const failed = once(child, "close").then(async () => {
     throw new Error((await errors).trim() || `ssh: exit ${child.exitCode}`);
   });
-  child.unref();
-  for (const stream of child.stdio) (stream as Socket).unref();
-  await Promise.race([opened, failed]);
+  for (const one of [child, cleaner]) one.unref();
+  for (const stream of [...child.stdio, cleaner.stdin]) (stream as Socket).unref();
+  await Promise.all([once(cleaner, "spawn"), Promise.race([opened, failed])]);
   return path;
 }
