@@ -9,6 +9,8 @@ export const MISSING: string =
   "this needs the docker CLI with its compose plugin: Docker Desktop, Docker's package " +
   "docker-compose-plugin, docker-compose of Debian 13, or docker-compose-v2 of Ubuntu";
 
+const HOST_FLAG = "--host=";
+
 export interface Run {
   readonly input?: string | undefined;
   readonly env?: NodeJS.ProcessEnv;
@@ -42,11 +44,13 @@ export async function runDocker(
   const flags =
     run.flags ?? (usesEngine ? await context.dockerFlags() : [`--host=unix://${SKEPD_SOCKET}`]);
   if (usesEngine) context.nameCluster?.();
+  // Compose 2.37.0 and 2.37.1 don't pass --host on to their builder, which would use this machine's engine.
+  const host = usesEngine && flags.find((flag) => flag.startsWith(HOST_FLAG));
   const child = startProgram(["docker", ...flags, ...args], {
     stdio: ["pipe", out, err],
     // Docker then cancels its build or pull.
     killSignal: "SIGTERM",
-    env,
+    env: host ? { ...(env ?? process.env), DOCKER_HOST: host.slice(HOST_FLAG.length) } : env,
     signal,
   });
   const ended = new Promise<number>((resolve, reject) => {
