@@ -19,6 +19,14 @@ test("names the users by size, and says what emptying a log loses", () => {
   expect(next.text).toMatch(/`truncate -s 0 '\/a b.log'` on alpha .* lost\.$/);
 });
 
+test("names the command for a build cache that is not the largest user", () => {
+  const { next } = useOf({ kind: "images", bytes: 9 * MIB }, { kind: "build-cache", bytes: MIB });
+  const commands = ["docker system df --verbose", "docker builder prune --all --force"];
+  expect(next.alternatives.map(({ command }) => command)).toEqual(commands);
+  expect(next.command).toBe(commands[0]);
+  expect(next.text).toContain(commands[1]);
+});
+
 test.each(SPACE_KINDS)("the command for %s loses no data", (kind) => {
   const { next } = useOf({ kind, bytes: MIB, name: "x", path: "/x" });
   expect(next.command).toMatch(

@@ -1,6 +1,6 @@
 /** Says what takes a full disk's space, and what to do about the largest user. */
 
-import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
+import { adviceOf, type NextStep } from "../../../shared/domain/verdict/problem.ts";
 import type { SpaceKind, SpaceUser } from "../../../shared/features/problems/space-users.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
@@ -44,10 +44,23 @@ export function spaceUse(
   }));
   const [largest] = named;
   if (largest === undefined) return undefined;
-  const parts = named
-    .filter(({ bytes }) => bytes >= largest.bytes * MIN_SHARE)
-    .map((user) => `${TITLES[user.kind](user)} (${formatBytes(user.bytes)})`);
-  return { text: `The space goes to ${parts.join(", ")}.`, next: stepFor(largest, host, diskPath) };
+  const shown = named.filter(({ bytes }) => bytes >= largest.bytes * MIN_SHARE);
+  const parts = shown.map((user) => `${TITLES[user.kind](user)} (${formatBytes(user.bytes)})`);
+  const text = `The space goes to ${parts.join(", ")}.`;
+  const next = stepFor(largest, host, diskPath);
+  // Skep never empties the build cache, because it is the user's too.
+  if (!shown.slice(1).some(({ kind }) => kind === "build-cache")) return { text, next };
+  const cache = emptyBuildCache(host);
+  const also = `${next.text} \`${cache.command}\` on ${host} empties the build cache.`;
+  const alternatives = [...adviceOf(next).alternatives, cache];
+  return { text, next: { ...next, text: also, alternatives } };
+}
+
+function emptyBuildCache(host: string): Required<Pick<NextStep, "text" | "command">> {
+  return {
+    text: `On ${host}, empty the build cache. The next builds then take longer.`,
+    command: sh`docker builder prune --all --force`,
+  };
 }
 
 /** INVARIANT: no `command` can lose data. A text that names such a command says what is lost. */
@@ -95,10 +108,7 @@ function stepFor(user: NamedUser, host: string, diskPath: string): NextStep {
         command: sh`docker system df --verbose`,
       };
     case "build-cache":
-      return {
-        text: `On ${host}, empty the build cache. The next builds then take longer.`,
-        command: sh`docker builder prune --all --force`,
-      };
+      return emptyBuildCache(host);
     case "skepd":
     case "other":
       return {
