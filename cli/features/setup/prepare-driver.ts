@@ -12,6 +12,20 @@ const START_TIMEOUT_MS = 300_000;
 const WITH_DOCKER = ["apparmor", "ca-certificates", "docker-cli", "git", "xz-utils"];
 
 /**
+ * Limits the build cache to a tenth of its disk. Docker reads the file when apt starts it. Docker
+ * 20.10 knows only `defaultKeepStorage`, and 28 and later still take it. A user's file stays as it is.
+ */
+const LIMIT_BUILD_CACHE = `set -e
+file=/etc/docker/daemon.json
+if [ -e $file ] || [ -L $file ]; then exit; fi
+folder=/var/lib/docker
+[ -d $folder ] || folder=/var/lib
+limit=$(($(stat --file-system --format '%b * %S' $folder) / 10 / 1024 / 1024))
+mkdir -p /etc/docker
+echo '{ "builder": { "gc": { "enabled": true, "defaultKeepStorage": "'$limit'MB" } } }' > $file.skep
+mv $file.skep $file`;
+
+/**
  * Settings go into the unit's environment, which leaves the administrator's file as it is. skepd
  * reads the host's name and looks for an engine only when it starts. A member's skepd is never
  * restarted: with autolock, a manager would come back locked.
@@ -62,7 +76,9 @@ export async function prepareMachine(
   const packages = path === undefined ? plan.packages : [...plan.packages, path];
   const sinceMs = context.now();
   if (packages.length > 0) {
-    const optional = packages.includes("docker.io") ? WITH_DOCKER : [];
+    const installsDocker = packages.includes("docker.io");
+    if (installsDocker) await outputOf(machine, "cannot configure Docker", LIMIT_BUILD_CACHE);
+    const optional = installsDocker ? WITH_DOCKER : [];
     await installPackages(machine, { packages, optional, recommendedBy: path, onProgress });
   }
   const aptMs = context.now() - sinceMs;
