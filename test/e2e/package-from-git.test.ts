@@ -11,6 +11,8 @@ import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+/** As in the manual. */
+const ALLOW_GIT = "--allow-git=all";
 const TIMEOUT_MS = 600_000;
 
 const folder = mkdtempSync(join(tmpdir(), "skep-from-git-"));
@@ -37,7 +39,16 @@ function install(prefix: string, ...args: readonly string[]): Promise<CommandRes
   // The checkout's own `npm install` has put the build's tools into npm's cache.
   const options = ["--global", "--prefix", prefix, "--prefer-offline", "--no-audit", "--no-fund"];
   // npm runs outside the checkout, because git fails in a worktree whose history it cannot see.
-  const command = ["-C", folder, "npm", "install", "--loglevel=error", ...options, ...args];
+  const command = [
+    "-C",
+    folder,
+    "npm",
+    "install",
+    "--loglevel=error",
+    ALLOW_GIT,
+    ...options,
+    ...args,
+  ];
   return runCommand("env", command, { timeoutMs: TIMEOUT_MS });
 }
 
@@ -82,7 +93,7 @@ describe.skipIf(unavailable("git"))("a global install from git", { timeout: TIME
     expect(await run(skep)).toBe("first\n");
 
     const second = await publishSmallPackage('console.log("second")');
-    const packed = await run("env", "-C", folder, "npm", "pack", "--silent", second);
+    const packed = await run("env", "-C", folder, "npm", "pack", "--silent", ALLOW_GIT, second);
     expect(await install(prefix, join(folder, packed.trim()))).toMatchObject({ code: 0 });
     expect(await run(skep)).toBe("second\n");
   });
