@@ -1,11 +1,12 @@
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
+import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { ApiClient, targetFrom } from "./api-client.ts";
 
 /** Does with `-L LOCAL:REMOTE` what ssh does, on this machine. */
@@ -13,6 +14,7 @@ const SSH = `#!${process.execPath}
 const { rmSync } = require("node:fs");
 const { connect, createServer } = require("node:net");
 const { dirname } = require("node:path");
+if (process.argv.includes("-G")) process.exit();
 const [local, remote] = process.argv[process.argv.indexOf("-L") + 1].split(":");
 if (process.argv.includes("ops@nowhere")) {
   console.error("ssh: Could not resolve hostname nowhere");
@@ -64,6 +66,34 @@ test("an early login holds up no exit, and a request waits for it", async () => 
     { env: { ...process.env, PATH: `${folder}:${process.env["PATH"]}` }, timeout: 60_000 },
   );
   expect(stdout).toMatch(/api\.sock\n$/);
+});
+
+test("a killed command's forwarding is cancelled on the shared connection", async () => {
+  const folder = tempFolder();
+  const [control, log] = [join(folder, "control"), join(folder, "log")];
+  const master = createServer();
+  onTestFinished(() => void master.close());
+  await once(master.listen(control), "listening");
+  const ssh = `#!/bin/sh
+case "$*" in
+  -G*) echo controlpath ${control};;
+  *cancel*) echo "$*" > ${log};;
+  *) echo open; exec cat;;
+esac`;
+  writeFileSync(join(folder, "ssh"), ssh, { mode: 0o755 });
+  const script = `import { tunnelOverSsh } from "${new URL("ssh-tunnel.ts", import.meta.url)}";
+    console.log(await tunnelOverSsh({ host: "box", socketPath: "/s" })());
+    process.kill(process.pid, "SIGKILL");`;
+  const { stdout } = await promisify(execFile)(
+    process.execPath,
+    ["--import", "tsx", "--input-type=module", "-e", script],
+    { env: { ...process.env, PATH: `${folder}:${process.env["PATH"]}` }, timeout: 60_000 },
+  ).catch((killed) => killed);
+  const path = stdout.trim();
+  await expect
+    .poll(() => readFileSync(log, "utf8"), { timeout: 30_000 })
+    .toBe(`-F /dev/null -S ${control} -O cancel -L ${path}:/s skepd\n`);
+  expect(existsSync(dirname(path))).toBe(false);
 });
 
 test.each(["ssh://-oProxyCommand=x/s", "ssh://box", "ssh://a b/s"])("refuses %s", (name) => {

@@ -1,0 +1,18 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { tempFolder } from "../../test/lib/temp-folder.ts";
+import { runDocker } from "./docker-driver.ts";
+
+test.for([
+  ["the cluster's engine", { usesEngine: true }, "unix:///tunnel.sock"],
+  ["this machine's engine", { flags: [] }, "unix:///own.sock"],
+  ["no engine", {}, "unix:///own.sock"],
+])("DOCKER_HOST of a command for %s", async ([, run, expected]) => {
+  const folder = tempFolder();
+  writeFileSync(join(folder, "docker"), '#!/bin/sh\nprintf %s "$DOCKER_HOST"', { mode: 0o755 });
+  const { signal } = new AbortController();
+  const context = { signal, dockerFlags: async () => ["--host=unix:///tunnel.sock"] };
+  const env = { PATH: folder, DOCKER_HOST: "unix:///own.sock" };
+  expect(await runDocker(context, ["compose", "build"], { ...run, env })).toBe(expected);
+});
