@@ -113,15 +113,20 @@ export class BroughtImages implements PullRecords {
 
   /**
    * @param needed the keys of the images that the cluster's services need
+   * @param dropped as in `SweepView`
    * @returns how many images it removed
    */
-  async sweep(needed: readonly string[], signal: AbortSignal): Promise<number> {
+  async sweep(
+    needed: readonly string[],
+    signal: AbortSignal,
+    dropped: ReadonlySet<string> = new Set(),
+  ): Promise<number> {
     let removed = 0;
     const tried = new Set<string>();
     // One image a turn, so that tasks wait for one removal at most, and each gets a fresh look.
     for (;;) {
       await this.#options.catchUp(signal);
-      const image = await this.#turns.run(() => this.#removeNext(needed, tried, signal));
+      const image = await this.#turns.run(() => this.#removeNext(needed, dropped, tried, signal));
       if (image === undefined) return removed;
       if (image.isGone) removed++;
       tried.add(image.id);
@@ -130,38 +135,22 @@ export class BroughtImages implements PullRecords {
 
   async #removeNext(
     needed: readonly string[],
+    dropped: ReadonlySet<string>,
     tried: ReadonlySet<string>,
     signal: AbortSignal,
   ): Promise<{ readonly id: string; readonly isGone: boolean } | undefined> {
-    const { engine, lifeMs, clock } = this.#options;
+    const { engine, lifeMs, clock, logger } = this.#options;
     const before = await this.#open();
     if (before.size === 0) return undefined;
-    const containers = await engine.call<readonly { readonly ImageID: string }[]>(
-      "GET",
-      "/containers/json",
-      { query: { all: true } },
-      signal,
-    );
-    const used = new Set([...needed, ...containers.map(({ ImageID }) => ImageID)]);
+    const used = new Set([...needed, ...(await imagesWithContainer(engine, signal))]);
     const images = await this.#list(signal);
-    const { ledger, expired } = planSweep(before, { images, used, now: clock.now(), lifeMs });
+    const view = { images, used, dropped, now: clock.now(), lifeMs };
+    const { ledger, expired } = planSweep(before, view);
     await this.#save(ledger);
     const image = expired.find(({ Id }) => !tried.has(Id));
-    return image && { id: image.Id, isGone: await this.#remove(image, signal) };
-  }
-
-  /** Removes the names, so that a name which a user adds at this moment keeps the image. */
-  async #remove(image: EngineImage, signal: AbortSignal): Promise<boolean> {
-    const { engine, logger } = this.#options;
-    const names = referencesOf(image);
-    // 409: a container or another image uses it.
-    const request = { expected: [404, 409] };
-    for (const name of names.length > 0 ? names : [image.Id]) {
-      await engine.call("DELETE", imagePath(name), request, signal);
-    }
-    const left = await engine.call("GET", `${imagePath(image.Id)}/json`, request, signal);
-    if (left === undefined) logger.info({ id: image.Id, names }, "removed an unused image");
-    return left === undefined;
+    if (image === undefined) return undefined;
+    const isGone = await removeNames(engine, image.Id, referencesOf(image), logger, signal);
+    return { id: image.Id, isGone };
   }
 
   #list(signal: AbortSignal): Promise<readonly EngineImage[]> {
@@ -197,4 +186,34 @@ export class BroughtImages implements PullRecords {
       logger.warn({ file, error: messageOf(error) }, "cannot record the images that Skep pulled");
     }
   }
+}
+
+export async function imagesWithContainer(
+  engine: EngineClient,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const request = { query: { all: true } };
+  const all = await engine.call<{ ImageID: string }[]>("GET", "/containers/json", request, signal);
+  return all.map(({ ImageID }) => ImageID);
+}
+
+/**
+ * Removes an image by its names, so that a name which a user adds at this moment keeps the image.
+ * @returns whether the image is gone
+ */
+export async function removeNames(
+  engine: EngineClient,
+  id: string,
+  names: readonly string[],
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<boolean> {
+  // 409: a container or another image uses it.
+  const request = { expected: [404, 409] };
+  for (const name of names.length > 0 ? names : [id]) {
+    await engine.call("DELETE", imagePath(name), request, signal);
+  }
+  const left = await engine.call("GET", `${imagePath(id)}/json`, request, signal);
+  if (left === undefined) logger.info({ id, names }, "removed an unused image");
+  return left === undefined;
 }

@@ -102,6 +102,13 @@ describe.each([PINNED, "shop:7"])("an image that a task pulled as %s", (image) =
     expect(images.size).toBe(0);
   });
 
+  test("goes at once when the leader has dropped its build, unless a service needs it", async () => {
+    await taskPulls(image);
+    expect(await brought.sweep([DIGEST], signal, new Set([DIGEST]))).toBe(0);
+    expect(await brought.sweep([], signal, new Set([sha("b")]))).toBe(0);
+    expect(await brought.sweep([], signal, new Set([DIGEST]))).toBe(1);
+  });
+
   test("goes although later tasks pulled it again", async () => {
     await taskPulls(image);
     await taskPulls(image);

@@ -92,6 +92,8 @@ export interface SweepView {
   readonly images: readonly EngineImage[];
   /** The keys of the images that services need, and the ids of those that have a container. */
   readonly used: ReadonlySet<string>;
+  /** The digests of builds that the leader has stopped keeping. Their copies need not wait. */
+  readonly dropped: ReadonlySet<string>;
   readonly now: Instant;
   /** 0: images stay. */
   readonly lifeMs: number;
@@ -102,7 +104,8 @@ export interface Sweep {
   readonly expired: readonly EngineImage[];
 }
 
-export function planSweep(before: Ledger, { images, used, now, lifeMs }: SweepView): Sweep {
+export function planSweep(before: Ledger, view: SweepView): Sweep {
+  const { images, used, dropped, now, lifeMs } = view;
   const ledger = new Map<string, BroughtImage>();
   const expired: EngineImage[] = [];
   for (const image of images.filter((one) => isBrought(before, one))) {
@@ -113,7 +116,8 @@ export function planSweep(before: Ledger, { images, used, now, lifeMs }: SweepVi
     }
     // The clock may have been set back.
     ledger.set(image.Id, { keys, unusedSinceMs: Math.min(unusedSinceMs, now) });
-    if (lifeMs > 0 && now - unusedSinceMs >= lifeMs) expired.push(image);
+    if (lifeMs > 0 && (now - unusedSinceMs >= lifeMs || isAmong(image, dropped)))
+      expired.push(image);
   }
   return { ledger, expired };
 }

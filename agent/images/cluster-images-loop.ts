@@ -20,6 +20,7 @@ import { type ClusterNode, hostOf, Nodes } from "./nodes-driver.ts";
 import { Resolver } from "./resolve-driver.ts";
 import { ServiceImages } from "./service-images-driver.ts";
 import { ServiceVolumes } from "./service-volumes-driver.ts";
+import { SpareBuilds } from "./spare-builds-driver.ts";
 import { sweepNodes } from "./sweep-loop.ts";
 import { TeamImages } from "./teams/team-images-driver.ts";
 import { Uploads } from "./teams/uploads-driver.ts";
@@ -48,6 +49,8 @@ export class ClusterImages {
   readonly #options: ClusterImagesOptions;
   readonly #nodes: Nodes;
   readonly #resolver: Resolver;
+  readonly #builds: SpareBuilds;
+  #sweeps: Pick<Reconciler, "wake"> | undefined;
   /** Digests that no manager had, and when to ask again: most images come from registries. */
   readonly #foreign = new Map<Digest, Instant>();
 
@@ -61,6 +64,10 @@ export class ClusterImages {
     this.names = new TeamImages({ ...options, nodes, others });
     this.uploads = new Uploads({ ...options, nodes });
     this.volumes = new ServiceVolumes({ ...options, declared: options.images.declared, nodes });
+    const readUsed = (): Promise<readonly string[]> => this.#readUsed();
+    this.#builds = new SpareBuilds({ ...options, readUsed, onDropped: () => this.#sweeps?.wake() });
+    options.images.pruneBuilds = async () =>
+      options.life.status().controlAvailable ? this.#builds.collect(true) : 0;
   }
 
   start(): void {
@@ -71,7 +78,7 @@ export class ClusterImages {
       onFailure: (error) => logger.debug({ error: messageOf(error) }, "image maintenance failed"),
     });
     reconciler.wake();
-    sweepNodes({ ...this.#options, nodes: this.#nodes });
+    this.#sweeps = sweepNodes({ ...this.#options, nodes: this.#nodes, builds: this.#builds });
   }
 
   /** Removes what no service uses, from all nodes. */
@@ -152,6 +159,7 @@ export class ClusterImages {
     const slots = new Slots(QUESTIONS_AT_ONCE);
     await Promise.all(unknown.map((image) => slots.run(signal, () => ask(image))));
     await images.prune(new Set(inUse.keys()), unusedSinceMs, signal);
+    await this.#builds.collect(false);
     return next;
   }
 
@@ -165,9 +173,13 @@ export class ClusterImages {
     }
   }
 
+  #readUsed(): Promise<readonly string[]> {
+    return this.#nodes.api("/skep/v1/used-images", AS_SKEPD);
+  }
+
   /** @returns the names of the images by digest */
   async #inUse(): Promise<ReadonlyMap<Digest, string>> {
-    const names = await this.#nodes.api<readonly string[]>("/skep/v1/used-images", AS_SKEPD);
+    const names = await this.#readUsed();
     return new Map(
       names.flatMap((name) => {
         const digest = parseDigest(parseImageReference(name).digest ?? "");

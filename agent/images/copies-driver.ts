@@ -92,10 +92,11 @@ export class Copies {
   /** @returns why that failed, if it did */
   async #keepOn(node: ClusterNode, image: KeptImage): Promise<string | undefined> {
     const { nodes, clock, signal, logger } = this.#options;
-    const { digest, name, source, namedMs } = image;
+    const { digest, name, source, namedMs, isBuild } = image;
     const atMs = namedMs?.[name];
     const times = atMs !== undefined && { namedMs: String(atMs), nowMs: String(clock.now()) };
     const query = new URLSearchParams({ digest, name, source, ...times });
+    if (isBuild !== undefined) query.set("isBuild", String(isBuild));
     try {
       await nodes.ask(node.ID, "POST", `/keep?${query}`, withTimeout(signal, WORK_TIMEOUT_MS));
       return undefined;

@@ -1,11 +1,14 @@
 /** Pushes the images of this node's engine for other nodes, and removes those that they gave it. */
+import { isOwnBuild } from "../../shared/domain/images/own-builds.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { Digest } from "../../shared/util/ids.ts";
 import { type EngineClient, jsonLines } from "../engine/client-driver.ts";
 import type { EnginePullLine } from "../engine/engine-types.ts";
 import { imagePath, parseImageReference } from "../engine/image-reference.ts";
 import { isOwn, pushRepository } from "./image-names.ts";
+import type { EngineImage } from "./record-origins.ts";
 import { isDiskFull, type Registry } from "./registry-server.ts";
+import { tagsOf } from "./spare-builds.ts";
 
 interface ListedImage {
   readonly RepoTags?: readonly string[] | null;
@@ -62,6 +65,17 @@ export class EngineImages {
       await registry.discardUploads();
       await this.#untag(`${repo}:${tag}`);
     }
+  }
+
+  async isOwnBuild(id: string, port: number, signal: AbortSignal): Promise<boolean> {
+    const path = `${imagePath(id)}/json`;
+    const image = await this.#client.call<EngineImage | undefined>(
+      "GET",
+      path,
+      { expected: [404] },
+      signal,
+    );
+    return image !== undefined && isOwnBuild(image.Id, tagsOf(image, port));
   }
 
   /**

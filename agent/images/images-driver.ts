@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import { parseDigest } from "../../shared/domain/images/image-manifest.ts";
+import { HOLD_LIFE_MS } from "../../shared/domain/images/own-builds.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import {
   ContentStore,
@@ -44,6 +45,8 @@ export interface KeptImage {
   readonly keptMs: number;
   /** Its id in this node's engine, if it came from there. */
   readonly engineId?: string;
+  /** True if a deploy of Skep's has built it, and no user has sent it since. */
+  readonly isBuild?: boolean;
   /** When the image got each of its names on the node that made it. Absent where nobody knows. */
   readonly namedMs?: Readonly<Record<string, Instant>>;
 }
@@ -77,6 +80,10 @@ export const ARRIVAL_MS: number = 60 * 60_000;
 
 export class Images implements ClusterImageSource {
   readonly declared: DeclaredVolumes = new DeclaredVolumes(this);
+  /** A manager's part of `skep image prune`: see spare-builds.ts. Returns the bytes that it freed. */
+  pruneBuilds: () => Promise<number> = async () => 0;
+  /** Undefined where tasks are processes. */
+  client: EngineClient | undefined;
   readonly #options: ImagesOptions;
   readonly #store: ContentStore;
   readonly #registry: Registry;
@@ -120,6 +127,7 @@ export class Images implements ClusterImageSource {
 
   /** @param engine must reach this machine's loopback */
   exchangeWith(engine: EngineClient): void {
+    this.client = engine;
     this.#engine = new EngineImages(engine);
     const { dataRoot, clock, logger } = this.#options;
     this.#brought = new BroughtImages({
@@ -142,13 +150,21 @@ export class Images implements ClusterImageSource {
     return this.#brought;
   }
 
+  get dataRoot(): string {
+    return this.#options.dataRoot;
+  }
+
   get unusedLifeMs(): number {
     return this.#options.unusedLifeMs ?? 0;
   }
 
   /** Removes the unused images that Skep pulled, and returns their number: see brought.ts. */
-  async sweep(needed: readonly string[], signal: AbortSignal): Promise<number> {
-    return (await this.#brought?.sweep(needed, signal)) ?? 0;
+  async sweep(
+    needed: readonly string[],
+    signal: AbortSignal,
+    dropped: ReadonlySet<string>,
+  ): Promise<number> {
+    return (await this.#brought?.sweep(needed, signal, dropped)) ?? 0;
   }
 
   /** @param cluster undefined after leaving it */
@@ -280,7 +296,8 @@ export class Images implements ClusterImageSource {
         before !== undefined && (await this.#contents.isWhole(before.digest, signal))
           ? before.digest
           : await this.#pushFrom(engine, { name, id: id ?? name }, onLayer, signal);
-      return this.keep({ ...image, digest }, signal);
+      const isBuild = await engine.isOwnBuild(id ?? name, this.#port, signal);
+      return this.keep({ ...image, digest, isBuild }, signal);
     });
   }
 
@@ -365,20 +382,32 @@ export class Images implements ClusterImageSource {
    * @returns the bytes that it freed
    */
   prune(inUse: ReadonlySet<string>, unusedSinceMs: number, signal: AbortSignal): Promise<number> {
-    return this.#pushes.run(signal, () =>
-      this.#index.run(signal, () => this.#prune(inUse, unusedSinceMs)),
-    );
+    return this.#exclusively(signal, async () => {
+      const now = this.#options.clock.now();
+      const usedMs = new Map((await this.#store.list()).map((one) => [one.digest, one.usedMs]));
+      const unused: KeptImage[] = [];
+      for (const image of this.kept) {
+        // Only `pruneBuilds` knows whether a deploy is still under way.
+        const mayBeHeld = image.isBuild === true && now - image.keptMs < HOLD_LIFE_MS;
+        if (inUse.has(image.digest)) await this.#store.touch(image.digest, now);
+        else if (!mayBeHeld && (usedMs.get(image.digest) ?? 0) <= unusedSinceMs) unused.push(image);
+      }
+      return this.#remove(unused);
+    });
   }
 
-  async #prune(inUse: ReadonlySet<string>, unusedSinceMs: number): Promise<number> {
+  /** Removes one image, unless it was kept again after the caller read it. Returns the freed bytes. */
+  drop(image: KeptImage, signal: AbortSignal): Promise<number> {
+    return this.#exclusively(signal, () => this.#remove(this.kept.filter((one) => one === image)));
+  }
+
+  #exclusively(signal: AbortSignal, work: () => Promise<number>): Promise<number> {
+    return this.#pushes.run(signal, () => this.#index.run(signal, work));
+  }
+
+  async #remove(unused: readonly KeptImage[]): Promise<number> {
     const now = this.#options.clock.now();
     const stored = await this.#store.list();
-    const usedMs = new Map(stored.map((content) => [content.digest, content.usedMs]));
-    const unused: KeptImage[] = [];
-    for (const image of this.kept) {
-      if (inUse.has(image.digest)) await this.#store.touch(image.digest, now);
-      else if ((usedMs.get(image.digest) ?? 0) <= unusedSinceMs) unused.push(image);
-    }
     const released = await this.#contents.contentsOfAll(unused);
     for (const { digest } of unused) this.#kept.delete(digest);
     if (unused.length > 0) await this.#save();

@@ -94,6 +94,16 @@ test("an image stays for a week after its last use", async () => {
   expect([images.kept, await isHere("layer")]).toEqual([[], false]);
 });
 
+test("a deploy's build outlasts a prune, and a drop of its earlier record", async () => {
+  const build = { digest: addImage("{}", "layer"), name: "shop:7", source: "m2", isBuild: true };
+  const first = await images.keep(build, signal, read);
+  expect(await images.prune(new Set(), Number.POSITIVE_INFINITY, signal)).toBe(0);
+  const second = await keep(build.digest);
+  expect([await images.drop(first, signal), second.isBuild]).toEqual([0, true]);
+  expect(await images.drop(second, signal)).toBeGreaterThan(0);
+  expect([images.kept, await isHere("layer")]).toEqual([[], false]);
+});
+
 test("content that was lost comes back when its image is kept again", async () => {
   const digest = addImage("{}", "layer");
   await keep(digest);

@@ -45,15 +45,17 @@ const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
       const skewMs = skewOf(Number(query.get("nowMs")), Date.now());
       const atMs = Number(query.get("namedMs") ?? Number.NaN) - skewMs;
       const named = Number.isFinite(atMs) && { namedMs: { [name]: atMs } };
-      return images.keep({ digest, name, source: query.get("source") ?? "", ...named }, signal);
+      const built = query.has("isBuild") && { isBuild: query.get("isBuild") === "true" };
+      const source = query.get("source") ?? "";
+      return images.keep({ digest, name, source, ...named, ...built }, signal);
     },
   ],
   [
     "POST /sweep",
-    async (images, _, request, signal) => {
+    async (images, query, request, signal) => {
       const { document } = await readDocument(request);
       if (!Array.isArray(document)) refuse("body", "expected a list of digests and tags");
-      return images.sweep(document.map(String), signal);
+      return images.sweep(document.map(String), signal, new Set(query.get("dropped")?.split(",")));
     },
   ],
   [
@@ -65,7 +67,7 @@ const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
       // Services that are newer than the list may use images that came after it.
       const listedMs = Date.now() - Number(query.get("age") ?? 0);
       const freed = await images.prune(inUse, listedMs, signal);
-      return freed + (await images.pruneEngine(inUse, signal));
+      return freed + (await images.pruneBuilds()) + (await images.pruneEngine(inUse, signal));
     },
   ],
 ]);

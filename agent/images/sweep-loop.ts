@@ -10,10 +10,12 @@ import type { NodeLife } from "../membership/lifecycle.ts";
 import { neededKeys } from "./brought.ts";
 import type { Images } from "./images-driver.ts";
 import { type ClusterNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
+import type { SpareBuilds } from "./spare-builds-driver.ts";
 
 export interface SweepsOptions {
   readonly images: Pick<Images, "kept" | "unusedLifeMs">;
   readonly nodes: Pick<Nodes, "api" | "ask">;
+  readonly builds: Pick<SpareBuilds, "dropped">;
   readonly life: Pick<NodeLife, "status">;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -26,8 +28,8 @@ const SWEEP_TIMEOUT_MS = 5 * 60_000;
 /** A round over thousands of nodes takes a while, so it reads the services again after this time. */
 const LIST_LIFE_MS = 10_000;
 
-/** Runs until the signal aborts. The first round comes after one period. */
-export function sweepNodes(options: SweepsOptions): void {
+/** Runs until the signal aborts. The first round comes after one period, or a `wake`. */
+export function sweepNodes(options: SweepsOptions): Pick<Reconciler, "wake"> {
   const { images, life, clock, logger, signal } = options;
   const wishedMs = Math.max(LEAST_PERIOD_MS, images.unusedLifeMs / 4);
   const periodMs = images.unusedLifeMs === 0 ? MOST_PERIOD_MS : Math.min(wishedMs, MOST_PERIOD_MS);
@@ -39,11 +41,13 @@ export function sweepNodes(options: SweepsOptions): void {
   };
   const onFailure = (error: unknown): void =>
     logger.debug({ error: messageOf(error) }, "cannot look for unused images");
-  new Reconciler({ clock, signal, pass, onFailure, retryMs: periodMs }).wake();
+  const reconciler = new Reconciler({ clock, signal, pass, onFailure, retryMs: periodMs });
+  reconciler.wake();
+  return reconciler;
 }
 
 async function sweepAll(options: SweepsOptions): Promise<void> {
-  const { nodes, life, clock, logger, signal } = options;
+  const { nodes, builds, life, clock, logger, signal } = options;
   const own = await nodes.api<ClusterNode>(`/nodes/${life.status().nodeId}`, AS_SKEPD);
   if (own.ManagerStatus?.Leader !== true) return;
   let list = { atMs: Number.NEGATIVE_INFINITY, body: "" };
@@ -54,7 +58,8 @@ async function sweepAll(options: SweepsOptions): Promise<void> {
       list = { atMs: clock.now(), body: JSON.stringify(await readNeeded(options)) };
     }
     try {
-      await nodes.ask(node.ID, "POST", "/sweep", withTimeout(signal, SWEEP_TIMEOUT_MS), list.body);
+      const target = `/sweep?dropped=${builds.dropped.join()}`;
+      await nodes.ask(node.ID, "POST", target, withTimeout(signal, SWEEP_TIMEOUT_MS), list.body);
     } catch (error) {
       // The node logs its own failure.
       logger.debug({ node: hostOf(node), error: messageOf(error) }, "a node keeps its images");

@@ -13,7 +13,15 @@ import {
   type UploadAnswer,
 } from "../../../shared/features/access/uploads.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
-import { base64, conform, object, refuse, show, string } from "../../../shared/util/document.ts";
+import {
+  base64,
+  boolean,
+  conform,
+  object,
+  refuse,
+  show,
+  string,
+} from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Digest } from "../../../shared/util/ids.ts";
 import { Copies, type CopiesOptions, WORK_TIMEOUT_MS } from "../copies-driver.ts";
@@ -27,7 +35,7 @@ export interface UploadsOptions extends CopiesOptions {
   readonly nodes: Pick<Nodes, "api" | "ask" | "others">;
 }
 
-const REQUEST = object({ Name: string, EngineID: string, Config: base64 });
+const REQUEST = object({ Name: string, EngineID: string, Config: base64, Built: boolean });
 
 /** Lists the teams' stacks that the caller has, or only the one with this name. */
 export function teamStacks(
@@ -57,10 +65,10 @@ export class Uploads {
   /** @param document an `UploadRequest` */
   async addImage(caller: ApiCaller, stackName: string, document: unknown): Promise<UploadAnswer> {
     const stack = await this.#stackOf(caller, stackName);
-    const { Config, ...given } = conform(document, REQUEST, "");
+    const { Config, Built: isBuild = false, ...given } = conform(document, REQUEST, "");
     const Name = parseUploadName(given.Name ?? "");
     const EngineID = digestIn("EngineID", given.EngineID ?? "");
-    if (Config === undefined) return this.#addAgain(caller, stack, { Name, EngineID });
+    if (Config === undefined) return this.#addAgain(caller, stack, { Name, EngineID }, isBuild);
     const bytes = Buffer.from(Config, "base64");
     const { layers, os: OS, architecture: Architecture } = parseImageConfig(bytes);
     const found = await this.#layers.find(stack, layers);
@@ -71,7 +79,7 @@ export class Uploads {
       Buffer.from(formatManifest(await this.#store(bytes), blobs)),
     );
     const image = { Name, Digest: manifest.digest, EngineID, OS, Architecture };
-    const answer = await this.#record(caller, stack, image);
+    const answer = await this.#record(caller, stack, image, isBuild);
     this.#layers.settle(stack.Owner, layers);
     return answer;
   }
@@ -81,12 +89,13 @@ export class Uploads {
     caller: ApiCaller,
     stack: StackUploads,
     { Name, EngineID }: Pick<Upload, "Name" | "EngineID">,
+    isBuild: boolean,
   ): Promise<UploadAnswer> {
     const unknown = { Missing: [], Warnings: [] };
     const earlier = stack.Uploads.find((one) => one.EngineID === EngineID);
     if (earlier === undefined) return unknown;
     const { CreatedAt: _, ...image } = earlier;
-    return this.#record(caller, stack, { ...image, Name }).catch((error: unknown) => {
+    return this.#record(caller, stack, { ...image, Name }, isBuild).catch((error: unknown) => {
       // The managers have removed its content.
       if (error instanceof ClusterError && error.code === "NOT_FOUND") return unknown;
       throw error;
@@ -94,10 +103,15 @@ export class Uploads {
   }
 
   /** The kept image gets no `namedMs`, so no other stack's name resolves to it. */
-  async #record(caller: ApiCaller, { Stack }: StackUploads, Image: Upload): Promise<UploadAnswer> {
+  async #record(
+    caller: ApiCaller,
+    { Stack }: StackUploads,
+    Image: Upload,
+    isBuild: boolean,
+  ): Promise<UploadAnswer> {
     const { images, nodes, signal } = this.#options;
     const source = `upload to ${Stack}`;
-    const wanted = { digest: Image.Digest as Digest, name: Image.Name, source };
+    const wanted = { digest: Image.Digest as Digest, name: Image.Name, source, isBuild };
     const kept = await images.keep(wanted, withTimeout(signal, WORK_TIMEOUT_MS));
     const copies = new Copies(this.#options, await nodes.others({ role: ["manager"] }));
     const Warnings = await copies.make(kept);

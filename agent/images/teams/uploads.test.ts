@@ -38,6 +38,16 @@ test("an unchanged build needs no content and no write, until the managers have 
   expect(await push(JANE, "shop", "app", ["v1"])).toMatchObject({ digest, sent: ["v1"] });
 });
 
+test("an upload counts as a deploy's build until a user pushes it", async () => {
+  const { push, uploads, images } = await teamsForTest();
+  await push(JANE, "shop", "app", ["v1"]);
+  const again = { Name: "app", EngineID: digestOf(configOf(["v1"])) };
+  await uploads.addImage(JANE, "shop", { ...again, Built: true });
+  expect(images.kept).toMatchObject([{ isBuild: true }]);
+  await uploads.addImage(JANE, "shop", again);
+  expect(images.kept).toMatchObject([{ isBuild: false }]);
+});
+
 test("a login uploads only to its own stacks, and only skepd records an upload", async () => {
   const { push, uploads, nodes } = await teamsForTest();
   await expect(push(JANE, "blog", "app", ["v1"])).rejects.toThrow("does not have the stack blog");

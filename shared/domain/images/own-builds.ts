@@ -14,6 +14,7 @@ import { taggedImage } from "./image-name.ts";
 /** A hold is a killed client's once its image has had no new tag for this long, by the engine's clock. */
 export const HOLD_LIFE_MS: number = 6 * 3_600_000;
 
+export const BUILD_REPOSITORY = "skep-build";
 /** Podman puts a host before the name. */
 const BUILD_TAG = /^(?:localhost\/)?skep-build:(.+)-([0-9a-f]{12})(\.hold-[0-9a-f]+)?$/;
 const NO_IMAGE = "000000000000";
@@ -30,7 +31,7 @@ function shortId(id: string): string {
 
 /** Returns a tag like `skep-build:shop-web_latest-3f2a9c1b7d4e`. */
 export function markOf(name: string, id: string): string {
-  return `skep-build:${keyOf(name)}-${shortId(id)}`;
+  return `${BUILD_REPOSITORY}:${keyOf(name)}-${shortId(id)}`;
 }
 
 /**

@@ -38,6 +38,8 @@ export interface UploadRequest {
   readonly EngineID: string;
   /** The image's configuration in base64. Without it, only an earlier upload with that id is found. */
   readonly Config?: string;
+  /** True if a deploy has just built it. The managers then keep it only while it is needed. */
+  readonly Built?: boolean;
 }
 
 export interface UploadAnswer {

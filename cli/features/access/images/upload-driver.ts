@@ -57,7 +57,7 @@ export async function engineIdOf(
   return id && `sha256:${id.trim().replace(/^sha256:/, "")}`;
 }
 
-/** @param id by default, that of the image which has the name now */
+/** @param id of a build that a deploy has just made. By default, the image that has the name now */
 export async function uploadImage(
   context: CliContext,
   engine: OwnEngine["run"],
@@ -76,7 +76,7 @@ export async function uploadImage(
   const ask = async (more: Pick<UploadRequest, "Config">): Promise<UploadAnswer> => {
     const answer = await context.api().call<UploadAnswer>(uploadsPath(to.stack), {
       method: "POST",
-      body: { Name, EngineID, ...more } satisfies UploadRequest,
+      body: { Name, EngineID, Built: id !== undefined, ...more } satisfies UploadRequest,
       signal: context.signal,
       timeoutMs: NEW_IMAGE_TIMEOUT_MS,
     });
