@@ -90,6 +90,8 @@ describe.skipIf(unavailable(...NEEDS))("the tutorial", { ...LONG, timeout: 1_800
     expect(await laptop.runOk("docker", "context", "show")).toBe("default");
     for (const machine of machines) {
       await expectBundledRuntime(machine);
+      const { builder } = JSON.parse((await machine.run("cat", "/etc/docker/daemon.json")).stdout);
+      expect(builder.gc.defaultKeepStorage).toMatch(/^[1-9]\d*MB$/);
       expect((await machine.run("sh", "-c", "command -v node")).stdout).toBe("");
     }
     await expectNoChangeBy(servers, setup);
