@@ -67,6 +67,8 @@ export async function runAttached(
   request: RunRequest,
 ): Promise<void> {
   const watch = new RunWatch(context, run);
+  // The watch itself reports what would make this fail.
+  watch.linger().catch(() => {});
   const over = new AbortController();
   const session = { context, run, watch, over: over.signal };
   // The command may print without end. The end of this process stops it, which is no success.

@@ -105,6 +105,12 @@ async function run(
           body: request,
         });
   const created = await creating;
+  for (const { Name, IsStopping } of created.Others ?? []) {
+    const state = IsStopping
+      ? "is still stopping"
+      : `still runs. \`skep service rm ${Name}\` ends it`;
+    warn(context, `another run of ${named.name}, ${Name}, ${state}`);
+  }
   if (created.ReadOnly.length > 0) {
     const paths = created.ReadOnly.join(", ");
     const way = `To write there, stop ${name} first, or add --write-volumes`;

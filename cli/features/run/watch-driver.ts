@@ -37,6 +37,20 @@ export class RunWatch {
     }
   }
 
+  /**
+   * Keeps a second call open. The cluster sees the end of this process only as a broken call, and a
+   * kill may come between two watches.
+   */
+  async linger(): Promise<never> {
+    const path = `${RUNS_PATH}/${this.#run.ID}/watch`;
+    const { signal } = this.#over;
+    // A manager of 0.4.0 takes it for a watch.
+    for (let after: string | undefined; ; ) {
+      const options = { method: "POST", query: { after, linger: true }, signal } as const;
+      after = (await this.#context.api().call<RunStatus>(path, options)).Mark;
+    }
+  }
+
   close(): void {
     this.#over.abort();
   }

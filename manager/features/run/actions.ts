@@ -53,7 +53,7 @@ import type { WantedService } from "../stacks/service-writes.ts";
 import { runDataOf } from "./run-data.ts";
 import { type Origin, runSpecOf } from "./run-spec.ts";
 import { CLIENTS } from "./runs-loop.ts";
-import { requireRun } from "./stored-runs.ts";
+import { requireRun, unfinishedRuns } from "./stored-runs.ts";
 
 const TEXTS = list(string);
 const REQUEST = object({
@@ -110,7 +110,9 @@ function createRun(
     "task",
     taskWithId(TaskID, service, { slot: data.slot, nodeId: ANY_NODE }, desired, now),
   );
-  return { ID: id, Name, TaskID, IsProcess: isHostImage(imageOf(spec)), ReadOnly: data.readOnly };
+  const IsProcess = isHostImage(imageOf(spec));
+  const Others = unfinishedRuns(tx, origin.spec.Name ?? "");
+  return { ID: id, Name, TaskID, IsProcess, ReadOnly: data.readOnly, Others };
 }
 
 function refuseUnfit(tx: WriteTx, { id, spec }: Origin): void {

@@ -1,5 +1,7 @@
 /** The routes that create, start and follow a run. `DELETE /services/ID` removes one. */
 import { RUNS_PATH } from "../../../shared/features/run/api.ts";
+import { systemClock } from "../../../shared/node/clock.ts";
+import { sleep } from "../../../shared/node/sleep.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { parseJson, refuse } from "../../../shared/util/document.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
@@ -13,6 +15,8 @@ import { actingOnStack } from "../stacks/routes.ts";
 import { findRun, requireRun, statusOf } from "./stored-runs.ts";
 
 const WATCH_MS = 5_000;
+/** Out of step with a watch, so that the client always has one of its two calls open. */
+const LINGER_MS = 7_300;
 
 const create: Handler = async ({ query, body, signal }, { control }) => {
   const subject = query.get("service") || refuse("service", "nothing: expected a service's name");
@@ -32,7 +36,8 @@ const watch: Handler = async (request, ports) => {
     const hold = { action: "hold-run", subject: id, argumentsJson: NO_BYTES };
     inBackground(ports, (bound) => ports.control.actOnCluster(hold, bound));
   }
-  await awaitChange(ports, id, query.get("after"), withTimeout(signal, WATCH_MS));
+  if (query.has("linger")) await sleep(systemClock, LINGER_MS, signal);
+  else await awaitChange(ports, id, query.get("after"), withTimeout(signal, WATCH_MS));
   if (signal.aborted && isHeld) {
     const removal = { kind: "service", id: service.id, force: false } as const;
     inBackground(ports, (bound) => ports.control.remove(removal, bound));
@@ -102,7 +107,8 @@ export const RUN_ROUTES: readonly Route[] = [
     access: "deploy",
     handler: watch,
     about:
-      "Tells a run's status, and waits 5 s for another than `after`. An attached run is removed " +
-      "when its client breaks this call off, or has made none for 45 s.",
+      "Tells a run's status, and waits 5 s for another than `after`. With `linger` it waits 7 s " +
+      "whatever happens. An attached run is removed when its client breaks this call off, or has " +
+      "made none for 45 s.",
   },
 ];

@@ -1,11 +1,12 @@
 /** Finds runs in the store, and says how far they are. */
 
 import { type Run, runOf } from "../../../shared/domain/labels/run-label.ts";
+import { isUnreachable } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
-import { compareTaskStates, isWanted } from "../../../shared/domain/task-state.ts";
+import { compareTaskStates, isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
 import { INTERRUPTED } from "../../../shared/domain/tasks/interrupted.ts";
-import type { RunStatus } from "../../../shared/features/run/api.ts";
+import type { CreatedRun, RunStatus } from "../../../shared/features/run/api.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -29,6 +30,18 @@ export function requireRun(tx: ReadTx, id: string): StoredRun {
 
 export function storedRuns(tx: ReadTx): readonly StoredRun[] {
   return [...tx.all("service")].flatMap(({ id }) => findRun(tx, id) ?? []);
+}
+
+/** A removed run has no service, but its revision stays until its task has stopped. */
+export function unfinishedRuns(tx: ReadTx, of: string): NonNullable<CreatedRun["Others"]> {
+  const revisions = [...tx.all("specRevision")].filter(({ spec }) => runOf(spec)?.Service === of);
+  return revisions
+    .flatMap(({ serviceId }) => tx.by("task", "service", serviceId))
+    .filter((task) => isOnNode(task) && !isUnreachable(tx.get("node", task.nodeId)))
+    .map((task) => ({
+      Name: task.serviceName,
+      IsStopping: !isWanted(task) || tx.get("service", task.serviceId) === undefined,
+    }));
 }
 
 export function mayHaveStarted({ status }: Task): boolean {

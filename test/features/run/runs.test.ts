@@ -54,6 +54,18 @@ const replicas = (Replicas: number) => ({ Mode: { Replicated: { Replicas } } });
 const PLAIN = mounting([]);
 
 describe("a run's life", () => {
+  test("a run is told of the service's other runs, until their tasks have stopped", async () => {
+    const cluster = await clusterWith({ app: PLAIN, other: PLAIN });
+    const first = await cluster.begin("app");
+    expect([first.Others, (await cluster.begin("other")).Others]).toEqual([[], []]);
+    const second = await cluster.begin("app");
+    expect(second.Others).toEqual([{ Name: first.Name, IsStopping: false }]);
+    await cluster.store.update((tx) => tx.remove("service", first.ID));
+    await cluster.run(20);
+    await cluster.store.update((tx) => tx.remove("service", second.ID));
+    expect((await cluster.begin("app")).Others).toEqual([{ Name: second.Name, IsStopping: true }]);
+  });
+
   test("an attached run starts at its client's word, once, and a failure is no trouble", async () => {
     const cluster = await clusterWith({ app: mounting([], replicas(0)) });
     const run = await cluster.begin("app", { End: "client" });
