@@ -62,8 +62,12 @@ export function serviceFacts(
 ): ServiceFacts {
   const { State: state, Message: message = "" } = status ?? {};
   const reason = status?.SkepReason ?? updateReasonIn(message);
+  // A task that was replaced or stopped before it had a node stays pending.
   const awaiting = tasks.find(
-    (task) => task.Status.State === "pending" && apiReason(task)?.kind === "services",
+    (task) =>
+      task.Status.State === "pending" &&
+      !["shutdown", "remove"].includes(task.DesiredState ?? "") &&
+      apiReason(task)?.kind === "services",
   );
   const isScheduled = isJob(spec) && spec.Labels?.[LABELS.cron.name] !== undefined;
   const role = isScheduled ? "scheduled" : roleOf(spec, isAwaited);

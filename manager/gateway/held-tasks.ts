@@ -2,7 +2,7 @@
 
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
-import { errorOf } from "../../shared/domain/task-reasons/reason-of.ts";
+import { errorOf, reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import { type TaskError, withError } from "../../shared/domain/task-reasons/words.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { cached } from "../../shared/util/cached.ts";
@@ -11,7 +11,10 @@ import { placeOf } from "../orchestrator/hold.ts";
 import { isUpToDate } from "../orchestrator/up-to-date.ts";
 import type { FrozenTx, ReadTx } from "../store/types.ts";
 
-/** For `docker service ps`: a task that serves during a hold says what its successor waits for. */
+/**
+ * For `docker service ps`: a task that serves during a hold says what its successor waits for. A
+ * task that was stopped while it waited for other services waits no more.
+ */
 export function holdExplainer(tx: FrozenTx): (task: Task) => Task {
   const errors = new Map<ServiceId, TaskError | null>();
   const heldError = (service: Service | undefined): TaskError | null => {
@@ -21,6 +24,10 @@ export function holdExplainer(tx: FrozenTx): (task: Task) => Task {
   };
   return (task) => {
     const { serviceId, status } = task;
+    if (!isWanted(task) && status.state === "pending" && reasonOf(status)?.kind === "services") {
+      const { err, reason, ...rest } = status;
+      return { ...task, status: rest };
+    }
     const error = cached(errors, serviceId, () => heldError(tx.get("service", serviceId)));
     if (error === null || !isWanted(task) || status.state !== "running" || status.err) return task;
     return { ...task, status: withError(status, error) };
