@@ -1,7 +1,9 @@
 /** Writes why a wait ended without success, what still serves, and what to do next. */
 import { stripVTControlCharacters } from "node:util";
 import type { StackResult } from "../../shared/domain/api/stack.ts";
+import { awaitedBy } from "../../shared/domain/verdict/facts.ts";
 import { abridgedLine, plainLine } from "../../shared/util/plain-text.ts";
+import { isWanted } from "./rollout.ts";
 import type { ServiceProgress } from "./service-progress.ts";
 import { hostnameOf, mustComplete, runs, type Snapshot, slotOf } from "./snapshot.ts";
 import type { StackProgress } from "./stack-progress.ts";
@@ -102,10 +104,25 @@ function serving(snapshot: Snapshot): readonly string[] {
   return parts.length === 0 ? ["Nothing serves."] : ["These serve:", ...parts.toSorted()];
 }
 
-function nextSteps({ stack, result }: Ending, culprit: string): readonly string[] {
+/** The next deploy, and a rollback too, would wait for a step that runs. */
+function runningStep({ services }: Snapshot): string | undefined {
+  const all = [...services.values()];
+  const awaited = all.flatMap(({ Spec }) => awaitedBy(Spec));
+  const step = all.find(
+    ({ Spec, tasks }) =>
+      awaited.includes(Spec.Name?.toLowerCase() ?? "") &&
+      tasks.some((task) => isWanted(task) && task.Status.State === "running"),
+  );
+  return step?.Spec.Name;
+}
+
+function nextSteps({ stack, result, snapshot }: Ending, culprit: string): readonly string[] {
   const services = result.Changes.filter(({ Kind }) => Kind === "service");
   const isFirst = result.Version === 1 || services.every(({ Action }) => Action === "create");
   const lines = [`To see more: skep why ${culprit}`];
+  const step = runningStep(snapshot);
+  if (step !== undefined)
+    lines.push(`If ${step} hangs, end it: add --end-steps to the next deploy or rollback`);
   if (!isFirst && result.Version !== undefined) {
     return [...lines, `To go back:  skep stack rollback ${stack}`];
   }

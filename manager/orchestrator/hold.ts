@@ -60,10 +60,16 @@ export function awaitedOf(tx: ReadTx, { spec, hold }: Service): readonly Depende
 /** Returns the hold that the service has once `next` is its spec. */
 export function holdAfter(service: Service, next: ServiceSpec, now: Instant): Hold | undefined {
   const hold = holdOfNew(next, now);
-  if (hold === undefined) return undefined;
   // Each spec of a job is another run.
   const isRun = isOneOffJob(next);
-  if (!isRun && compareSpecs(service.spec, next) !== "task") return service.hold;
+  const keepsTasks = !isRun && compareSpecs(service.spec, next) !== "task";
+  if (keepsTasks && service.hold?.attempts !== undefined) {
+    // A service that gets a new spec stays.
+    const { isLeaving, ...kept } = service.hold;
+    return kept;
+  }
+  if (hold === undefined) return undefined;
+  if (keepsTasks) return service.hold;
   if (!isHeld(service)) {
     return { ...hold, isIdle: isRun || isSkipped(service) || servesNothing(service) };
   }
@@ -74,7 +80,7 @@ export function holdAfter(service: Service, next: ServiceSpec, now: Instant): Ho
 }
 
 /** A service that the load has scaled to zero still serves: the next request wakes it. */
-function servesNothing(service: Service): boolean {
+export function servesNothing(service: Service): boolean {
   if (isStopped(service)) return true;
   return replicasOf(service, 1) === 0 && rangeOf(service.spec) === undefined;
 }
@@ -82,7 +88,9 @@ function servesNothing(service: Service): boolean {
 /** Shows the hold as the update's status, unless a user has paused the update. */
 export function withHold(service: Service, hold: Hold): Service {
   if (service.waitsFor !== undefined || isPausedByUser(service)) return { ...service, hold };
-  const state = hold.isStuck ? "paused" : "updating";
+  // A rollback that waits for a step keeps its rules.
+  const isBack = hold.attempts !== undefined && service.updateStatus?.state === "rollback_started";
+  const state = isBack ? "rollback_started" : hold.isStuck ? "paused" : "updating";
   const startedMs = service.updateStatus?.startedMs ?? hold.sinceMs;
   return { ...service, hold, updateStatus: { state, startedMs, message: hold.reason } };
 }
@@ -107,11 +115,14 @@ export function released(service: Service): Service {
   if (!isHeld(service)) return { ...rest, ...(updateStatus && { updateStatus }) };
   const served = { ...service, spec: publishedSpec(service) };
   const free = { ...rest, endpoint: endpointOf(service.spec.EndpointSpec, served) };
-  // A job has no rolling update that would end the status.
-  if (updateStatus === undefined || isJob(modeOf(service.spec))) return free;
-  const goesOn = { ...updateStatus, state: "updating", message: "update in progress" } as const;
-  const stays = isPausedByUser(service) || updateStatus.state === "rollback_started";
-  return { ...free, updateStatus: stays ? updateStatus : goesOn };
+  // A job and a skipped spec have no rolling update that would end the status.
+  if (updateStatus === undefined || isJob(modeOf(service.spec)) || isSkipped(service)) return free;
+  if (isPausedByUser(service)) return { ...free, updateStatus };
+  const goesOn =
+    updateStatus.state === "rollback_started"
+      ? { message: "rollback in progress" }
+      : ({ state: "updating", message: "update in progress" } as const);
+  return { ...free, updateStatus: { ...updateStatus, ...goesOn } };
 }
 
 function isPausedByUser({ updateStatus, hold }: Service): boolean {

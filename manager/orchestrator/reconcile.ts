@@ -5,6 +5,7 @@ import type { Service } from "../../shared/domain/objects.ts";
 import { isHeldForMigration } from "../../shared/domain/specs/migration-stage.ts";
 import { isStopped } from "../../shared/domain/specs/stopped.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import { isFinishing, planFinishing } from "./attempts.ts";
 import { Plan, type PlanContext } from "./context.ts";
 import { planGlobal } from "./global.ts";
 import { unneededRevisions } from "./history.ts";
@@ -43,6 +44,10 @@ function planMode(plan: Plan, service: Service, touched: Touched): void {
   }
   if (isStopped(service)) {
     planStopped(plan, service, touched);
+    return;
+  }
+  if (isFinishing(service)) {
+    planFinishing(plan, service, touched);
     return;
   }
   if (isSkipped(service)) {

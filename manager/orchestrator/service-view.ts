@@ -83,6 +83,7 @@ export class ServiceView {
       before?.[field] === service?.[field];
     const isReleased =
       (before?.hold !== undefined && service?.hold === undefined) ||
+      before?.hold?.attempts?.length !== service?.hold?.attempts?.length ||
       before?.migration?.stage !== service?.migration?.stage;
     // A pause ends the wait of the new tasks that can't start.
     const hasPaused = service !== undefined && isPaused(service) && !(before && isPaused(before));

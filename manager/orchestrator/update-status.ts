@@ -2,13 +2,16 @@
 
 import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts";
 import { failureText, type UpdateFailure } from "../../shared/domain/specs/update-reason.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
 import { wayOpenedBy } from "../../shared/features/sites/rule-labels.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import type { Plan } from "./context.ts";
 import { withVersion } from "./history.ts";
 import { automaticallyRolledBack } from "./next-spec.ts";
+import { runsToAnEnd } from "./one-shot.ts";
 import { type UpdateRules, updateRulesOf } from "./policy.ts";
+import type { Slot } from "./service-view.ts";
 
 const MAX_REASON_LENGTH = 600;
 const ENDED: ReadonlySet<UpdateState> = new Set(["completed", "rollback_completed"]);
@@ -67,7 +70,15 @@ export function failUpdate(
   plan.view.update = undefined;
 }
 
-function whyNotBack({ view }: Plan, service: Service): string | undefined {
+function whyNotBack({ view, context }: Plan, service: Service): string | undefined {
+  const isRunning = ({ tasks }: Slot): boolean =>
+    tasks.some(
+      (task) =>
+        isWanted(task) && task.status.state === "running" && !view.isDirty(task, context.nodes),
+    );
+  if (runsToAnEnd(service.spec) && context.isAwaited?.(service)) {
+    if ([...view.slots.values()].some(isRunning)) return "A rollback would stop a running attempt";
+  }
   const { spec, previousSpec = spec, previousSpecVersion = 0 } = service;
   const since = [...view.revisions.values()].filter((one) => one.specVersion > previousSpecVersion);
   const way = wayOpenedBy(previousSpec, spec, [spec, ...since.map((one) => one.spec)]);

@@ -1176,6 +1176,12 @@ export namespace skep {
 
             settledIndex: number;
 
+            attempts: string[];
+
+            endsWithAttempts: boolean;
+
+            isLeaving: boolean;
+
             static encode(message: skep.v1.Hold.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Hold & skep.v1.Hold.$Shape;
@@ -1198,6 +1204,12 @@ export namespace skep {
                 hasNewPorts?: (boolean|null);
 
                 settledIndex?: (number|null);
+
+                attempts?: (string[]|null);
+
+                endsWithAttempts?: (boolean|null);
+
+                isLeaving?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

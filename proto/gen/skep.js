@@ -3550,6 +3550,7 @@ export const skep = $root.skep = (() => {
         v1.Hold = (function() {
 
             const Hold = function (properties) {
+                this.attempts = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -3569,6 +3570,12 @@ export const skep = $root.skep = (() => {
             Hold.prototype.hasNewPorts = false;
 
             Hold.prototype.settledIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            Hold.prototype.attempts = $util.emptyArray;
+
+            Hold.prototype.endsWithAttempts = false;
+
+            Hold.prototype.isLeaving = false;
 
             Hold.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -3591,6 +3598,13 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.hasNewPorts);
                 if (message.settledIndex != null && $Object.hasOwnProperty.call(message, "settledIndex") && (typeof message.settledIndex === "object" ? message.settledIndex.low || message.settledIndex.high : message.settledIndex !== 0))
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.settledIndex);
+                if (message.attempts != null && message.attempts.length)
+                    for (let i = 0; i < message.attempts.length; ++i)
+                        writer.uint32(/* id 8, wireType 2 =*/66).string(message.attempts[i]);
+                if (message.endsWithAttempts != null && $Object.hasOwnProperty.call(message, "endsWithAttempts") && message.endsWithAttempts !== false)
+                    writer.uint32(/* id 9, wireType 0 =*/72).bool(message.endsWithAttempts);
+                if (message.isLeaving != null && $Object.hasOwnProperty.call(message, "isLeaving") && message.isLeaving !== false)
+                    writer.uint32(/* id 10, wireType 0 =*/80).bool(message.isLeaving);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3685,6 +3699,32 @@ export const skep = $root.skep = (() => {
                                 message.settledIndex = value;
                             else
                                 delete message.settledIndex;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.attempts && message.attempts.length))
+                                message.attempts = [];
+                            message.attempts.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.endsWithAttempts = value;
+                            else
+                                delete message.endsWithAttempts;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isLeaving = value;
+                            else
+                                delete message.isLeaving;
                             continue;
                         }
                     }

@@ -25,7 +25,8 @@ const IN_STACK = { [STACK_LABEL]: "s" };
 
 /**
  * A service of the stack `s`, whose image is `NAME:VERSION`. Its command is its script: `slow` takes
- * 4 s to become healthy, and `complete` and `failed` end so after 3 s.
+ * 4 s to become healthy, and `complete` and `failed` end so after 3 s, or after 100 s with
+ * `long ` before them. `pulling` never gets its image.
  */
 export function member(
   name: string,
@@ -64,12 +65,12 @@ export class OrderCluster extends VirtualCluster {
   }
 
   /** Deploys all services in one transaction, as `skep up` does. Returns those that it changes. */
-  deploy(Services: readonly ServiceSpec[]): Promise<readonly string[]> {
-    return this.#actOnStack(deployStack({ Spec: { Services } }));
+  deploy(Services: readonly ServiceSpec[], more: object = {}): Promise<readonly string[]> {
+    return this.#actOnStack(deployStack({ Spec: { Services }, ...more }));
   }
 
-  rollBackStack(To?: number): Promise<readonly string[]> {
-    return this.#actOnStack(rollBackStack(To === undefined ? {} : { To }));
+  rollBackStack(To?: number, more: object = {}): Promise<readonly string[]> {
+    return this.#actOnStack(rollBackStack(To === undefined ? more : { To, ...more }));
   }
 
   async #actOnStack(act: ClusterAct): Promise<readonly string[]> {
@@ -138,10 +139,12 @@ export class OrderCluster extends VirtualCluster {
     const script = this.containerOf(task).Command?.[0];
     const ageMs = this.clock.now() - timestampMs;
     if (!isWanted(task)) return "shutdown";
-    if (state === "assigned") return "ready";
+    if (state === "assigned") return script === "pulling" ? undefined : "ready";
     if (state === "ready") return task.desiredState === "ready" ? undefined : "starting";
     if (state === "starting") return script === "slow" && ageMs < 4_000 ? undefined : "running";
-    return (script === "complete" || script === "failed") && ageMs >= 3_000 ? script : undefined;
+    const end = script?.replace("long ", "");
+    const isOver = ageMs >= (end === script ? 3_000 : 100_000);
+    return (end === "complete" || end === "failed") && isOver ? end : undefined;
   }
 
   #report(tx: WriteTx, task: Task, state: TaskState): void {

@@ -8,13 +8,14 @@ import { DEFAULT_TIMEOUT_MS } from "../../project/convert/lifecycle.ts";
 import { PULL_CHOICES } from "../../project/pull-policy.ts";
 import { type ProjectOptions, resolveProject } from "../../project/read/project-driver.ts";
 import { awaitStack } from "../../waiting/await-stack.ts";
-import { registerStackCommands } from "./commands.ts";
+import { END_STEPS, registerStackCommands } from "./commands.ts";
 import { changeLine, deployProject, printStackFile } from "./compose/deploy-driver.ts";
 import { type ImageOptions, RESOLVE_CHOICES } from "./compose/images/images-driver.ts";
 
 interface CommandOptions extends ProjectOptions, ImageOptions, GuardOptions {
   readonly dryRun?: boolean;
   readonly prune?: boolean;
+  readonly endSteps?: boolean;
   readonly renewAnonVolumes?: boolean;
   /** Nanoseconds. */
   readonly timeout?: number;
@@ -94,6 +95,7 @@ function withDeployOptions(command: Command): Command {
       "-V, --renew-anon-volumes",
       "Start with empty anonymous volumes, also at an image's VOLUME",
     )
+    .option(...END_STEPS)
     .option("--with-registry-auth", "Send the nodes the credentials of docker login")
     .addOption(parsed("--timeout <duration>", "How long the stack may take to run (default: 10m)"));
 }

@@ -36,6 +36,10 @@ const VERSION_COLUMNS = {
   Change: "CHANGE",
 };
 const DEFAULT_TIMEOUT_MS = 5 * 60_000;
+export const END_STEPS = [
+  "--end-steps",
+  "Stop a running pre_start step or awaited job instead of waiting for its end",
+] as const;
 
 interface TimeoutOption {
   /** The value is in nanoseconds. */
@@ -45,6 +49,7 @@ interface TimeoutOption {
 interface RollbackOptions extends OutputOptions, TimeoutOption, GuardOptions {
   readonly to?: string;
   readonly detach?: boolean;
+  readonly endSteps?: boolean;
 }
 
 export function registerStackCommands(stack: Command, context: CliContext): void {
@@ -68,6 +73,7 @@ export function registerStackCommands(stack: Command, context: CliContext): void
     .argument("<stack>")
     .option("--to <version>", "A version of `skep stack history`. Default: before the last change")
     .option("-d, --detach", "Return at once instead of waiting until the stack runs")
+    .option(...END_STEPS)
     .addOption(parsed("--timeout <duration>", "Wait at most this long. Default: 5m"))
     .action((name: string, options: RollbackOptions) => rollBack(context, name, options));
   stack
@@ -141,7 +147,10 @@ async function rollBack(
   name: string,
   options: RollbackOptions,
 ): Promise<void> {
-  const body = options.to === undefined ? {} : { To: parseCount(options.to, "--to") };
+  const body = {
+    ...(options.to !== undefined && { To: parseCount(options.to, "--to") }),
+    ...(options.endSteps && { EndSteps: true }),
+  };
   await requireGuards(context, options);
   const result = await guarded(context, options, (guard) =>
     postToStack<StackRollback>(context, name, "rollback", body, guard),

@@ -1,7 +1,7 @@
 /** Finds updates that a failure has stopped or undone, and the deploy before a trouble. */
 
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
-import type { Service, StackVersion } from "../../../shared/domain/objects.ts";
+import type { Service, StackVersion, Task } from "../../../shared/domain/objects.ts";
 import { awaitedServicesIn, updateReasonIn } from "../../../shared/domain/old-texts/service.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import {
@@ -18,6 +18,12 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
+import {
+  awaitedAttempts,
+  hasBegun,
+  IF_IT_HANGS,
+  LONG_ATTEMPT_MS,
+} from "../../orchestrator/attempts.ts";
 import { isOnlyRestarted } from "../../orchestrator/history.ts";
 import { rollbackOf } from "../../orchestrator/next-spec.ts";
 import { changedFields } from "../../orchestrator/spec-changes.ts";
@@ -151,9 +157,32 @@ function versionsOf(
   };
 }
 
-/** The service waits for others, and only a person can end that. */
+/** A step may take hours, so this ends no wait. */
+function longAttemptTrouble(scene: ServiceScene, { serviceName, meta }: Task): Trouble | undefined {
+  if (!scene.hasLasted("update", scene.service.id, LONG_ATTEMPT_MS)) return undefined;
+  const stack = stackOf(scene.service);
+  const watch = { text: "See whether it advances.", command: sh`skep logs ${serviceName}` };
+  const ways = [
+    { text: "If it hangs, end it and deploy.", command: sh`skep up --end-steps` },
+    { text: "Or end it and go back.", command: sh`skep stack rollback ${stack ?? ""} --end-steps` },
+  ];
+  const alternatives = [watch, ...(stack === undefined ? [] : ways)];
+  return {
+    kind: "update",
+    sharedKey: `attempt ${serviceName}`,
+    says: ["waits with its new version", "wait with their new version"],
+    cause: `An earlier attempt of ${serviceName} still runs, and may finish first.`,
+    sinceMs: Math.max(meta.updatedMs, scene.service.hold?.sinceMs ?? 0),
+    isMild: true,
+    next: { ...watch, text: `${watch.text} ${IF_IT_HANGS}.`, alternatives },
+  };
+}
+
+/** The service waits for others, and that may not end without a person. */
 export function stuckHoldTrouble(scene: ServiceScene): Trouble | undefined {
   const { tx, service, name } = scene;
+  const attempt = awaitedAttempts(tx, service).find(hasBegun);
+  if (attempt !== undefined) return longAttemptTrouble(scene, attempt);
   const { id, hold, waitsFor } = service;
   const awaited = waitsFor === undefined ? [] : dependenciesOf(service.spec);
   const absent = awaited.find((one) => tx.by("service", "name", nameKey(one.service)).length === 0);

@@ -79,7 +79,7 @@ export function followersOf(tx: ReadTx, rollout: Rollout): readonly Follower[] {
 function followerOf(tx: ReadTx, rollout: Rollout, service: Service): Follower | undefined {
   const { kind, newest, dueMs, deploy } = rollout;
   const { id, spec, specVersion } = service;
-  if (isOneOffJob(spec)) return undefined;
+  if (isOneOffJob(spec) || service.hold?.isLeaving) return undefined;
   if (!fileIds(kind, spec).some((fileId) => newest.has(fileId))) return undefined;
   if (deploy === undefined) return { service, dueMs, isOfDeploy: false };
   // The rollout stays open for minutes, and must not undo a rollback in that time.

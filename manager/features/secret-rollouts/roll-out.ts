@@ -1,14 +1,21 @@
 /** Changes services to the newest version of their secrets and configs. */
 
 import type { Service } from "../../../shared/domain/objects.ts";
+import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { withFiles } from "../../control/file-versions.ts";
 import { UNDEPLOYED, withoutUndeployed } from "../../control/undeployed.ts";
+import {
+  type Attempts,
+  attemptsAmong,
+  holdForAttempts,
+} from "../../orchestrator/attempt-writes.ts";
 import { keepRevision, withRoomInHistory } from "../../orchestrator/history.ts";
 import { changedService } from "../../orchestrator/next-spec.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
+import { stackOf } from "../stacks/members.ts";
 import { awaitedDeploy, type Follower, followersOf, type Rollout, rolloutsOf } from "./due.ts";
 
 /** The store refuses a much larger entry. The next write does the rest. */
@@ -53,11 +60,16 @@ export function rollOut(tx: WriteTx, now: Instant): readonly string[] {
     ({ service }): ServiceId => service.id,
   );
   const changed: string[] = [];
+  const stacks = groupBy(due.size > 0 ? [...tx.all("service")] : [], stackOf);
+  const attempts = new Map<string | undefined, Attempts>();
   for (const id of [...due.keys()].sort()) {
     const service = tx.get("service", id);
     if (service === undefined) continue;
     if (!hasRoom(COPIES_OF_A_SPEC * JSON.stringify(service.spec).length)) return changed;
-    change(tx, service, due.get(id) ?? [], now);
+    const before = cached(attempts, stackOf(service), () =>
+      attemptsAmong(tx, stacks.get(stackOf(service)) ?? []),
+    );
+    holdForAttempts(tx, before, [change(tx, service, due.get(id) ?? [], now)], now);
     changed.push(service.spec.Name ?? id);
   }
   const open = new Set(steps.filter(({ dueMs }) => dueMs > now).map(({ rollout }) => rollout));
@@ -69,7 +81,7 @@ export function rollOut(tx: WriteTx, now: Instant): readonly string[] {
 }
 
 /** Keeps `specSince`, so that a client's update that was decided before is not out of sequence. */
-function change(tx: WriteTx, service: Service, steps: readonly Step[], now: Instant): void {
+function change(tx: WriteTx, service: Service, steps: readonly Step[], now: Instant): Service {
   const spec = withFiles(
     service.spec,
     new Map(steps.flatMap(({ rollout }) => [...rollout.newest])),
@@ -79,4 +91,5 @@ function change(tx: WriteTx, service: Service, steps: readonly Step[], now: Inst
   const next = withRoomInHistory(tx, withoutUndeployed(tx, changed));
   tx.update("service", next.service);
   keepRevision(tx, next.revision);
+  return tx.get("service", service.id) ?? next.service;
 }

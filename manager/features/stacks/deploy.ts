@@ -35,6 +35,8 @@ import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
 import { acceptRollbacks, retried } from "./retries.ts";
 import {
+  attemptsOf,
+  awaitSteps,
   isUnchanged,
   put,
   removeServices,
@@ -62,7 +64,8 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   const isUnlisted = (service: Service): boolean => !listed.has(nameKey(nameOf(service)));
   const isPruned = (one: Service): boolean =>
     isUnlisted(one) && !deploy.kept.has(nameKey(nameOf(one)));
-  const removed = deploy.prunes ? removeServices(write, isPruned) : [];
+  const attempts = attemptsOf(write);
+  const removed = deploy.prunes ? removeServices(write, attempts, isPruned) : [];
   forEachObject(write, deploy, "network", (one) => ensureNetwork(write, parseNetworkSpec(one)));
   const files = FILE_KINDS.flatMap((kind) =>
     forEachObject(write, deploy, kind, (one) => ensureFile(write, kind, parseFile(one))),
@@ -103,6 +106,7 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   acceptRollbacks(tx, wanted.filter(isUnchanged));
   for (const service of retries) outcome.note("update", "service", nameOf(service), service.id);
   const Started = startStopped(write, wanted);
+  awaitSteps(write, attempts, deploy.endsSteps);
   return { ...outcome.result(version), ...(Started.length > 0 && { Started }) };
 }
 

@@ -20,16 +20,21 @@ export function nameOf({ spec }: Labelled): string {
   return spec.Name ?? "";
 }
 
-/** Returns the members in the order of their names. Old versions of files are among them. */
+/**
+ * Returns the members in the order of their names. Old versions of files are among them.
+ * @param withLeaving also the removed services that stay until a step has ended
+ */
 export function membersOf<Kind extends StackObjectKind>(
   tx: ReadTx,
   kind: Kind,
   stack: string,
+  withLeaving = false,
 ): readonly Tables[Kind][] {
   const members: Tables[Kind][] = [];
   // A label that was changed later moves nothing into a team's stack, or out of one.
   const owner = tx.get("ownedStack", stack)?.owner;
   tx.each(kind, (object) => {
+    if (!withLeaving && "hold" in object && object.hold?.isLeaving) return;
     if (stackOf(object) === stack && object.owner === owner) members.push(object);
   });
   return members.sort((a, b) => (`${nameOf(a)} ${a.id}` < `${nameOf(b)} ${b.id}` ? -1 : 1));

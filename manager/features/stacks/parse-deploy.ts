@@ -52,6 +52,7 @@ const DEPLOY = object({
   Check: boolean,
   IsPart: boolean,
   RerunJobs: boolean,
+  EndSteps: boolean,
   FoundVolumes: object({ NodeID: string, Names: list(string) }),
   Checkout: CHECKOUT,
   AnonymousVolumes: choice("keep", "renew"),
@@ -73,6 +74,7 @@ export interface Deploy {
   readonly isCheck: boolean;
   readonly isPart: boolean;
   readonly rerunsJobs: boolean;
+  readonly endsSteps: boolean;
   readonly found: FoundVolumes;
   readonly checkout: Checkout | undefined;
   readonly anonymousVolumes: "keep" | "renew" | undefined;
@@ -119,6 +121,7 @@ export function parseDeploy(document: unknown): Deploy {
     isCheck: Check,
     isPart: given.IsPart === true,
     rerunsJobs: RerunJobs,
+    endsSteps: given.EndSteps === true,
     found,
     checkout: given.Checkout && parseCheckout(given.Checkout),
     logins,

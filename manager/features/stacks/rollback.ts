@@ -19,7 +19,14 @@ import {
   withReplicasOf,
 } from "../../../shared/domain/specs/spec-parts.ts";
 import { AUTH_LABEL } from "../../../shared/features/sites/rule-labels.ts";
-import { conform, object, uint64 } from "../../../shared/util/document.ts";
+import {
+  boolean,
+  conform,
+  object,
+  refuse,
+  type TypeOf,
+  uint64,
+} from "../../../shared/util/document.ts";
 import type { ClusterAct, ClusterAction } from "../../api/action.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
 import { modeOf } from "../../orchestrator/policy.ts";
@@ -36,6 +43,8 @@ import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { acceptRollbacks } from "./retries.ts";
 import { chooseTarget, type Target } from "./rollback-target.ts";
 import {
+  attemptsOf,
+  awaitSteps,
   isUnchanged,
   removeServices,
   type WantedService,
@@ -44,35 +53,37 @@ import {
 import { finishWrite } from "./version-writes.ts";
 import { historyOfStack, isOwnFile, type StackHistory, specIn } from "./versions.ts";
 
-const ARGUMENTS = object({ To: uint64 });
+const ARGUMENTS = object({ To: uint64, EndSteps: boolean });
+type Arguments = TypeOf<typeof ARGUMENTS>;
 
 export const rollBackStack: ClusterAction = (document) => rollingBack(document, false);
 export const checkStackRollback: ClusterAction = (document) => rollingBack(document, true);
 
 function rollingBack(document: unknown, isCheck: boolean): ClusterAct {
-  const { To } = conform(document, ARGUMENTS, "");
+  const given = conform(document, ARGUMENTS, "");
   const steps = isCheck ? check : apply;
   return (tx, _now, context) => {
-    return { answer: allOrNothing(tx, context, isCheck, (write) => steps(write, To)) };
+    return { answer: allOrNothing(tx, context, isCheck, (write) => steps(write, given)) };
   };
 }
 
 /** Compares what runs before and after, because a scaled service may keep its replicas. */
-function check(write: StackWrite, to: number | undefined): StackRollback {
+function check(write: StackWrite, given: Arguments): StackRollback {
   const { tx, stack } = write;
   const running = () => ({ services: membersOf(tx, "service", stack), networks: [] });
   const before = running();
-  const result = apply(write, to);
+  const result = apply(write, given);
   return { ...result, Difference: differenceOf(tx, before, running()) };
 }
 
-function apply(write: StackWrite, to: number | undefined): StackRollback {
+function apply(write: StackWrite, { To, EndSteps = false }: Arguments): StackRollback {
   const { tx, stack, outcome } = write;
   const history = historyOfStack(tx, stack, failingIn(write));
-  const target = chooseTarget(stack, history, to);
+  const target = chooseTarget(stack, history, To);
   const { version } = target;
+  const attempts = attemptsOf(write);
   // No update changes a service's mode, so such a service is made anew.
-  const removed = removeServices(write, (service) => {
+  const removed = removeServices(write, attempts, (service) => {
     const spec = specIn(version, nameOf(service));
     return spec === undefined || modeOf(spec) !== modeOf(service.spec);
   });
@@ -105,6 +116,7 @@ function apply(write: StackWrite, to: number | undefined): StackRollback {
     version,
   );
   acceptRollbacks(write.tx, wanted.filter(isUnchanged));
+  awaitSteps(write, attempts, EndSteps);
   return { ...outcome.result(next), To: version.version };
 }
 
@@ -150,6 +162,10 @@ function wantedService(write: StackWrite, target: Target, then: StackService): W
   const stored = ownObject(tx, "service", stack, nameOf(then));
   const spec = withPresentObjects(tx, target.version, then.spec);
   if (stored === undefined) return { spec, stored, login: then.registryAuth };
+  if (modeOf(spec) !== modeOf(stored.spec)) {
+    const why = "it had another mode in that version, and a step that still runs needs it";
+    refuse("", `${why}. Wait, or remove it first: skep service rm ${nameOf(stored)}`);
+  }
   const scaled = target.scaled.has(nameOf(stored)) ? withReplicasOf(stored.spec, spec) : spec;
   const withData = withPresentVolumes(scaled, stored.spec);
   return { spec: withForceUpdateOf(stored.spec, withData), stored, login: loginOf(stored, then) };

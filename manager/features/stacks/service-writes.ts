@@ -10,6 +10,14 @@ import type { ServiceId } from "../../../shared/util/ids.ts";
 import { checkService } from "../../control/service-checks.ts";
 import { admitted, askedBy, removeService } from "../../control/service-writes.ts";
 import { withoutUndeployed } from "../../control/undeployed.ts";
+import {
+  type Attempts,
+  attemptsAmong,
+  holdForAttempts,
+  isNeeded,
+  leaving,
+} from "../../orchestrator/attempt-writes.ts";
+import { hasBegun, IF_IT_HANGS } from "../../orchestrator/attempts.ts";
 import { keepRevision, withRoomInHistory } from "../../orchestrator/history.ts";
 import { yieldPorts } from "../../orchestrator/hold.ts";
 import {
@@ -48,19 +56,39 @@ interface Planned {
 
 export function removeServices(
   write: StackWrite,
+  attempts: Attempts,
   isUnwanted: (service: Service) => boolean,
 ): readonly Service[] {
-  const { tx, stack, outcome } = write;
+  const { tx, stack, outcome, features, now } = write;
   const removed = membersOf(tx, "service", stack).filter(isUnwanted);
   for (const service of removed) {
-    removeService(tx, service.id, write.features);
+    if (isNeeded(attempts, service)) {
+      for (const { beforeRemove } of features) beforeRemove?.(tx, service);
+      put(tx, leaving(service, now));
+    } else removeService(tx, service.id, features);
     outcome.note("remove", "service", nameOf(service), service.id);
   }
   return removed;
 }
 
+export function attemptsOf({ tx, stack }: StackWrite): Attempts {
+  return attemptsAmong(tx, membersOf(tx, "service", stack, true));
+}
+
+/** Ends a deploy or a rollback: its new version waits for the steps that are under way. */
+export function awaitSteps(write: StackWrite, before: Attempts, endsSteps: boolean): void {
+  const { tx, stack, outcome, now } = write;
+  if (before.tasks.length === 0 || outcome.refusals.length > 0) return;
+  const after = membersOf(tx, "service", stack, true);
+  const running = holdForAttempts(tx, before, after, now, endsSteps).filter(hasBegun);
+  for (const name of new Set(running.map(({ serviceName }) => serviceName))) {
+    outcome.warn("service", name, [`it still runs, and this version waits for it. ${IF_IT_HANGS}`]);
+  }
+}
+
 export function isUnchanged({ spec, stored, isAdopted }: WantedService): boolean {
-  return stored !== undefined && !isAdopted && keepUnchanged(stored.spec, spec) === stored.spec;
+  if (stored === undefined || isAdopted || stored.hold?.isLeaving) return false;
+  return keepUnchanged(stored.spec, spec) === stored.spec;
 }
 
 /** Writes the services that differ. The caller reports on those that do not. */

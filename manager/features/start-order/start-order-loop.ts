@@ -1,11 +1,14 @@
 /** On the leader: keeps each waiting service's reason up to date, and releases the service. */
 
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
-import type { Service } from "../../../shared/domain/objects.ts";
+import { sicknessOf } from "../../../shared/domain/nodes/node-sickness.ts";
+import type { Hold, Service } from "../../../shared/domain/objects.ts";
+import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import { chainOf } from "../../orchestrator/hold.ts";
+import { awaitedAttempts, describeAttempts } from "../../orchestrator/attempts.ts";
+import { chainOf, released, withHold } from "../../orchestrator/hold.ts";
 import { type DutyOptions, runDuty } from "../../store/duty.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -33,7 +36,11 @@ export function releaseWaitingServices(options: DutyOptions, signal: AbortSignal
     },
     apply: ({ table, before, after }) => {
       if (table === "task") return awaited.has(nameKey((after ?? before).serviceName));
-      if (table === "node") return awaited.size > 0 && countsDifferently(before, after);
+      if (table === "node") {
+        const matters =
+          countsDifferently(before, after) || sicknessOf(before) !== sicknessOf(after);
+        return awaited.size > 0 && matters;
+      }
       if (table !== "service") return false;
       if (after === undefined) waiting.delete(before.id);
       else put(after);
@@ -60,6 +67,7 @@ export function releaseWaitingServices(options: DutyOptions, signal: AbortSignal
       for (const id of ids) freed.delete(id);
       await updateInParts(store, outdated, signal, (tx, id) => {
         const before = tx.get("service", id);
+        if (before && hasLeft(tx, before)) return tx.remove("service", id);
         const after = before && judge(tx, before, clock.now()).service;
         if (!before || !after || !differs(before, after)) return;
         tx.update("service", after);
@@ -71,12 +79,32 @@ export function releaseWaitingServices(options: DutyOptions, signal: AbortSignal
   });
 }
 
-function namesOf(tx: ReadTx, { spec }: Service): readonly string[] {
-  return [...dependenciesOf(spec), ...chainOf(tx, spec)].map(({ service }) => nameKey(service));
+function namesOf(tx: ReadTx, service: Service): readonly string[] {
+  const { spec } = service;
+  const named = [...dependenciesOf(spec), ...chainOf(tx, spec)].map((one) => one.service);
+  return [...named, ...awaitedAttempts(tx, service).map((one) => one.serviceName)].map(nameKey);
+}
+
+function hasLeft(tx: ReadTx, service: Service): boolean {
+  return service.hold?.isLeaving === true && awaitedAttempts(tx, service).length === 0;
+}
+
+function judgeAttempts(tx: ReadTx, service: Service, hold: Hold, now: Instant): Judgement {
+  const left = awaitedAttempts(tx, service);
+  if (left.length > 0) {
+    const reason = describeAttempts(left);
+    const waiting = service.waitsFor === undefined ? service : { ...service, waitsFor: reason };
+    return { service: withHold(waiting, { ...hold, reason }), wakeAt: null };
+  }
+  const { attempts, endsWithAttempts, ...rest } = hold;
+  if (!endsWithAttempts) return judgeHold(tx, service, rest, now);
+  const { hold: _, ...unheld } = service;
+  return judge(tx, isHeld(service) ? released(service) : unheld, now);
 }
 
 /** Returns the service with its present reason to wait. */
 function judge(tx: ReadTx, service: Service, now: Instant): Judgement {
+  if (service.hold?.attempts !== undefined) return judgeAttempts(tx, service, service.hold, now);
   if (service.hold !== undefined) return judgeHold(tx, service, service.hold, now);
   const { waitsFor, ...released } = service;
   const reason = waitsFor && reasonToWait(tx, service.spec);

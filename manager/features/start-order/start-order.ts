@@ -17,6 +17,7 @@ import { participation } from "../../orchestrator/global.ts";
 import { placeOf } from "../../orchestrator/hold.ts";
 import { isSkipped } from "../../orchestrator/one-shot.ts";
 import { isJob, modeOf, replicasOf } from "../../orchestrator/policy.ts";
+import { isUpToDate } from "../../orchestrator/up-to-date.ts";
 import { nameKey } from "../../store/schema.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -37,7 +38,11 @@ export function reasonToWait(tx: ReadTx, spec: ServiceSpec): string | undefined 
 
 export function isMet(tx: ReadTx, { service: name, condition }: Dependency): boolean {
   const [service] = tx.by("service", "name", name);
-  return service !== undefined && isMetBy(tx, service, condition, () => true);
+  if (service === undefined) return false;
+  // The migration of an earlier spec has not done the work of this one.
+  const counts = (task: Task): boolean =>
+    condition !== "completed" || isUpToDate(tx, service, task);
+  return isMetBy(tx, service, condition, counts);
 }
 
 /** @param counts says which of the service's tasks may meet the condition */

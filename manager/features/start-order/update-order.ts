@@ -9,8 +9,11 @@ import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import { isStopped, stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
+import { IF_IT_HANGS, LONG_ATTEMPT_MS } from "../../orchestrator/attempts.ts";
 import { chainOf, released, withHold } from "../../orchestrator/hold.ts";
+import { runsToAnEnd } from "../../orchestrator/one-shot.ts";
 import { isOneOffJob } from "../../orchestrator/policy.ts";
+import { isAtWork } from "../../orchestrator/slot-successor.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { failedForGood, lastFailure, meetsNow, rollbackTo } from "./present-spec.ts";
 import { findCircle } from "./start-order.ts";
@@ -32,6 +35,8 @@ interface Obstacle {
   readonly dependency: Dependency;
   readonly remark?: string | undefined;
   readonly isStuck?: boolean;
+  /** When the remark changes. */
+  readonly wakeAt?: Instant;
 }
 
 export function judgeHold(tx: ReadTx, service: Service, hold: Hold, now: Instant): Judgement {
@@ -41,7 +46,7 @@ export function judgeHold(tx: ReadTx, service: Service, hold: Hold, now: Instant
   const until = hold.expectsUpdates ? expectedUntil(tx, service, hold.sinceMs, now) : now;
   const expected = chain.filter((one) => now < until && mayBeUpdated(tx, service, one));
   const obstacles = chain.flatMap((dependency): Obstacle | readonly Obstacle[] => {
-    if (!expected.includes(dependency)) return obstacleOf(tx, hold, dependency) ?? [];
+    if (!expected.includes(dependency)) return obstacleOf(tx, hold, dependency, now) ?? [];
     return { dependency, remark: `an update of ${dependency.service} may come ${AFTER_LAST_CALL}` };
   });
   const ownUntil = obstacles.length > 0 ? now : ownUpdateUntil(tx, service, chain, now);
@@ -64,9 +69,11 @@ export function judgeHold(tx: ReadTx, service: Service, hold: Hold, now: Instant
   const expectsUpdates = expected.length > 0;
   const waiting = service.waitsFor === undefined ? service : { ...service, waitsFor: reason };
   const settled = !expectsUpdates && { settledIndex: hold.settledIndex ?? tx.index };
+  const times = [expectsUpdates ? until : ownUntil, ...obstacles.map(({ wakeAt = now }) => wakeAt)];
+  const coming = times.filter((time) => time > now);
   return {
     service: withHold(waiting, { ...hold, reason, isIdle, isStuck, expectsUpdates, ...settled }),
-    wakeAt: expectsUpdates ? until : ownUntil > now ? ownUntil : null,
+    wakeAt: coming.length > 0 ? Math.min(...coming) : null,
   };
 }
 
@@ -115,7 +122,12 @@ function mayBeUpdated(tx: ReadTx, service: Service, { service: name }: Dependenc
   return other === undefined || (other.specSince ?? 0) < (service.specSince ?? 0);
 }
 
-function obstacleOf(tx: ReadTx, hold: Hold, dependency: Dependency): Obstacle | undefined {
+function obstacleOf(
+  tx: ReadTx,
+  hold: Hold,
+  dependency: Dependency,
+  now: Instant,
+): Obstacle | undefined {
   const { service: name, condition } = dependency;
   const stuck = (remark: string): Obstacle => ({ dependency, remark, isStuck: true });
   const [other] = tx.by("service", "name", name);
@@ -136,8 +148,14 @@ function obstacleOf(tx: ReadTx, hold: Hold, dependency: Dependency): Obstacle | 
   const isPaused = other.updateStatus?.state === "paused" && other.canary?.phase !== "waiting";
   const mayComplete = condition === "completed" && (!isOneOffJob(other.spec) || isHeld(other));
   if (isPaused && !mayComplete) return stuck(`the update of ${name} is paused`);
-  const failure = condition === "completed" ? lastFailure(tx, other) : undefined;
-  return { dependency, remark: failure && `${name} failed (${errorOf(failure)}) and tries again` };
+  if (condition !== "completed") return { dependency };
+  const attempt = tx.by("task", "service", other.id).find(isAtWork);
+  const longAt = attempt && runsToAnEnd(other.spec) && attempt.meta.updatedMs + LONG_ATTEMPT_MS;
+  if (longAt && now >= longAt)
+    return { dependency, remark: `${name} has run for more than a minute. ${IF_IT_HANGS}` };
+  const failure = lastFailure(tx, other);
+  const remark = failure && `${name} failed (${errorOf(failure)}) and tries again`;
+  return { dependency, remark, ...(longAt && { wakeAt: longAt }) };
 }
 
 function errorOf({ status }: Task): string {

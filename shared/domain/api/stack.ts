@@ -35,6 +35,8 @@ export interface StackDeploy {
   readonly IsPart?: boolean;
   /** Unchanged jobs without a schedule run again, as with `docker stack deploy`. */
   readonly RerunJobs?: boolean;
+  /** Stops the steps that run, instead of waiting for their end. A rollback takes it too. */
+  readonly EndSteps?: boolean;
   readonly FoundVolumes?: FoundVolumes;
   /** The git checkout that has the project. A leader of 0.4.0 ignores this field. */
   readonly Checkout?: Checkout;

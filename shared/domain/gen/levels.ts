@@ -10,6 +10,9 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   service: [
     {"name":"the field Rebalance.chosen","level":3,"path":["rebalance","chosen"]},
     {"name":"the field Service.hold","level":3,"path":["hold"]},
+    {"name":"the field Hold.attempts","level":5,"path":["hold","attempts"]},
+    {"name":"the field Hold.endsWithAttempts","level":5,"path":["hold","endsWithAttempts"]},
+    {"name":"the field Hold.isLeaving","level":5,"path":["hold","isLeaving"]},
     {"name":"the field Service.completed","level":3,"path":["completed"]},
     {"name":"the field Service.spentVersion","level":3,"path":["spentVersion"]},
     {"name":"the field Service.scale","level":3,"path":["scale"]},

@@ -1932,6 +1932,12 @@ export interface Hold {
   readonly hasNewPorts?: boolean;
   /** calls from this index on are of a later deploy */
   readonly settledIndex?: number;
+  /** The tasks of steps that must end first. */
+  readonly attempts?: readonly TaskId[];
+  /** no condition of skep.after holds it */
+  readonly endsWithAttempts?: boolean;
+  /** the service is removed after the attempts */
+  readonly isLeaving?: boolean;
 }
 
 export function encodeHold(value: Hold): skep.v1.Hold.$Properties {
@@ -1944,6 +1950,9 @@ export function encodeHold(value: Hold): skep.v1.Hold.$Properties {
   };
   if (value.hasNewPorts !== undefined) wire.hasNewPorts = value.hasNewPorts;
   if (value.settledIndex !== undefined) wire.settledIndex = value.settledIndex;
+  if (value.attempts !== undefined) wire.attempts = value.attempts.slice();
+  if (value.endsWithAttempts !== undefined) wire.endsWithAttempts = value.endsWithAttempts;
+  if (value.isLeaving !== undefined) wire.isLeaving = value.isLeaving;
   return wire;
 }
 
@@ -1957,6 +1966,9 @@ export function decodeHold(wire: skep.v1.Hold.$Properties): Hold {
   };
   if (wire.hasNewPorts) value.hasNewPorts = wire.hasNewPorts;
   if (wire.settledIndex) value.settledIndex = wire.settledIndex;
+  if (wire.attempts?.length) value.attempts = decodeList(wire.attempts);
+  if (wire.endsWithAttempts) value.endsWithAttempts = wire.endsWithAttempts;
+  if (wire.isLeaving) value.isLeaving = wire.isLeaving;
   return value;
 }
 

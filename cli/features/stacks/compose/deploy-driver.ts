@@ -42,6 +42,7 @@ import { toStackFile, unknownLabelWarnings } from "./stack-file/stack-file.ts";
 export interface DeployOptions extends ImageOptions, GuardOptions {
   readonly prune?: boolean;
   readonly rerunsJobs?: boolean;
+  readonly endSteps?: boolean;
   readonly renewAnonVolumes?: boolean;
   /** Refuses a file that would lose a field. */
   readonly strict?: boolean;
@@ -128,6 +129,7 @@ async function buildAndDeploy(
     RegistryAuth: logins,
     GuardedTags: guardedTags,
     RerunJobs: options.rerunsJobs === true,
+    ...(options.endSteps && { EndSteps: true }),
     AnonymousVolumes: options.renewAnonVolumes ? ("renew" as const) : ("keep" as const),
     ...(isPlan && isLimited && { Unbuilt: buildableImages(project) }),
     ...(Checkout && { Checkout }),
