@@ -86,11 +86,9 @@ export function holdForAttempts(
   endsSteps = false,
 ): readonly Task[] {
   const earlier = new Map(before.services.map((one) => [one.id, one]));
-  const isReplaced = (step: Service): boolean => {
-    const was = earlier.get(step.id);
-    const isSame = was?.specVersion === step.specVersion && was.jobIteration === step.jobIteration;
-    return !isSame || endsSteps || step.hold?.isLeaving === true || isHeld(step);
-  };
+  const isChanged = ({ id, specVersion, jobIteration }: Service): boolean =>
+    earlier.get(id)?.specVersion !== specVersion || earlier.get(id)?.jobIteration !== jobIteration;
+  const isReplaced = (step: Service): boolean => isChanged(step) || endsSteps || isHeld(step);
   const replaced = after.filter(
     (one) => before.tasks.some(({ serviceId }) => serviceId === one.id) && isReplaced(one),
   );
@@ -102,11 +100,11 @@ export function holdForAttempts(
   for (const task of ended) tx.update("task", { ...task, ...CUT_SHORT });
   const left = attempts.flatMap(({ id }) => tx.get("task", id) ?? []);
   const steps = [...replaced, ...stepsAmong(after)];
+  const hasMounts = (one: Service): boolean =>
+    (servedSpec(one).TaskTemplate?.ContainerSpec?.Mounts ?? []).length > 0;
   const mayDisturb = (one: Service): boolean =>
     replaced.length > 0 ||
-    steps.includes(one) ||
-    isNeeded(before, one) ||
-    (servedSpec(one).TaskTemplate?.ContainerSpec?.Mounts ?? []).length > 0;
+    (isChanged(one) && (steps.includes(one) || isNeeded(before, one) || hasMounts(one)));
   const held = after.filter(
     (one) =>
       replaced.includes(one) ||

@@ -41,7 +41,7 @@ export function membersOf<Kind extends StackObjectKind>(
 }
 
 export function hasMembers(tx: ReadTx, stack: string): boolean {
-  return MEMBER_KINDS.some((kind) => membersOf(tx, kind, stack).length > 0);
+  return MEMBER_KINDS.some((kind) => membersOf(tx, kind, stack, true).length > 0);
 }
 
 /** Returns the stack's object of that name. Refuses the name if another object has it. */

@@ -119,6 +119,8 @@ describe.each(KINDS)("the step is %s", (_, kind) => {
 
   test("beside an unchanged step, only what it may use waits", async () => {
     const cluster = await migrating("long complete", member("docs", 1));
+    await cluster.deploy([db(1), step(2, "long complete"), app(2)]);
+    expect(cluster.why("app")).toBe("waits for s_migrate: completed");
     await cluster.deploy([db(3), step(2, "long complete"), app(2), member("docs", 3)]);
     await cluster.run(10);
     await cluster.send(db(3, { Labels: { any: "label" } }));
