@@ -11,6 +11,7 @@ import { withoutRoute } from "../../connection/api-client.ts";
 import { type CliContext, parsed, warn } from "../../context/context.ts";
 import { namedServices } from "../../project/names/named-services.ts";
 import { folderProject } from "../../project/names/read-project-driver.ts";
+import { followServices } from "./follow-driver.ts";
 import {
   asLines,
   type LogLine,
@@ -101,8 +102,7 @@ async function logs(
   const services = isSearch
     ? undefined
     : await namedServices(context, names).catch((error: unknown) => {
-        const isGone = error instanceof CliError && error.exitCode === EXIT.notFound;
-        if (!isGone || follow) throw error;
+        if (!isGone(error) || follow) throw error;
         return undefined;
       });
   if (services === undefined || since !== undefined) {
@@ -114,7 +114,11 @@ async function logs(
     if (!follow && isWhole !== undefined) return requireWhole(isWhole);
   }
   const running = services ?? (await namedServices(context, names));
-  requireWhole(await printRunning(context, running, options, matches));
+  requireWhole(await printRunning(context, names, running, options, matches));
+}
+
+function isGone(error: unknown): boolean {
+  return error instanceof CliError && error.exitCode === EXIT.notFound;
 }
 
 function requireWhole(isWhole: boolean): void {
@@ -147,6 +151,7 @@ async function matcherOf(options: LogsOptions): Promise<(text: string) => boolea
 /** Prints the logs of the tasks that the cluster lists. Returns false if lines are missing. */
 async function printRunning(
   context: CliContext,
+  names: readonly string[],
   services: readonly ApiService[],
   options: LogsOptions,
   matches: (text: string) => boolean,
@@ -169,12 +174,24 @@ async function printRunning(
   const end = new AbortController();
   const reading = { ...context, signal: AbortSignal.any([context.signal, end.signal]) };
   const asked = { ...options, timestamps: true, raw: false };
+  const follow = async (service: ApiService, signal: AbortSignal): Promise<void> => {
+    tasks.add(service);
+    // `--tail` limits only what was printed before the command began.
+    const tail = services.includes(service) ? asked.tail : "all";
+    const stream = await open({ ...context, signal }, service.ID, { ...asked, tail }).catch(
+      (error: unknown) => {
+        if (!isGone(error)) throw error;
+      },
+    );
+    if (stream !== undefined) await show(linesOf(stream));
+  };
   try {
-    const streams = await Promise.all(services.map(({ ID }) => open(reading, ID, asked)));
-    const lists = streams.map(linesOf);
     // A stream that follows may be silent for ever, so no line can wait for it.
-    if (options.follow === true) await Promise.all(lists.map(show));
-    else await show(mergeByTime(lists));
+    if (options.follow === true) await followServices(reading, names, services, follow);
+    else {
+      const streams = await Promise.all(services.map(({ ID }) => open(reading, ID, asked)));
+      await show(mergeByTime(streams.map(linesOf)));
+    }
   } finally {
     end.abort();
   }

@@ -34,14 +34,18 @@ export class Prefixes {
 
 export class TaskNames {
   readonly #context: CliContext;
-  readonly #services: readonly ApiService[];
+  readonly #services = new Map<string, string | undefined>();
   readonly #names = new Map<string, string>();
   readonly #prefixes: Prefixes;
 
   constructor(context: CliContext, services: readonly ApiService[]) {
     this.#context = context;
-    this.#services = services;
     this.#prefixes = new Prefixes(context.screen);
+    for (const service of services) this.add(service);
+  }
+
+  add({ ID, Spec }: ApiService): void {
+    this.#services.set(ID, Spec.Name);
   }
 
   /** Asks the cluster when a task is new. A task that is gone already keeps its id. */
@@ -54,7 +58,7 @@ export class TaskNames {
 
   async #learn(): Promise<void> {
     const api = this.#context.api();
-    const services = new Map(this.#services.map(({ ID, Spec }) => [ID, Spec.Name]));
+    const services = this.#services;
     // The API refuses a filter for a service that has been removed meanwhile.
     const filters = filtersQuery([...services.keys()].map((id) => `service=${id}`));
     const query = new URLSearchParams({ filters: filters ?? "" });

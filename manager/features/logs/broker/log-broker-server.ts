@@ -108,7 +108,8 @@ export class LogBroker {
         if (!request.options.follow) return;
         for (const { table, after } of batch.changes) {
           if (table === "task" && after && asksFor(request, after)) {
-            this.#ask(subscription, reading.add([after]));
+            // `tail` must not cut the first lines of a task that has started since.
+            this.#ask(subscription, reading.add([after]), { ...request.options, tail: -1 });
           }
         }
       },
@@ -157,6 +158,9 @@ export class LogBroker {
     const { reading, queue, heardAt } = subscription;
     let timer: Timer;
     const look = (): void => {
+      // The nodes publish only to the leader, so a reader that follows would wait for ever.
+      if (subscription.request.options.follow && this.#options.agents() !== subscription.agents)
+        queue.finish(noLeader("this manager does not lead"));
       const now = clock.now();
       for (const nodeId of reading.owing) {
         const since = queue.full ? now : (heardAt.get(nodeId) ?? now);

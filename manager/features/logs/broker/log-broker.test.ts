@@ -2,9 +2,12 @@ import { describe, expect, test } from "vitest";
 import { taskError } from "../../../../shared/domain/task-reasons/words.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../../shared/util/ids.ts";
 import { ItemQueue } from "../../../../shared/util/item-queue.ts";
+import { seededRng } from "../../../../shared/util/rng.ts";
+import { HandClock } from "../../../../test/lib/hand-clock.ts";
 import { task } from "../../../../test/lib/objects.ts";
 import type { LogLine } from "../../../api/log-types.ts";
 import { storeForTest } from "../../../store/testing.ts";
+import { LogBroker } from "./log-broker-server.ts";
 import { Reading, tasksToRead } from "./reading.ts";
 
 const n1 = "n1" as NodeId;
@@ -52,6 +55,29 @@ test.each([
   });
   const asked = { serviceIds: ["web"], taskIds: [], options: { follow } };
   expect(store.view((tx) => tasksToRead(tx, asked)).map(({ id }) => id)).toEqual(expected);
+});
+
+test("a follower gets all lines of a later task, and an error when the leader steps down", async () => {
+  const { store } = storeForTest();
+  await store.update((tx) => tx.create("task", running("early")));
+  const tails = [];
+  let agents = {
+    onConnection: () => ({ close() {} }),
+    sendSubscription: (_node, { options }) => tails.push(options?.tail) > 0,
+  };
+  const clock = new HandClock();
+  const broker = new LogBroker({ store, clock, rng: seededRng(1), agents: () => agents });
+  const [selector, options] = [
+    { serviceIds: ["web"], taskIds: [] },
+    { follow: true, tail: 0 },
+  ];
+  const ended = broker.read(selector, options, new AbortController().signal).next().catch(String);
+  await store.update((tx) => tx.create("task", running("late")));
+  await clock.advance(5_000);
+  expect(tails).toEqual([0, -1]);
+  agents = undefined;
+  await clock.advance(5_000);
+  expect(await ended).toContain("this manager does not lead");
 });
 
 describe("a log reading", () => {
