@@ -21,7 +21,7 @@ const SIM = [
   "**/*.sim.test.ts",
   // These play long stories of a feature on a simulated cluster.
   "test/features/{problems,run,start-order,*volume*}/**/*.test.ts",
-  "manager/features/problems/{cluster,handovers,services,stalled,stalls,verdicts}.test.ts",
+  "manager/features/problems/{closed-ports,cluster,handovers,services,stalled,stalls,verdicts}.test.ts",
   "cli/features/migration/move/group-loop.test.ts",
 ];
 const PROCESSES = ["local-cluster", "node-life", "skep-cli"].map(

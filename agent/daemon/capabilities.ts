@@ -15,6 +15,7 @@ import { takenOverPorts } from "../features/migration/capability.ts";
 import { disks } from "../features/problems/disks/capability.ts";
 import { engineCheck } from "../features/problems/engine-check/capability.ts";
 import { mountCheck } from "../features/problems/mount-check/capability.ts";
+import { portCheck } from "../features/problems/port-check/capability.ts";
 import { edge } from "../features/sites/capability.ts";
 import { floatingAddresses } from "../features/sites/floating/capability.ts";
 import { volumeBackups } from "../features/volume-backups/capability.ts";
@@ -44,6 +45,7 @@ export function listCapabilities(
     disks,
     engineCheck,
     mountCheck,
+    portCheck,
     loadSignals,
     containerAttachments,
     volumeTransfers({ snapshot: snapshotFiller }),

@@ -24,6 +24,11 @@ async function linesOf(pid: string, file: string): Promise<string> {
   return text.replaceAll(/^/gm, `/proc/net/${file}:`);
 }
 
+/** False for an engine in a virtual machine, whose numbers name other processes here. */
+export async function seesProcess(pid: number, containerId: string): Promise<boolean> {
+  return (await readFile(`/proc/${pid}/cgroup`, "utf8").catch(() => "")).includes(containerId);
+}
+
 /** Returns the TCP ports of a process's network namespace. */
 export async function tcpPortsOf(pid: number): Promise<ListeningPorts> {
   const tables = ["tcp", "tcp6"].map(async (name) => {

@@ -1,11 +1,10 @@
 /** Connects a client to a port of a container of this node's engine, and lists the open ports. */
-import { readFile } from "node:fs/promises";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { sendJson } from "../../http/messages-driver.ts";
 import { forwardToPort } from "../../http/task-port/forward-driver.ts";
-import { tcpPortsOf } from "../../sockets/listening-driver.ts";
+import { seesProcess, tcpPortsOf } from "../../sockets/listening-driver.ts";
 import { engineOf, type ProxyParts } from "./exchange.ts";
 
 interface Inspected {
@@ -41,9 +40,7 @@ async function pidOf(parts: ProxyParts, name: string): Promise<number> {
     throw new ClusterError("NOT_FOUND", `No such container: ${name}`);
   }
   if (pid === 0) throw new ClusterError("ABORTED", `container ${name} is not running`);
-  // For an engine in a virtual machine, that number names some other process here.
-  const cgroups = await readFile(`/proc/${pid}/cgroup`, "utf8").catch(() => "");
-  if (!cgroups.includes(id)) {
+  if (!(await seesProcess(pid, id))) {
     const message = `skepd does not see the processes of ${name}: it must run on the engine's machine`;
     throw new ClusterError("FAILED_PRECONDITION", message);
   }

@@ -18,6 +18,10 @@ import {
   SILENT_MOUNTS_TOPIC,
   type SilentMount,
 } from "../../../shared/features/problems/mounts-topic.ts";
+import {
+  CLOSED_PORTS_TOPIC,
+  type ClosedPorts,
+} from "../../../shared/features/problems/ports-topic.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { conform, object, string } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
@@ -27,6 +31,7 @@ import { asking } from "../../api/ask-leader.ts";
 import type { ActingPorts, ManagerFeature } from "../../api/feature.ts";
 import { json } from "../../api/route.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
+import { CLOSED_PORTS } from "./closed-ports.ts";
 import { LOCAL_BACKUP_ERRORS } from "./local-backups.ts";
 import type { Symptoms } from "./sickness.ts";
 import { followSickness } from "./sickness-loop.ts";
@@ -79,6 +84,13 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
     else if (reports !== undefined) silentMounts.set(nodeId, [...reports.values()]);
   });
   views.publish(SILENT_MOUNTS, silentMounts, signal);
+  const closedPorts = new Map<NodeId, ReadonlyMap<string, ClosedPorts>>();
+  const closed = topics.open(CLOSED_PORTS_TOPIC, (nodeId) => {
+    const reports = closed.reportsOf(nodeId);
+    if (reports?.size === 0) closedPorts.delete(nodeId);
+    else if (reports !== undefined) closedPorts.set(nodeId, new Map(reports));
+  });
+  views.publish(CLOSED_PORTS, closedPorts, signal);
   const local = topics.open(LOCAL_BACKUPS_TOPIC, () => {});
   const errorOf = (nodeId: NodeId): string | undefined => {
     const reports = local.reportsOf(nodeId);

@@ -26,6 +26,7 @@ import {
   siteCertificateFindings,
   type ValidityOf,
 } from "./certificates.ts";
+import { closedPortFindings } from "./closed-ports.ts";
 import { disputeFindings } from "./disputed-volumes.ts";
 import { drillFindings } from "./drills.ts";
 import { type Finding, serviceSubject } from "./finding.ts";
@@ -149,6 +150,7 @@ export class Judge {
     this.#lastTroubles = new Map(troubled.map(({ service, trouble }) => [service.id, trouble]));
     const findings = [
       ...withSilentMounts(scene, serviceFindings(scene, verdicts)),
+      ...closedPortFindings(scene, this.#verdicts),
       ...lostNodeFindings(scene, this.#tally.down.keys(), verdicts, members),
       ...unreachableFindings(scene, members),
       ...secondClusterFindings(scene),

@@ -59,6 +59,7 @@ const ORDER: readonly ProblemKind[] = [
   "waiting-tasks",
   "update",
   "missing-replicas",
+  "closed-ports",
   "certificate",
   "failed-job",
   "failed-backup",

@@ -29,6 +29,7 @@ export const PROBLEM_KINDS = [
   "mixed-versions",
   "notifications",
   "access-port",
+  "closed-ports",
 ] as const;
 export type ProblemKind = (typeof PROBLEM_KINDS)[number];
 

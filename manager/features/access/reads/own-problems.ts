@@ -37,6 +37,7 @@ const TOLD: Readonly<Record<ProblemKind, "words" | "title" | "effect">> = {
   certificate: "effect",
   "waiting-volume": "effect",
   "left-data": "effect",
+  "closed-ports": "effect",
   "mixed-versions": "effect",
   notifications: "effect",
   "access-port": "title",

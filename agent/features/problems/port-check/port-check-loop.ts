@@ -1,0 +1,58 @@
+/** Reads the sockets of the running tasks that publish TCP ports, now and then. */
+import { isWildcard } from "../../../../shared/domain/network/bind-address.ts";
+import { portKey } from "../../../../shared/domain/specs/published-ports.ts";
+import {
+  type ClosedPorts,
+  MAX_ADDRESSES,
+  tcpPortsIn,
+} from "../../../../shared/features/problems/ports-topic.ts";
+import { sleep } from "../../../../shared/node/sleep.ts";
+import type { TaskId } from "../../../../shared/util/ids.ts";
+import { isSame } from "../../../../shared/util/is-same.ts";
+import type { CapabilityNode } from "../../../capability/capability.ts";
+import type { ListeningPorts } from "../../../sockets/listening-ports.ts";
+
+interface CheckPorts extends Pick<CapabilityNode, "worker" | "clock" | "signal"> {
+  seesProcess(pid: number, containerId: string): Promise<boolean>;
+  tcpPortsOf(pid: number): Promise<ListeningPorts>;
+  report(task: TaskId, closed: ClosedPorts | undefined): void;
+}
+
+const PERIOD_MS = 5_000;
+/** A task that listens is looked at seldom, because a busy server's table of sockets is long. */
+const PASSES_PER_RECHECK = 12;
+
+export async function checkPorts(ports: CheckPorts): Promise<void> {
+  const { worker, clock, signal, report } = ports;
+  let before = new Map<TaskId, ClosedPorts | undefined>();
+  for (let pass = 0; !signal.aborted; pass++) {
+    const found: typeof before = new Map();
+    for (const [id, { state }] of [...worker.statuses()]) {
+      if (state !== "running") continue;
+      const isOpen = before.has(id) && before.get(id) === undefined;
+      found.set(id, isOpen && pass % PASSES_PER_RECHECK > 0 ? undefined : await look(ports, id));
+    }
+    for (const id of new Set([...before.keys(), ...found.keys()])) {
+      if (!isSame(before.get(id), found.get(id))) report(id, found.get(id));
+    }
+    before = found;
+    await sleep(clock, PERIOD_MS, signal);
+  }
+}
+
+async function look(ports: CheckPorts, id: TaskId): Promise<ClosedPorts | undefined> {
+  const { worker } = ports;
+  const published = tcpPortsIn(worker.withSpec(id)?.spec ?? {});
+  if (published.length === 0) return undefined;
+  const [pid, containerId] = [worker.pidOf(id), worker.described(id)?.containerId];
+  // A skepd that has just started learns its tasks' processes in a moment.
+  if (!pid || !containerId) return {};
+  if (!(await ports.seesProcess(pid, containerId))) return undefined;
+  const listening = await ports.tcpPortsOf(pid);
+  const all = published.flatMap(
+    ({ targetPort }) => listening.get(portKey(targetPort, "tcp")) ?? [],
+  );
+  return all.some(isWildcard)
+    ? undefined
+    : { addresses: [...new Set(all)].slice(0, MAX_ADDRESSES) };
+}
