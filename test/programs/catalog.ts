@@ -35,6 +35,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/stacks/sequences/scenario.ts",
       "plays deploys that could ship something else than was meant",
     ],
+    "deploy-races": [
+      "features/stacks/races/scenario.ts",
+      "lets three clients deploy, roll back and get killed at random, and checks what ran",
+    ],
     daily: [
       "features/daily/scenario.ts",
       "spends a day with Gitea from a laptop over ssh, and compares each verb with Compose's",

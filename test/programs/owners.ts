@@ -113,7 +113,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   },
   stacks: {
     onHosts: "project.up()",
-    scenarios: ["stacks", "deploy-sequences"],
+    scenarios: ["stacks", "deploy-sequences", "deploy-races"],
     paths: ["cli/project/", "cli/waiting/"],
     tests: sim("stacks"),
   },

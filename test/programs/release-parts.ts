@@ -40,6 +40,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     run: { args: [], minutes: 5 },
     stacks: { args: [], minutes: 8 },
     "deploy-sequences": { args: [], minutes: 20 },
+    "deploy-races": { args: seeded, minutes: 8 },
     daily: { args: [], minutes: 10 },
     teams: { args: [], minutes: 8 },
     autoscale: { args: [], minutes: 5 },

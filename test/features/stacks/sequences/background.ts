@@ -12,11 +12,18 @@ const LONGEST_MS = 420_000;
 export class Background {
   /** For `ok` and `refused`. After a signal the code is -1. */
   readonly ended: Promise<CommandResult>;
+  /** Resolves at the end if the command prints nothing. */
+  readonly firstOutput: Promise<unknown>;
   readonly #child: ChildProcess;
   #output = "";
 
   /** @param enter the command prefix of a host or a laptop */
-  constructor(enter: readonly string[], folder: string, words: readonly string[]) {
+  constructor(
+    enter: readonly string[],
+    folder: string,
+    words: readonly string[],
+    limitMs = LONGEST_MS,
+  ) {
     const [nsenter = "", ...args] = [...enter, "env", "-C", folder, ...words];
     const child = spawn(nsenter, args, { stdio: ["ignore", "pipe", "pipe"] });
     this.#child = child;
@@ -27,7 +34,11 @@ export class Background {
         this.#output += chunk;
       });
     }
-    const timer = setTimeout(() => this.#signal("SIGKILL"), LONGEST_MS).unref();
+    this.firstOutput = new Promise((resolve) => {
+      for (const stream of [child.stdout, child.stderr]) stream.once("data", resolve);
+      child.once("exit", resolve);
+    });
+    const timer = setTimeout(() => this.#signal("SIGKILL"), limitMs).unref();
     this.ended = new Promise((resolve, reject) => {
       child.on("error", reject).on("close", (code) => {
         clearTimeout(timer);
