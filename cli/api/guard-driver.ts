@@ -22,7 +22,7 @@ export function carefulOption(): Option {
 export function withGuards(command: Command): Command {
   return command
     .addOption(carefulOption().conflicts("yes"))
-    .option("--yes", "Accept that a task starts without its earlier data");
+    .option("--yes", "Accept what is probably a mistake, without a question");
 }
 
 /** `skep plan` sets this variable. */

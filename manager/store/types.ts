@@ -22,6 +22,7 @@ import type {
   Secret,
   Service,
   SpecRevision,
+  StackOrigin,
   StackVersion,
   Task,
   UploadedImage,
@@ -51,6 +52,7 @@ export interface Tables {
   readonly hostCertificate: HostCertificate;
   readonly receiver: Receiver;
   readonly backupDrill: BackupDrill;
+  readonly stackOrigin: StackOrigin;
   readonly lastingVolume: LastingVolume;
   readonly backupRepository: BackupRepository;
   readonly clusterBackup: ClusterBackup;
@@ -91,6 +93,7 @@ export interface Indexes {
   readonly hostCertificate: never;
   readonly receiver: never;
   readonly backupDrill: never;
+  readonly stackOrigin: never;
   readonly lastingVolume: never;
   readonly backupRepository: "place";
   readonly clusterBackup: never;

@@ -43,7 +43,7 @@ export async function diffOf(
   let best = await attempt(context, async (quiet) => {
     const resolved = await resolveProject(quiet, stack, options);
     built = builtServices(resolved, options);
-    return planOfSkep(quiet, resolved, options);
+    return planOfSkep(quiet, resolved, { ...options, isNamed: stack !== undefined });
   });
   if (
     stack !== undefined &&
@@ -109,7 +109,7 @@ function sizeOf(one: Attempt): number {
 async function planOfSkep(
   context: CliContext,
   resolved: ResolvedProject,
-  options: DiffOptions,
+  options: DiffOptions & { readonly isNamed: boolean },
 ): Promise<PlanReport> {
   return await planOf(context, ({ path }) => {
     const api = new ApiClient(targetFrom(`unix://${path}`));

@@ -144,7 +144,7 @@ async function deployPart(
   context: CliContext,
   project: Project,
   { key, wanted }: { readonly key: string; readonly wanted: readonly string[] },
-  { file = [], envFile = [], build, config }: PartChoice,
+  { file = [], envFile = [], build, config, projectName }: PartChoice,
   send: (deploy: StackDeploy) => Promise<StackResult>,
 ): Promise<StackResult> {
   const { services = {} } = partOf(project, key, wanted);
@@ -165,6 +165,7 @@ async function deployPart(
     .map((one) => `${project.name}_${one}`);
   return deployProject(context, resolved, {
     isPlan: false,
+    isNamed: projectName !== undefined,
     ...(build && { build }),
     strict: true,
     send: ({ Spec, ...deploy }) => {

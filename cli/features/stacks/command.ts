@@ -123,6 +123,7 @@ async function deploy(
     ...(options.cache === false && { build: true }),
     timeoutMs,
     isPlan,
+    isNamed: stack !== undefined,
     rerunsJobs: isLikeDocker,
   });
   const changes = result.Changes.filter(({ Action }) => isLikeDocker || Action !== "none");

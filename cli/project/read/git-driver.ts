@@ -42,7 +42,7 @@ export async function readCheckout(folder: string): Promise<Checkout | undefined
 }
 
 /** On a Mac without the developer tools, a call of git opens a dialog. */
-function isInCheckout(folder: string): boolean {
+export function isInCheckout(folder: string): boolean {
   const above = dirname(folder);
   return existsSync(join(folder, ".git")) || (above !== folder && isInCheckout(above));
 }

@@ -13,6 +13,7 @@ export function parsePrinted<Document = Project>(printed: string): Document {
 export function probeFor(variables: readonly string[]): string {
   const values = variables.map((name) => [name, `\${${name}+=}\${${name}-}`]);
   return JSON.stringify({
+    name: "probe",
     services: { probe: { image: "probe", volumes: ["/probe:/probe"] } },
     "x-variables": Object.fromEntries(values),
   });

@@ -3,6 +3,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { delimiter, dirname, join, relative, resolve } from "node:path";
 import { text as readText } from "node:stream/consumers";
+import { parseAllDocuments } from "yaml";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { CliContext } from "../../context/context.ts";
 import { filesOf, variablesOf } from "../convert/convert.ts";
@@ -37,6 +38,10 @@ export interface Config {
 export interface ResolvedProject extends Pick<Input, "project" | "folder" | "files" | "variables"> {
   /** What `docker compose config` has printed. */
   readonly printed: string;
+  /** What Compose has said beside that. */
+  readonly warnings?: string;
+  /** False if the project would have its name only from its folder. It may ask Compose. */
+  readonly namesItself: () => Promise<boolean>;
   readonly sources: readonly Source[];
   /** False if a file is a pipe or a URL. */
   readonly hasAllSources: boolean;
@@ -124,6 +129,16 @@ export async function resolveProject(
     files: new Map(filesOf(project, folder).map((path) => [path, fileFact(path)])),
     variables,
     printed,
+    warnings,
+    namesItself: async () => {
+      const documents = sources.flatMap(({ text }) => [...parseAllDocuments(text)]);
+      if (documents.some((one) => one.get("name"))) return true;
+      // COMPOSE_PROJECT_NAME wins over a file's name, and may come from any env file.
+      const where = ["--project-directory", folder, "--file", STDIN, ...envFlags(envFile)];
+      const run = { input: probeFor([]), failure: UNREADABLE };
+      const probed = await runDocker(context, ["compose", ...where, ...CONFIG], run);
+      return parsePrinted(probed).name !== "probe";
+    },
     sources,
     hasAllSources: sources.length > 0 && sources.length === paths.length,
     compose,

@@ -77,6 +77,7 @@ function placesOf(tx: ReadTx, change: Change): readonly Place[] {
     case "stackVersion":
     case "lastingVolume":
     case "mountRecord":
+    case "stackOrigin":
     case "backupRepository":
       return [];
     default:

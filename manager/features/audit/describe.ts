@@ -40,6 +40,7 @@ const SHOWN: { readonly [T in TableName]: Row<T> | null } = {
   task: null,
   specRevision: null,
   stackVersion: null,
+  stackOrigin: null,
   lastingVolume: null,
   mountRecord: null,
   backupRepository: null,

@@ -47,6 +47,7 @@ import { adoptVolumes } from "../stacks/found-volumes.ts";
 import { membersOf } from "../stacks/members.ts";
 import { composeFilesOf, settleStackMounts } from "../stacks/mount-writes.ts";
 import { ensureNetwork } from "../stacks/network-writes.ts";
+import { noteOrigin } from "../stacks/origin.ts";
 import { allOrNothing, type StackWrite } from "../stacks/outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "../stacks/parse-deploy.ts";
 import type { WantedService } from "../stacks/service-writes.ts";
@@ -175,6 +176,7 @@ function runWanted(
   const id = before?.id ?? (write.newId() as ServiceId);
   const lenders = membersOf(tx, "service", stack).map((member) => member.spec);
   const spec = withBorrowedVolumes(given, lenders);
+  noteOrigin(write, { ...deploy, isPart: true }, [{ spec }]);
   const run = createRun(tx, { id, spec, login }, request, write);
   adoptVolumes(tx, stack, deploy.found, [requireRun(tx, run.ID).service]);
   const after = { ...(before ?? newService(id, spec, login, now).service), spec };

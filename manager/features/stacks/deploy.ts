@@ -31,6 +31,7 @@ import { membersOf, nameOf, ownObject } from "./members.ts";
 import { changesOf, composeFilesOf, noteDeploy, settleStackMounts } from "./mount-writes.ts";
 import { guardMovedTags } from "./moved-tags.ts";
 import { ensureNetwork } from "./network-writes.ts";
+import { deployerOf, noteOrigin } from "./origin.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
 import { acceptRollbacks, retried } from "./retries.ts";
@@ -53,7 +54,10 @@ export function deployStack(document: unknown): ClusterAct {
   return (tx, now, context) => {
     checkStackName(context.subject);
     const result = allOrNothing(tx, context, deploy.isCheck, (write) => apply(write, deploy));
-    return { answer: { ...result, DeployedAt: timestamp(now), IsCheck: deploy.isCheck } };
+    const Repository = deploy.isCheck ? deployerOf(tx, context.subject) : undefined;
+    return {
+      answer: { ...result, Repository, DeployedAt: timestamp(now), IsCheck: deploy.isCheck },
+    };
   };
 }
 
@@ -81,6 +85,7 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
     .filter(isUnlisted)
     .flatMap((service) => follower(write, service, files));
   const changed = [...wanted.filter((one) => !isUnchanged(one)), ...followers];
+  noteOrigin(write, deploy, changed);
   writeServices(write, changed, { kind: "deploy", cause: `deploy of the stack ${stack}` });
   guardMovedTags(write, wanted, deploy);
   adoptVolumes(tx, stack, deploy.found);

@@ -1,7 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
+import { forgotten } from "../../volumes/home.ts";
+import { endRecords } from "../../volumes/mounts/records.ts";
+import { openShop } from "../../../test/features/volumes/shop.ts";
 import { NODE_ID } from "../../gateway/testing/gateway.ts";
-import { app, changesOf, shopForTest } from "./testing.ts";
+import { creatorOf, deployerOf, endedOrigins } from "./origin.ts";
+import { app, changesOf, LABELS, shopForTest } from "./testing.ts";
 
 const checkout = (digit: string, rest: object = {}) => ({
   Checkout: { Commit: digit.repeat(40), Remotes: [`git.example/${digit}`], ...rest },
@@ -51,5 +55,78 @@ describe("a version's commit", () => {
     [{ Remotes: ["https://ada:SECRET@git.example/a"] }, /^Checkout.Remotes: (?!.*SECRET)/],
   ])("refuses %j", async (wrong, message) => {
     await expect((await shopOf()).deploy(web(1), checkout("a", wrong))).rejects.toThrow(message);
+  });
+});
+
+describe("a stack's repository", () => {
+  const repositoryOf = async (shop) => (await shop.deploy(web(1), { Check: true })).Repository;
+
+  test("is that of the last deploy from git, also of one that changed nothing", async () => {
+    const shop = await shopOf();
+    await shop.deploy(web(1), checkout("a"));
+    await shop.deploy(web(2));
+    await shop.deploy(web(2), { ...checkout("c"), IsPart: true });
+    expect(await repositoryOf(shop)).toEqual(checkout("a").Checkout);
+    await shop.deploy(web(2), checkout("b"));
+    expect(await repositoryOf(shop)).toEqual(checkout("b").Checkout);
+  });
+
+  test("keeps its root commit when a shallow clone deploys", async () => {
+    const shop = await shopOf();
+    await shop.deploy(web(1), checkout("a", { Root: "1".repeat(40) }));
+    await shop.deploy(web(2), checkout("a"));
+    expect(await repositoryOf(shop)).toMatchObject({ Root: "1".repeat(40) });
+  });
+
+  test.each([
+    ["a manager runs 0.4.0", "0.4.0", 2],
+    ["an unchanged deploy would raise the level in use", SKEP_VERSION, 1],
+  ])("is not stored if %s", async (_why, version, next) => {
+    const shop = await shopOf(version);
+    await shop.deploy(web(1));
+    await shop.deploy(web(next), checkout("a"));
+    expect(await repositoryOf(shop)).toBeUndefined();
+  });
+});
+
+describe("a volume's repository", () => {
+  const db = (...names: readonly string[]) => {
+    const VolumeOptions = { Labels: LABELS };
+    const Mounts = names.map((Source, at) => ({
+      Type: "volume",
+      Source,
+      Target: `/${at}`,
+      VolumeOptions,
+    }));
+    return [app("db", { Mounts })];
+  };
+  const creators = ({ cluster }, ...names: readonly string[]) =>
+    cluster.store.view((tx) => names.map((name) => creatorOf(tx, "shop", name)?.Commit[0]));
+
+  test("stays through another repository's deploy and a removal of the stack", async () => {
+    const shop = await openShop();
+    await shop.up(db("old"));
+    await shop.up(db("old", "first", "slot-{{.Task.Slot}}"), checkout("a"));
+    await shop.down();
+    expect(shop.cluster.store.view((tx) => deployerOf(tx, "shop"))).toEqual(checkout("a").Checkout);
+    await shop.up(db("old", "first", "slot-{{.Task.Slot}}", "second"), checkout("b"));
+    const names = ["old", "first", "slot-1", "slot-2", "second"];
+    expect(creators(shop, ...names)).toEqual([undefined, "a", "a", "a", "b"]);
+  });
+
+  test("ends with the volume, and so does the stack's", async () => {
+    const shop = await openShop();
+    const { store } = shop.cluster;
+    await shop.up(db("data"), checkout("a"));
+    await shop.down();
+    expect(store.view(endedOrigins)).toEqual([]);
+    await store.update((tx) => {
+      endRecords(tx, "data");
+      tx.update("volumeHome", forgotten(tx.get("volumeHome", "data")));
+    });
+    expect(store.view((tx) => deployerOf(tx, "shop"))).toBeUndefined();
+    expect(store.view(endedOrigins)).toHaveLength(1);
+    await shop.up(db("data"), checkout("b"));
+    expect(creators(shop, "data")).toEqual(["b"]);
   });
 });

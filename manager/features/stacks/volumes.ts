@@ -27,6 +27,7 @@ import { volumeOfMount } from "../volume-backups/jobs.ts";
 import { COPIES_VIEW, type CopiesView } from "../volume-copies/copies-loop.ts";
 import { type Place, placesOf } from "../volume-copies/report.ts";
 import { membersOf, nameOf } from "./members.ts";
+import { creatorOf, deployerOf } from "./origin.ts";
 import { checkStackName } from "./parse-deploy.ts";
 
 const REQUEST = object({ Refresh: boolean, Declared: list(string), External: list(string) });
@@ -48,10 +49,20 @@ export const listStackVolumes: ClusterAction = (document) => {
     // No volume has this name, so every node lists its volumes, and none measures one.
     const nothing = `${stack}/`;
     if (Refresh) copies?.refresh(tx, nothing);
-    const Volumes = stackVolumes(tx, { stack, copies, declared: Declared, external: External });
+    const listed = stackVolumes(tx, { stack, copies, declared: Declared, external: External });
+    const Volumes = listed.map((volume) => {
+      const Repository = volume.Kept === undefined && creatorOf(tx, stack, volume.Name);
+      return { ...volume, ...(Repository && { Repository }) };
+    });
+    const Repository = deployerOf(tx, stack);
     const IsDone = !copies?.isRefreshing(nothing);
     return {
-      answer: { IsDone, Volumes, Unlisted: unlistedNodes(tx, stack) } satisfies StackVolumes,
+      answer: {
+        IsDone,
+        Volumes,
+        Unlisted: unlistedNodes(tx, stack),
+        ...(Repository && { Repository }),
+      } satisfies StackVolumes,
     };
   };
 };

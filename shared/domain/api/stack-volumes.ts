@@ -1,4 +1,5 @@
 /** What POST /skep/v1/stacks/NAME/volumes takes and answers, for `skep down`. */
+import type { GitRepository } from "./stack.ts";
 
 export interface StackVolumesRequest {
   /** True in the first request, which has the nodes list their volumes again. */
@@ -20,6 +21,8 @@ export interface StackVolume {
   readonly MountedBy?: readonly string[];
   /** It would be deleted if its node could be asked. */
   readonly IsOutOfReach?: boolean;
+  /** The git repository whose deploy has created it. Absent for a volume that is kept anyway. */
+  readonly Repository?: GitRepository;
 }
 
 export interface StackVolumes {
@@ -28,4 +31,6 @@ export interface StackVolumes {
   readonly Volumes: readonly StackVolume[];
   /** The nodes that can't be asked, and that may have more of the stack's volumes. */
   readonly Unlisted: readonly string[];
+  /** As in `StackResult`. */
+  readonly Repository?: GitRepository;
 }

@@ -128,6 +128,8 @@ export interface StackResult {
   readonly Version?: number;
   /** The leader's time at a deploy. Its clock also gives tasks their `UpdatedAt`. Absent before 0.4.0. */
   readonly DeployedAt?: string;
+  /** Only for a `Check`: the git repository that has last deployed the stack, or left its volumes. */
+  readonly Repository?: GitRepository;
   readonly Changes: readonly StackChange[];
   /** What becomes of the data of the changed services, if they have any. Absent before 0.5.0. */
   readonly Mounts?: readonly MountReport[];

@@ -1558,6 +1558,36 @@ export function decodeMountRecord(wire: skep.v1.MountRecord.$Properties): MountR
   return value;
 }
 
+/** The git repositories behind a stack. See manager/features/stacks/origin.ts. */
+export interface StackOrigin {
+  /** the stack's name */
+  readonly id: string;
+  readonly meta: Meta;
+  /** of the last deploy that had one */
+  readonly repository: Repository;
+  readonly volumes: readonly CreatedVolume[];
+}
+
+export function encodeStackOrigin(value: StackOrigin): skep.v1.StackOrigin.$Properties {
+  const wire: skep.v1.StackOrigin.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    repository: encodeRepository(value.repository),
+  };
+  if (value.volumes.length > 0) wire.volumes = value.volumes.map(encodeCreatedVolume);
+  return wire;
+}
+
+export function decodeStackOrigin(wire: skep.v1.StackOrigin.$Properties): StackOrigin {
+  const value: Draft<StackOrigin> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    repository: decodeRepository(wire.repository ?? {}),
+    volumes: decodeList(wire.volumes, decodeCreatedVolume),
+  };
+  return value;
+}
+
 export interface ReadLogsRequest {
   /** includes old tasks; with `follow` also future ones */
   readonly serviceIds: readonly string[];
@@ -3355,6 +3385,55 @@ export function decodeAuditChange(wire: skep.v1.AuditChange.$Properties): AuditC
     kind: intern(wire.kind ?? ""),
     name: wire.name ?? "",
     fields: decodeList(wire.fields),
+  };
+  return value;
+}
+
+export interface Repository {
+  readonly commit: string;
+  /** empty if it is unknown */
+  readonly root: string;
+  /** without credentials */
+  readonly remotes: readonly string[];
+}
+
+export function encodeRepository(value: Repository): skep.v1.Repository.$Properties {
+  const wire: skep.v1.Repository.$Properties = {
+    commit: value.commit,
+    root: value.root,
+  };
+  if (value.remotes.length > 0) wire.remotes = value.remotes.slice();
+  return wire;
+}
+
+export function decodeRepository(wire: skep.v1.Repository.$Properties): Repository {
+  const value: Draft<Repository> = {
+    commit: wire.commit ?? "",
+    root: wire.root ?? "",
+    remotes: decodeList(wire.remotes),
+  };
+  return value;
+}
+
+export interface CreatedVolume {
+  /** as in OwnedVolume.id */
+  readonly name: string;
+  /** of the deploy that created it */
+  readonly repository: Repository;
+}
+
+export function encodeCreatedVolume(value: CreatedVolume): skep.v1.CreatedVolume.$Properties {
+  const wire: skep.v1.CreatedVolume.$Properties = {
+    name: value.name,
+    repository: encodeRepository(value.repository),
+  };
+  return wire;
+}
+
+export function decodeCreatedVolume(wire: skep.v1.CreatedVolume.$Properties): CreatedVolume {
+  const value: Draft<CreatedVolume> = {
+    name: wire.name ?? "",
+    repository: decodeRepository(wire.repository ?? {}),
   };
   return value;
 }

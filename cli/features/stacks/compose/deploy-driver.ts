@@ -8,7 +8,7 @@ import type {
 } from "../../../../shared/domain/api/stack.ts";
 import { FEATURE_LEVEL } from "../../../../shared/domain/feature-level.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
-import { type GuardOptions, requireGuards } from "../../../api/guard-driver.ts";
+import { type GuardOptions, guard, requireGuards } from "../../../api/guard-driver.ts";
 import { requirePeers } from "../../../api/node-versions.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
@@ -18,14 +18,16 @@ import { type Conversion, convert } from "../../../project/convert/convert.ts";
 import { withImagesOfOwners, withSteps } from "../../../project/convert/pre-start.ts";
 import type { ClusterFacts } from "../../../project/convert/scope.ts";
 import { placePaths } from "../../../project/paths/place-paths-driver.ts";
-import { readCheckout } from "../../../project/read/git-driver.ts";
+import { isOtherRepository, readCheckout } from "../../../project/read/git-driver.ts";
 import { withoutBuildSecrets } from "../../../project/read/label-secrets.ts";
 import { placesIn } from "../../../project/read/lines.ts";
 import type { Project } from "../../../project/read/model.ts";
 import type { ResolvedProject } from "../../../project/read/project-driver.ts";
 import type { Remark } from "../../../project/remark.ts";
+import { foreignStackDoubt } from "../other-repository.ts";
 import { sendStack } from "../send-stack.ts";
 import { clusterFacts, externalNetworkRemarks, findVolumes } from "./cluster-driver.ts";
+import { emptiedValueDoubts } from "./emptied-values-driver.ts";
 import {
   buildableImages,
   buildImages,
@@ -40,6 +42,8 @@ import { fromManager, reportOn } from "./remarks-text.ts";
 import { toStackFile, unknownLabelWarnings } from "./stack-file/stack-file.ts";
 
 export interface DeployOptions extends ImageOptions, GuardOptions {
+  /** The command has the stack's name as an argument or a flag. */
+  readonly isNamed?: boolean;
   readonly prune?: boolean;
   readonly rerunsJobs?: boolean;
   readonly endSteps?: boolean;
@@ -107,6 +111,16 @@ async function buildAndDeploy(
   const checked = isRefused ? undefined : await check(context, project, paths.spec, pruning);
   report(context, resolved, [...remarks, ...(checked?.remarks ?? [])], strict);
   const Checkout = await reading;
+  const deployer = options.isNamed ? undefined : checked?.deployer;
+  const isForeign =
+    deployer &&
+    (await isOtherRepository(folder, Checkout, deployer)) &&
+    !(await resolved.namesItself());
+  await guard(context, options, [
+    ...(isForeign ? [foreignStackDoubt(stack, deployer)] : []),
+    // A part changes no service that runs.
+    ...(isPart ? [] : await emptiedValueDoubts(context, resolved, converted.spec, cluster)),
+  ]);
 
   const builds = isPlan
     ? { built: builtServices(resolved, options) }
@@ -180,14 +194,22 @@ async function check(
   project: Project,
   Spec: StackSpec,
   pruning: Pruning,
-): Promise<Conversion> {
-  const { Refusals } = await sendStack(context, project.name, { Spec, ...pruning, Check: true });
+): Promise<Conversion & { readonly deployer: StackResult["Repository"] }> {
+  const { Refusals, Repository: deployer } = await sendStack(context, project.name, {
+    Spec,
+    ...pruning,
+    Check: true,
+  });
   const lost = withoutRefusedLabels(project, Spec, Refusals);
   if (lost.remarks.length === 0) {
-    return { spec: Spec, remarks: Refusals.map((one) => fromManager(project, "refused", one)) };
+    return {
+      spec: Spec,
+      remarks: Refusals.map((one) => fromManager(project, "refused", one)),
+      deployer,
+    };
   }
   const { spec, remarks } = await check(context, project, lost.spec, pruning);
-  return { spec, remarks: [...lost.remarks, ...remarks] };
+  return { spec, remarks: [...lost.remarks, ...remarks], deployer };
 }
 
 /** Prints the project as a file for `docker stack deploy`. Needs no cluster. */

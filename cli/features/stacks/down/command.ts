@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import type { ApiService } from "../../../../shared/domain/api/api-types.ts";
 import type { StackVolumes } from "../../../../shared/domain/api/stack-volumes.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { carefulOption, type GuardOptions } from "../../../api/guard-driver.ts";
+import { carefulOption, type GuardOptions, guard } from "../../../api/guard-driver.ts";
 import { listMembers } from "../../../api/stack-api.ts";
 import { runsOfStack } from "../../../api/stack-runs.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
@@ -30,8 +30,9 @@ import {
 } from "../../stop/anonymous-volumes.ts";
 import { stopOrder } from "../../stop/order.ts";
 import { readLeft, refuseUnseen } from "../../stop/stop-driver.ts";
+import { foreignStackDoubt } from "../other-repository.ts";
 import { removeStack } from "../remove-stack.ts";
-import { deleteVolumes, readStackVolumes } from "./volumes-driver.ts";
+import { deleteVolumes, readStackVolumes, spareForeign } from "./volumes-driver.ts";
 import { keptText, questionText, volumeText } from "./words.ts";
 
 interface DownOptions extends ProjectChoice, DiscardOption, GuardOptions {
@@ -46,6 +47,8 @@ interface Chosen {
   readonly project: Project | undefined;
   /** The file may be another project's. It protects its external volumes, and tells nothing else. */
   readonly isDoubtful?: boolean;
+  /** The flags that have chosen the project, if the command has not named the stack. */
+  readonly unnamed?: ProjectChoice;
 }
 
 export function registerDown(program: Command, context: CliContext): void {
@@ -74,7 +77,7 @@ async function chooseStack(
   if (projectName === undefined) {
     const project = await readProject(context, choice);
     if (project === undefined) throw noProject();
-    return { stack: project.name, project };
+    return { stack: project.name, project, unnamed: choice };
   }
   const { project, unreadable, isFromFile } = await projectForNames(context, choice);
   // The name may be one of the file's services.
@@ -104,7 +107,7 @@ async function chooseStack(
 
 async function down(
   context: CliContext,
-  { stack, project, isDoubtful }: Chosen,
+  { stack, project, isDoubtful, unnamed }: Chosen,
   {
     volumes: deletes = false,
     yes = false,
@@ -126,10 +129,19 @@ async function down(
   const others = await Promise.all(kinds.map((kind) => listMembers(context, kind, stack)));
   const members = [...services, ...(await runsOfStack(context, stack))];
   const exists = members.length + others.flat().length > 0;
-  const discards = deletes || discardAnonVolumes === true;
-  const { unkept } = await findUnkept(context, discards ? [] : services, "down", { yes, careful });
-  const read = (): Promise<StackVolumes> => readStackVolumes(context, stack, { project, deletes });
+  const read = async (): Promise<StackVolumes> =>
+    spareForeign(
+      context,
+      stack,
+      unnamed,
+      await readStackVolumes(context, stack, { project, deletes }),
+    );
   let listed = await read();
+  const foreign = exists ? listed.Repository : undefined;
+  // This command has a question of its own.
+  if (foreign) await guard(context, { careful, yes: true }, [foreignStackDoubt(stack, foreign)]);
+  const discards = (deletes && !foreign) || discardAnonVolumes === true;
+  const { unkept } = await findUnkept(context, discards ? [] : services, "down", { yes, careful });
   const doomed = deletes ? listed.Volumes.filter(({ Kept }) => Kept === undefined) : [];
   if (!yes && (exists || doomed.length > 0)) {
     const names = exists ? members.map(({ Spec }) => Spec.Name ?? "") : undefined;

@@ -1,10 +1,12 @@
 /** Lists and deletes a stack's volumes. manager/features/stacks/volumes.ts decides which may go. */
 
+import type { GitRepository } from "../../../../shared/domain/api/stack.ts";
 import type {
   StackVolume,
   StackVolumes,
   StackVolumesRequest,
 } from "../../../../shared/domain/api/stack-volumes.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { stackPath } from "../../../api/stack-api.ts";
 import { CliError } from "../../../base/exit.ts";
@@ -12,8 +14,12 @@ import { poll } from "../../../base/poll.ts";
 import { withoutRoute } from "../../../connection/api-client.ts";
 import { type CliContext, warn } from "../../../context/context.ts";
 import { fullName } from "../../../project/convert/scope.ts";
+import type { ProjectChoice } from "../../../project/names/read-project-driver.ts";
+import { isInCheckout, isOtherRepository, readCheckout } from "../../../project/read/git-driver.ts";
 import type { Project } from "../../../project/read/model.ts";
+import { resolveProject } from "../../../project/read/project-driver.ts";
 import { deleteVolume } from "../../volume-copies/command.ts";
+import { otherRepository } from "../other-repository.ts";
 import { volumeText } from "./words.ts";
 
 const POLL_MS = 50;
@@ -48,6 +54,44 @@ export async function readStackVolumes(
   if (answer === undefined) return { IsDone: false, Volumes: [], Unlisted: [] };
   if (!answer.IsDone) warn(context, "a node has not listed its volumes, so some may be missing");
   return answer;
+}
+
+/**
+ * Keeps the volumes that another git repository has created, if the stack has its name only from
+ * the folder. The result has a `Repository` only if such a repository has deployed the stack.
+ * @param choice undefined if the command has named the stack
+ */
+export async function spareForeign(
+  context: CliContext,
+  stack: string,
+  choice: ProjectChoice | undefined,
+  { Repository: deployer, ...listed }: StackVolumes,
+): Promise<StackVolumes> {
+  const all = [deployer, ...listed.Volumes.map(({ Repository }) => Repository)];
+  if (choice === undefined || !all.some(Boolean)) return listed;
+  const { file: composeFile = [], envFile = [] } = choice;
+  const quiet = { ...context, note: () => {} };
+  const { folder, namesItself } = await resolveProject(quiet, undefined, { composeFile, envFile });
+  const own = await readCheckout(folder);
+  const others: GitRepository[] = [];
+  // A checkout that git can't read may be any repository's, and no deletion can be undone.
+  const isUnread = own === undefined && isInCheckout(folder);
+  for (const one of all)
+    if (one && (isUnread || (await isOtherRepository(folder, own, one)))) others.push(one);
+  if (others.length === 0 || (await namesItself())) return listed;
+  const Volumes = listed.Volumes.map(({ Repository: creator, ...volume }) => {
+    if (creator === undefined || !others.includes(creator)) return volume;
+    const named = sh`skep down --volumes -p ${stack}`;
+    const why = isUnread
+      ? "git cannot tell whether this repository created it"
+      : `${otherRepository(creator)} created it`;
+    return { ...volume, Kept: `${why}. To delete it: ${named}` };
+  });
+  return {
+    ...listed,
+    Volumes,
+    ...(deployer && own && others.includes(deployer) && { Repository: deployer }),
+  };
 }
 
 function declaredBy(project: Project): StackVolumesRequest {

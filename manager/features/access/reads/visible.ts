@@ -61,6 +61,7 @@ const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
   ),
   mountRecord: never,
   hostCertificate: never,
+  stackOrigin: never,
   receiver: never,
   backupDrill: never,
   clusterBackup: never,

@@ -50,6 +50,7 @@ const MAY_WRITE: {
   specRevision: byService,
   stackVersion: ({ stack }, guard) => byOwner(guard.tx.get("ownedStack", stack) ?? {}, guard),
   ownedStack: (stack, guard, isCreated) => !isCreated && byOwner(stack, guard),
+  stackOrigin: ({ id }, guard) => byOwner(guard.tx.get("ownedStack", id) ?? {}, guard),
   uploadedImage: byOwner,
   // Only a deploy's word of what it has found creates a home.
   volumeHome: ({ id }, guard, isCreated) =>

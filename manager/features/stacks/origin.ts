@@ -1,0 +1,107 @@
+/**
+ * Remembers the git repository that has last deployed a stack, and the one that has created each of
+ * its volumes. Only a client can tell two repositories apart, because that takes git.
+ */
+
+import type { Checkout, GitRepository } from "../../../shared/domain/api/stack.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
+import type { Repository, StackOrigin } from "../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
+import { isSame } from "../../../shared/util/is-same.ts";
+import { managersLevel } from "../../store/managers-level.ts";
+import { newMeta } from "../../store/new-meta.ts";
+import { ownerOfVolume } from "../../store/owners.ts";
+import { KINDS } from "../../store/schema.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { mayBeSame, patternOf } from "../../store/volume-patterns.ts";
+import { binds } from "../../volumes/home.ts";
+import { hasMembers, membersOf } from "./members.ts";
+import type { StackWrite } from "./outcome.ts";
+import type { Deploy } from "./parse-deploy.ts";
+
+/**
+ * Call it before the services are written, while their new volumes are still unknown.
+ * @param changed the services that are about to be written
+ */
+export function noteOrigin(
+  { tx, stack }: StackWrite,
+  { checkout, found, isPart }: Deploy,
+  changed: readonly { readonly spec: ServiceSpec }[],
+): void {
+  const { level } = KINDS.stackOrigin;
+  const stored = tx.get("stackOrigin", stack);
+  // A deploy that changes nothing does not raise the level in use.
+  const mayStore = changed.length > 0 ? managersLevel(tx) >= level : tx.level >= level;
+  if (stored === undefined && !mayStore) return;
+  const own = checkout && repositoryOf(checkout, stored?.repository);
+  const repository = isPart ? (stored?.repository ?? own) : (own ?? stored?.repository);
+  if (repository === undefined) return;
+  const mounted = membersOf(tx, "service", stack).flatMap(({ spec }) => volumesOf(spec, stack));
+  const exists = (name: string): boolean =>
+    mounted.includes(name) || found.Names.includes(name) || isStored(tx, name);
+  const created = new Set(changed.flatMap(({ spec }) => volumesOf(spec, stack)));
+  const volumes = [
+    ...(stored?.volumes ?? []).filter(({ name }) => exists(name)),
+    ...[...created].flatMap((name) => (own && !exists(name) ? { name, repository: own } : [])),
+  ];
+  const next = { id: stack, meta: stored?.meta ?? newMeta(), repository, volumes };
+  if (stored === undefined) tx.create("stackOrigin", next);
+  else if (!isSame(stored, next)) tx.update("stackOrigin", next);
+}
+
+/** Nothing tells the repository of a shallow clone without a remote. */
+function repositoryOf(
+  { Commit: commit, Root, Remotes: remotes }: Checkout,
+  last: Repository | undefined,
+): Repository | undefined {
+  const root = Root ?? (remotes.some((one) => last?.remotes.includes(one)) ? last?.root : "");
+  return root || remotes.length > 0 ? { commit, root: root ?? "", remotes } : undefined;
+}
+
+/** Leaves out external volumes. A template has one name, with `#` for each slot. */
+function volumesOf(spec: ServiceSpec, stack: string): readonly string[] {
+  return mountsOf(spec).flatMap(({ Source, VolumeOptions }) =>
+    Source && VolumeOptions?.Labels?.[STACK_LABEL] === stack
+      ? (patternOf(Source, spec.Name) ?? [])
+      : [],
+  );
+}
+
+/** True if some node has the volume, as far as the leader knows. */
+function isStored(tx: ReadTx, name: string): boolean {
+  const has = (one: string): boolean =>
+    binds(tx.get("volumeHome", one)) || tx.by("mountRecord", "storage", one).length > 0;
+  if (!name.includes("#")) return has(name);
+  const names = [
+    ...Array.from(tx.all("volumeHome"), ({ id }) => id),
+    ...Array.from(tx.all("mountRecord"), (record) => record.name),
+  ];
+  return names.some((one) => mayBeSame(name, one) && has(one));
+}
+
+/** The record outlives its stack for as long as one of its volumes does. */
+export function endedOrigins(tx: ReadTx): readonly StackOrigin[] {
+  return [...tx.all("stackOrigin")].filter(
+    ({ id, volumes }) => !volumes.some(({ name }) => isStored(tx, name)) && !hasMembers(tx, id),
+  );
+}
+
+/** A team learns nothing of a removed stack of its name whose volumes it has not got. */
+export function deployerOf(tx: ReadTx, stack: string): GitRepository | undefined {
+  const origin = tx.get("stackOrigin", stack);
+  const owner = tx.get("ownedStack", stack)?.owner;
+  const isLeft = ({ name }: StackOrigin["volumes"][number]): boolean =>
+    isStored(tx, name) && (owner === undefined || ownerOfVolume(tx, name) === owner);
+  if (origin === undefined || !(origin.volumes.some(isLeft) || hasMembers(tx, stack))) return;
+  return reportOf(origin.repository);
+}
+
+export function creatorOf(tx: ReadTx, stack: string, volume: string): GitRepository | undefined {
+  const found = tx.get("stackOrigin", stack)?.volumes.find(({ name }) => mayBeSame(name, volume));
+  return found && reportOf(found.repository);
+}
+
+function reportOf({ commit, root, remotes }: Repository): GitRepository {
+  return { Commit: commit, ...(root !== "" && { Root: root }), Remotes: remotes };
+}
