@@ -7,11 +7,11 @@ import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import { holdOf } from "../../shared/domain/images/own-builds.ts";
 import { isBecause } from "../../shared/util/error-reason.ts";
 import { messageOf } from "../../shared/util/errors.ts";
+import { isSame } from "../../shared/util/is-same.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type CliContext, warn } from "../context/context.ts";
 import { imageOf } from "./convert/scope.ts";
 import { type Run, runDocker } from "./docker-driver.ts";
-import type { Service } from "./read/model.ts";
 import type { ResolvedProject } from "./read/project-driver.ts";
 
 export interface EngineImage {
@@ -74,9 +74,17 @@ export async function buildOn(
   keys: readonly string[],
 ): Promise<ReadonlyMap<string, BuiltImage>> {
   const images = new Map<string, BuiltImage>();
-  const prepare = async (key: string) => {
+  const recipeOf = (key: string) => {
     const service = project.services?.[key] ?? {};
     const name = taggedImage(imageOf(project, key, service));
+    return { name, build: service.build, platform: service.platform };
+  };
+  // Compose's labels would give each of these another id, and the name to any one of them.
+  const twinsOf = (key: string): readonly string[] =>
+    keys.filter((one) => isSame(recipeOf(one), recipeOf(key)));
+  const distinct = keys.filter((key) => twinsOf(key)[0] === key);
+  const prepare = async (key: string) => {
+    const { name, build, platform } = recipeOf(key);
     const before = engine.mark && (await engine.find(name))?.Id;
     const hold = holdOf(name, before, randomBytes(8).toString("hex"));
     holds.push(async () => {
@@ -86,12 +94,17 @@ export async function buildOn(
       if (image.Id !== before) await engine.mark?.({ ...image, name });
       await engine.untag(hold);
     });
-    return { key, name, hold, fields: overrideOf(hold, await platformsFor(engine, service)) };
+    return {
+      key,
+      name,
+      hold,
+      fields: overrideOf(hold, await platformsFor(engine, build?.platforms, platform)),
+    };
   };
-  const builds = await Promise.all(keys.map(prepare));
+  const builds = await Promise.all(distinct.map(prepare));
   const entries = builds.map(({ key, fields }) => `  ${JSON.stringify(key)}: ${fields}\n`);
   const run = { ...engine.run, env: { ...VARIABLES, ...engine.run.env }, shown: true };
-  await compose(["build", ...flags, ...keys], run, `services:\n${entries.join("")}`).catch(
+  await compose(["build", ...flags, ...distinct], run, `services:\n${entries.join("")}`).catch(
     async (error: unknown) => {
       throw (isBecause(error, "docker-failed") && (await oldEngineError(context, engine))) || error;
     },
@@ -100,7 +113,7 @@ export async function buildOn(
     const image = await engine.find(hold);
     const message = `${key}: the build left no image in the engine. Does the builder load its images?`;
     if (image === undefined) throw new CliError(EXIT.failed, message);
-    images.set(key, { ...image, name });
+    for (const twin of twinsOf(key)) images.set(twin, { ...image, name });
   };
   await Promise.all(builds.map(read));
   return images;
@@ -109,7 +122,8 @@ export async function buildOn(
 /** `docker compose build` would build all of `build.platforms`. */
 async function platformsFor(
   engine: BuildEngine,
-  { build: { platforms = [] } = {}, platform }: Service,
+  platforms: readonly string[] = [],
+  platform?: string,
 ): Promise<readonly string[]> {
   if (platforms.length < 2) return [];
   const named = platform ?? process.env["DOCKER_DEFAULT_PLATFORM"];

@@ -45,7 +45,7 @@ async function race(stage: Stage, stack: string, skepIn = stage.skepIn.bind(stag
   const web = { ...BUILT, image, build: { context: ".", platforms: PLATFORMS } };
   const dockerfile_inline = `FROM ${BUSYBOX_IMAGE}\nRUN sleep 8 # ${stack}`;
   const slow = { ...IDLE, build: { context: ".", dockerfile_inline } };
-  const compose = { services: { web, slow, worker: { ...IDLE, image } } };
+  const compose = { services: { web, twin: web, slow, worker: { ...IDLE, image } } };
   const folder = builtProject(stage, stack, "first", { compose });
   const other = builtProject(stage, `${stack}-b`, "second", { compose: { services: { web } } });
   const first = ok(skepIn(folder, "up"));
@@ -59,6 +59,7 @@ async function race(stage: Stage, stack: string, skepIn = stage.skepIn.bind(stag
   assert.doesNotMatch(await tagsOf(stage), /\.hold-/);
   const { Image } = (await specOf(stage, `${stack}_web`)).TaskTemplate.ContainerSpec;
   assert.ok(Image.startsWith(`${image}@sha256:`), Image);
+  assert.equal((await specOf(stage, `${stack}_twin`)).TaskTemplate.ContainerSpec.Image, Image);
 }
 
 async function fullDisk(stage: Stage): Promise<void> {
