@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { SKEP } from "../../../lib/cluster.ts";
+import { runCommand, SKEP } from "../../../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
 import { eventually } from "../../../lib/wait.ts";
 import { ok, refused, type Sequences, type Stage } from "../../volumes/sequences/stage.ts";
@@ -155,6 +155,18 @@ async function afterUpgrade(stage: Stage): Promise<void> {
   assert.doesNotMatch(await tagsOf(stage), /skep-build/);
 }
 
+/** The hosts of Debian 12 have no Compose 2, so `skep` runs outside them. */
+async function oldEngine(stage: Stage): Promise<void> {
+  const up = (content: string, steps: readonly string[]) => {
+    const file = join(builtProject(stage, "old", content, { steps }), "compose.yaml");
+    const args = [SKEP, "-H", stage.manager.host, "up", "-f", file];
+    return runCommand(process.execPath, args, { timeoutMs: 120_000 });
+  };
+  await ok(up("plain", []));
+  assert.match(await refused(up("linked", ["COPY --link content /linked"])), /# syntax=docker/);
+  assert.equal(await contentOf(stage, "old_web"), "plain");
+}
+
 export const IMAGES: Sequences = {
   P1: { title: "a build that the cluster cannot keep fails the deploy", play: fullDisk },
   P6: { title: "a moved tag is guarded for a service with data", play: movedTag },
@@ -167,6 +179,11 @@ export const IMAGES: Sequences = {
     },
   },
   "build-flags": { title: "builds follow the project's files and --no-cache", play: buildFlags },
+  "old-engine": {
+    title: "Docker 20.10 builds, and a failure names the line that it needs",
+    hosts: { engine: "docker-20" },
+    play: oldEngine,
+  },
   "containerd-builds": {
     title: "with the containerd store, the upgrade keeps a build, and a name is shared",
     hosts: { engine: "docker-28-containerd", release: "0.4.0" },
