@@ -3,6 +3,7 @@
 import { describe, expect, test } from "vitest";
 import { convertProject } from "../../../cli/project/testing.ts";
 import { deployStack } from "../../../manager/features/stacks/deploy.ts";
+import { rollBackStack } from "../../../manager/features/stacks/rollback.ts";
 import { STOP } from "../../../manager/features/stop/feature.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
@@ -184,9 +185,21 @@ describe("the steps of pre_start", () => {
   test("bring the old version back also if they were changed while they ran", async () => {
     const { cluster, up, complete } = await shop();
     await up({ step: "b" });
-    await up({ step: "c" });
+    expect(await up({ step: "c" })).toContain("--end-steps");
+    await complete();
+    expect(imagesOf(cluster)).toEqual([]);
     await complete(1);
     expect(imagesOf(cluster)).toEqual(["db:1"]);
+  });
+
+  test("end by themselves before a stack's rollback starts the old version on their volume", async () => {
+    const { cluster, up, complete } = await shop();
+    await up({ db: "db:2" });
+    await cluster.call(rollBackStack, "shop");
+    await cluster.run(30);
+    expect([cluster.nodesOf(STEP).length, imagesOf(cluster)]).toEqual([1, []]);
+    await complete();
+    expect([cluster.nodesOf(STEP), imagesOf(cluster)]).toEqual([[], ["db:1"]]);
   });
 
   const rollBack = (cluster) =>
