@@ -4,10 +4,17 @@
  */
 import type { StackSpec } from "../../../../shared/domain/api/stack.ts";
 
-/** Values by their place, like "the variable KEY of shop_web". */
-export type Values = ReadonlyMap<string, string>;
+interface Value {
+  readonly text: string;
+  /** True if a spec lacks it once it is empty. Any other that only runs is the leader's default. */
+  readonly mayVanish: boolean;
+  /** Its name in the service's environment. */
+  readonly variable?: string;
+}
 
-const VARIABLE = "the variable ";
+/** Values by their place, like "the variable KEY of shop_web". */
+type Values = ReadonlyMap<string, Value>;
+
 /** The leader and the placing of paths rewrite these. A label has the image as the file names it. */
 const REWRITTEN = ["Image", "Mounts", "Networks"];
 const FILES_WORDS = new Map([
@@ -16,55 +23,52 @@ const FILES_WORDS = new Map([
   ["Dir", "working_dir"],
   ["User", "the user"],
   ["Hostname", "the hostname"],
-  ["PublishedPort", "a published port"],
   ["com.docker.stack.image", "the image"],
 ]);
 const CONTEXT_LENGTH = 40;
 
 export function valuesOf({ Services, Configs }: Pick<StackSpec, "Services" | "Configs">): Values {
-  const values = new Map<string, string>();
+  const values = new Map<string, Value>();
   const visit = (owner: string, path: readonly string[], value: unknown): void => {
     const key = path.at(-1) ?? "";
-    const add = (what: string, text: string) => values.set(`${what} of ${owner}`, text);
     if (typeof value !== "object" || value === null) {
       const field = path.at(-2) === "Labels" ? `the label ${key}` : path.slice(-3).join(".");
-      const what = FILES_WORDS.get(key) ?? field;
-      add(key === "PublishedPort" ? `${what} for ${path.at(-2)}` : what, String(value ?? ""));
+      const what =
+        key === "PublishedPort" ? `a published port for ${path.at(-2)}` : FILES_WORDS.get(key);
+      values.set(`${what ?? field} of ${owner}`, { text: String(value ?? ""), mayVanish: !!what });
     } else if (!Array.isArray(value)) {
       for (const [name, one] of Object.entries(value))
         if (!REWRITTEN.includes(name)) visit(owner, [...path, name], one);
     } else if (key === "Env") {
-      for (const [name, ...rest] of value.map((one) => one.split("=")))
-        if (rest.length > 0) add(VARIABLE + name, rest.join("="));
+      for (const [variable, ...rest] of value.map((one) => one.split("="))) {
+        const one = { text: rest.join("="), mayVanish: true, variable };
+        if (rest.length > 0) values.set(`the variable ${variable} of ${owner}`, one);
+      }
     } else if (typeof value[0] === "string") visit(owner, path, value.join(" "));
     else
       for (const [at, one] of value.entries()) visit(owner, [...path, one.TargetPort ?? at], one);
   };
   for (const spec of Services) visit(spec.Name ?? "", [], spec);
-  for (const { Name, Data = "" } of Configs) values.set(`the content of ${Name}`, atob(Data));
+  for (const { Name, Data = "" } of Configs)
+    values.set(`the content of ${Name}`, { text: atob(Data), mayVanish: true });
   return values;
 }
 
 /** Returns the variables that are worth a second reading. An unchanged deploy has none. */
 export function suspects(warnings: string, running: Values, next: Values): readonly string[] {
-  // The file says nothing of the fields that only the running spec has, unless it can drop them.
-  const mayDrop = (place: string): boolean =>
-    [VARIABLE, "the content", ...FILES_WORDS.values()].some((words) => place.startsWith(words));
-  const changed = [...running].flatMap(([place, value]) =>
-    value !== "" && value !== (next.get(place) ?? (mayDrop(place) ? "" : value)) ? place : [],
+  const changed = [...running].filter(
+    ([place, { text, mayVanish }]) =>
+      text !== "" && (next.has(place) ? next.get(place)?.text !== text : mayVanish),
   );
+  if (changed.length === 0) return [];
   const warned = [...warnings.matchAll(/The \\?"(\w+)\\?" variable is not set/g)];
   // Compose says nothing of a `KEY` without a value, which passes the shell's variable on.
-  const passed = changed.flatMap((place) =>
-    next.has(place) ? [] : (new RegExp(`^${VARIABLE}(\\w+) `).exec(place)?.[1] ?? []),
-  );
-  return changed.length === 0
-    ? []
-    : [...new Set([...warned.map(([, name = ""]) => name), ...passed])];
+  const passed = changed.flatMap(([place, { variable = [] }]) => (next.has(place) ? [] : variable));
+  return [...new Set([...warned.map(([, name = ""]) => name), ...passed])];
 }
 
 /** The values of a second reading, and the variable for which each mark stands. */
-export interface Marked {
+interface Marked {
   readonly values: Values;
   readonly marks: ReadonlyMap<string, string>;
 }
@@ -76,10 +80,13 @@ export function emptiedValues(
   { values, marks }: Marked,
 ): readonly string[] {
   const anyMark = new RegExp(`(${[...marks.keys()].join("|")})`);
-  const lost = [...values].flatMap(([place, marked]) => {
-    const parts = marked.split(anyMark);
+  const lost = [...values].flatMap(([place, { text }]) => {
+    const parts = text.split(anyMark);
     const texts = parts.map((part) => (marks.has(part) ? "" : part));
-    const [was, becomes] = [dense(running.get(place) ?? ""), dense(next.get(place) ?? "")];
+    const [was, becomes] = [
+      dense(running.get(place)?.text ?? ""),
+      dense(next.get(place)?.text ?? ""),
+    ];
     // If the value is more than the text around the marks, a default has taken their place.
     if (was === "" || was === becomes || dense(texts.join("")) !== becomes) return [];
     return parts.flatMap((part, at) =>
