@@ -10,7 +10,7 @@ import { ProgressDisplay } from "./display.ts";
 import { adviceLines } from "./problem-text.ts";
 import { withMisbound } from "./reach.ts";
 import { Reaches } from "./reach-driver.ts";
-import { readEvidence, readSiteWarnings, readSnapshot } from "./read-driver.ts";
+import { readEvidence, readNewestVersion, readSiteWarnings, readSnapshot } from "./read-driver.ts";
 import { culpritsOf, describeOutcome, type Ending } from "./report.ts";
 import type { Snapshot } from "./snapshot.ts";
 import {
@@ -24,9 +24,10 @@ import {
 } from "./stack-progress.ts";
 import { awaitServices, type Look, outlastProblems } from "./wait-driver.ts";
 import { names } from "./wait-rules.ts";
-import { afterOutage, applySnapshot, newWatch } from "./watch.ts";
+import { afterOutage, applySnapshot, newWatch, type Watch } from "./watch.ts";
 
 interface Followed {
+  readonly watch: Watch;
   readonly snapshot: Snapshot;
   readonly progress: StackProgress;
   /** Those that the wait has ended with. */
@@ -48,16 +49,16 @@ export async function awaitStack(
   const deadline = context.now() + timeoutMs;
   const addresses = new Reaches(context);
   try {
-    const { snapshot, progress, problems } = await follow(
-      context,
-      { display, addresses },
-      name,
-      result,
-      deadline,
-    );
-    display.finish();
-    const ending = { stack: name, result, snapshot, progress, timeoutMs };
-    if (progress.outcome !== "done") throw await failure(context, ending, problems);
+    const untilWell = async (before: Watch, shown: ProgressDisplay): Promise<Followed & Ending> => {
+      const followed = await follow(context, { display: shown, addresses }, name, before, deadline);
+      shown.finish();
+      const ending = { ...followed, stack: name, result, timeoutMs };
+      if (ending.progress.outcome !== "done") throw await failure(context, ending, ending.problems);
+      return ending;
+    };
+    const ending = await untilWell(newWatch(result), display);
+    const { snapshot, progress, watch } = ending;
+    const wellAt = context.now();
     // A rollback leaves stopped services as they are, and none of their addresses would answer.
     const stopped = [...snapshot.services.values()].filter(({ SkepStoppedAt }) => SkepStoppedAt);
     const services = new Map([...snapshot.services].filter(([, one]) => !one.SkepStoppedAt));
@@ -68,6 +69,9 @@ export async function awaitStack(
     const reaches = await addresses.tryAll({ ...snapshot, services });
     const tried = withMisbound(progress, reaches);
     if (tried.outcome !== "done") throw await failure(context, { ...ending, progress: tried }, []);
+    // Another version may have come while the command waited for problems and addresses.
+    if (result.Specs && context.now() - wellAt > POLL_MS)
+      await untilWell(watch, new ProgressDisplay(() => {}, false));
     const heads =
       stopped.length === 0 ? [headline] : stopped.map(({ Spec }) => `${stoppedText(Spec.Name)}.`);
     context.write([...heads, ...addressLines(reaches), ""].join("\n"));
@@ -101,10 +105,10 @@ async function follow(
   context: CliContext,
   { display, addresses }: { readonly display: ProgressDisplay; readonly addresses: Reaches },
   name: string,
-  result: StackResult,
+  before: Watch,
   deadline: number,
 ): Promise<Followed> {
-  let watch = newWatch(result);
+  let watch = before;
   let firstRead: number | undefined;
   const last = await awaitServices(context, {
     everyMs: POLL_MS,
@@ -149,7 +153,7 @@ async function follow(
   display.show(progress.services);
   // Any other failure has its own explanation.
   const untold = progress.outcome === "waiting" ? last.problems : [];
-  return { snapshot, progress, problems: isBlocked ? [blocker.problem] : untold };
+  return { watch, snapshot, progress, problems: isBlocked ? [blocker.problem] : untold };
 }
 
 async function failure(
@@ -157,12 +161,17 @@ async function failure(
   ending: Ending,
   problems: readonly Problem[],
 ): Promise<CliError> {
+  const { stack, progress, result } = ending;
+  const isReplaced = progress.services.some(({ replacedBy }) => replacedBy !== undefined);
+  const last = isReplaced ? await readNewestVersion(context, stack) : undefined;
+  const newest = last?.Version === result.Version ? undefined : last;
+  const own = culpritsOf(progress).filter(({ replacedBy }) => replacedBy !== "command");
   const evidence = await Promise.all(
-    culpritsOf(ending.progress).map(async ({ id, name, task }) => {
+    own.map(async ({ id, name, task }) => {
       const found = await readEvidence(context, name, task);
       const advice = problems.filter((problem) => names(problem, id)).flatMap(adviceLines);
       return [id, { ...found, advice }] as const;
     }),
   );
-  return new CliError(EXIT.notConverged, describeOutcome(ending, new Map(evidence)));
+  return new CliError(EXIT.notConverged, describeOutcome({ ...ending, newest }, new Map(evidence)));
 }

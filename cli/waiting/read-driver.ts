@@ -2,7 +2,7 @@
 
 import type { ApiInfo, ApiNode, ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
 import type { WhyReport } from "../../shared/domain/api/plan-report.ts";
-import type { StackChange } from "../../shared/domain/api/stack.ts";
+import type { StackChange, StackVersionReport } from "../../shared/domain/api/stack.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { isUnhealthy } from "../../shared/domain/verdict/task-words.ts";
 import type { HttpReport } from "../../shared/features/sites/http-report.ts";
@@ -13,6 +13,7 @@ import { messageOf } from "../../shared/util/errors.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import { taskFacts } from "../api/api-verdict.ts";
+import { stackPath } from "../api/stack-api.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { framesOf, isMultiplexed } from "../base/frames.ts";
 import { type CliContext, filtersQuery } from "../context/context.ts";
@@ -57,6 +58,17 @@ export async function readSnapshot(
     ),
     nodes: new Map(nodes.map((node) => [node.ID, node])),
   };
+}
+
+/** Undefined if the stack is gone, or nobody answers: the wait's own failure must be reported. */
+export function readNewestVersion(
+  context: CliContext,
+  stack: string,
+): Promise<StackVersionReport | undefined> {
+  return get<StackVersionReport[]>(context, stackPath(stack, "history")).then(
+    ([newest]) => newest,
+    () => undefined,
+  );
 }
 
 /** A part that can't be read becomes a remark, because the failure itself must be reported. */

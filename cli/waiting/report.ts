@@ -1,6 +1,6 @@
 /** Writes why a wait ended without success, what still serves, and what to do next. */
 import { stripVTControlCharacters } from "node:util";
-import type { StackResult } from "../../shared/domain/api/stack.ts";
+import type { StackResult, StackVersionReport } from "../../shared/domain/api/stack.ts";
 import { awaitedBy } from "../../shared/domain/verdict/facts.ts";
 import { abridgedLine, plainLine } from "../../shared/util/plain-text.ts";
 import { isWanted } from "./rollout.ts";
@@ -14,6 +14,8 @@ export interface Ending {
   readonly snapshot: Snapshot;
   readonly progress: StackProgress;
   readonly timeoutMs: number;
+  /** The stack's newest version, if a service was replaced or removed. */
+  readonly newest?: StackVersionReport | undefined;
 }
 
 /** What a task's node and `skep why` know beyond the task's status. */
@@ -42,7 +44,10 @@ export function culpritsOf({ services }: StackProgress): readonly ServiceProgres
 
 /** @param evidence by service id */
 export function describeOutcome(ending: Ending, evidence: ReadonlyMap<string, Evidence>): string {
-  const culprits = culpritsOf(ending.progress);
+  const { stack, progress, newest } = ending;
+  const culprits = culpritsOf(progress);
+  // A rollback from here would undo somebody else's version.
+  const isOvertaken = progress.services.some(({ replacedBy }) => replacedBy === "command");
   const held = ending.progress.services.filter(
     (service) => ["held", "blocked"].includes(service.state) && !culprits.includes(service),
   );
@@ -50,13 +55,22 @@ export function describeOutcome(ending: Ending, evidence: ReadonlyMap<string, Ev
     [headline(ending)],
     ...culprits.map((one) => explain(one, ending.snapshot, evidence.get(one.id))),
     held.map(({ name, text }) => abridged(`${name} ${text}`)),
-    serving(ending.snapshot),
-    ending.progress.outcome === "canary" ? [] : nextSteps(ending, culprits[0]?.name ?? ""),
+    newest ? [abridged(replacement(newest))] : [],
+    ...(isOvertaken
+      ? [newest ? [`To see more: skep stack history ${stack}`] : []]
+      : [
+          serving(ending.snapshot),
+          progress.outcome === "canary" ? [] : nextSteps(ending, culprits[0]?.name ?? ""),
+        ]),
   ];
   return paragraphs
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map((line) => plainLine(line).trimEnd()).join("\n"))
     .join("\n\n");
+}
+
+function replacement({ Version, Cause, Client }: StackVersionReport): string {
+  return `It was replaced by version ${Version}: ${Cause}${Client && `, by ${Client}`}.`;
 }
 
 function headline({ stack, progress, timeoutMs }: Ending): string {

@@ -12,12 +12,14 @@ import { describeEnd, describeWait } from "../../shared/domain/verdict/task-word
 import type { Instant } from "../../shared/util/clock.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import { serviceFacts, taskFacts, wasStopped } from "../api/api-verdict.ts";
+import { isReplaced } from "./replaced.ts";
 import type { MarkedTask } from "./rollout.ts";
 import { countArrived, type Obstacle, obstacleOf, type Rollout, rolloutOf } from "./rollout.ts";
 import {
   hasCrashed,
   hasEnded,
   hostnameOf,
+  isAlive,
   mayGiveUp,
   mustComplete,
   otherAddressOf,
@@ -38,6 +40,8 @@ interface Judgement {
    */
   readonly state: "done" | "settling" | "waiting" | "held" | "blocked" | "canary" | "failed";
   readonly text: string;
+  /** Who has given the service another spec, or has removed it. */
+  readonly replacedBy?: "command" | "rollback";
   /** The task that the text is about. */
   readonly task?: MarkedTask | undefined;
   /** Set while all tasks run and are only watched: when that ends here. The managers may watch longer. */
@@ -78,6 +82,8 @@ const CRASHING_MS = 8_000;
 const CRASHING_BESIDE_NEW_SERVICES_MS = 25_000;
 /** An image may run a server on the loopback while it sets itself up. */
 const ON_LOOPBACK_MS = 30_000;
+/** An old task gets no new connections, and its `stop_grace_period` may be hours. */
+const DRAIN_MS = 30_000;
 
 export const WATCHING = "watching that it stays up";
 
@@ -90,9 +96,23 @@ export function judgeService(
 ): ServiceProgress {
   const named = { id: change.ID, name: change.Name, count: "" };
   const service = snapshot.services.get(change.ID);
-  if (service === undefined) return { ...named, state: "failed", text: "somebody removed it" };
+  const replaced = { ...named, state: "failed", replacedBy: "command" } as const;
+  if (service === undefined) return { ...replaced, text: "somebody removed it" };
   const isCommand = mustComplete(service, snapshot);
   const facts = factsOf(service, isCommand);
+  const rollout = rolloutOf(facts, service.tasks, nodeOf);
+  const crashes = watch.crashes.get(change.ID) ?? [];
+  const input = { change, service, rollout, isCommand, nodeOf, crashes, watch, snapshot, now };
+  const count = `${countArrived(rollout, isCommand)}/${rollout.replicas.wanted}`;
+  if (isReplaced(watch.result, change, service.Spec)) {
+    // Only an automatic rollback drops the previous spec.
+    const back = service.PreviousSpec === undefined && rolledBack(input);
+    if (back) return { ...named, ...back, count, replacedBy: "rollback" };
+    return { ...replaced, text: "another version has replaced it" };
+  }
+  // A deploy starts its services, and a rollback leaves them stopped.
+  if (facts.role === "stopped" && watch.deployedAt !== undefined)
+    return { ...named, state: "failed", text: "somebody stopped it" };
   if (facts.role === "stopped") return { ...named, state: "done", text: "stopped" };
   if (facts.role === "scheduled") {
     return { ...named, state: "done", text: service.UpdateStatus?.Message ?? "scheduled" };
@@ -100,9 +120,6 @@ export function judgeService(
   if (facts.update?.reason?.kind === "ran-before") {
     return { ...named, state: "done", text: "has completed before" };
   }
-  const rollout = rolloutOf(facts, service.tasks, nodeOf);
-  const crashes = watch.crashes.get(change.ID) ?? [];
-  const input = { change, service, rollout, isCommand, nodeOf, crashes, watch, snapshot, now };
   const judgement =
     rolledBack(input) ??
     held(input) ??
@@ -113,7 +130,6 @@ export function judgeService(
     underWay(input) ??
     asleep(input) ??
     arrived(input);
-  const count = `${countArrived(rollout, isCommand)}/${rollout.replicas.wanted}`;
   return { ...named, ...judgement, count, obstacle: obstacleOf(rollout) };
 }
 
@@ -280,7 +296,7 @@ function haveSettled(input: Input): boolean {
 }
 
 function arrived(input: Input): Judgement {
-  const { service, rollout } = input;
+  const { service, rollout, snapshot, now } = input;
   if (rollout.replicas.wanted === 0) {
     return {
       state: "done",
@@ -294,5 +310,8 @@ function arrived(input: Input): Judgement {
   // The managers still watch the new tasks, and may yet roll them back.
   const isMonitored = ["updating", "rollback_started"].includes(service.UpdateStatus?.State ?? "");
   if (isMonitored) return { state: "waiting", ...watched };
+  const old = service.tasks.some((task) => !task.isUpToDate && isAlive(task, snapshot));
+  if (old && now < settledAt(input) + DRAIN_MS)
+    return { state: "settling", text: "runs; waits for the end of its old tasks" };
   return { state: "done", text: isRunning ? "running" : text };
 }

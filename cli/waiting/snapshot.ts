@@ -55,9 +55,12 @@ export function hasCrashed({ Status }: ApiTask, spec: ServiceSpec): boolean {
 }
 
 /** The managers can't tell whether a task still runs while its node is not ready. */
-export function runs(task: ApiTask, { nodes }: Snapshot): boolean {
-  const isReady = nodes.get(task.NodeID ?? "")?.Status.State === "ready";
-  return isReady && isWanted(task) && task.Status.State === "running";
+export function isAlive({ NodeID = "", Status }: ApiTask, { nodes }: Snapshot): boolean {
+  return nodes.get(NodeID)?.Status.State === "ready" && Status.State === "running";
+}
+
+export function runs(task: ApiTask, snapshot: Snapshot): boolean {
+  return isWanted(task) && isAlive(task, snapshot);
 }
 
 export function slotOf(task: ApiTask, spec: ServiceSpec): string {

@@ -27,6 +27,7 @@ export interface Crash {
 }
 
 export interface Watch {
+  readonly result: StackResult;
   readonly services: readonly StackChange[];
   /** On the leader's clock. All other times are this machine's. */
   readonly deployedAt: Instant | undefined;
@@ -47,9 +48,11 @@ export interface Watch {
 const ESTABLISHED_MS = 60_000;
 const STARTING: readonly string[] = ["assigned", "accepted", "preparing", "ready", "starting"];
 
-export function newWatch({ Changes, DeployedAt }: StackResult): Watch {
+export function newWatch(result: StackResult): Watch {
+  const { Changes, DeployedAt } = result;
   const services = Changes.filter(({ Kind, Action }) => Kind === "service" && Action !== "remove");
   return {
+    result,
     services,
     deployedAt: DeployedAt === undefined ? undefined : Date.parse(DeployedAt),
     runningSince: new Map(),

@@ -22,6 +22,7 @@ import type {
   Secret,
   Service,
   SpecRevision,
+  StackCommand,
   StackOrigin,
   StackVersion,
   Task,
@@ -49,6 +50,7 @@ export interface Tables {
   readonly volumeBackup: VolumeBackup;
   readonly volumeCopy: VolumeCopy;
   readonly stackVersion: StackVersion;
+  readonly stackCommand: StackCommand;
   readonly hostCertificate: HostCertificate;
   readonly receiver: Receiver;
   readonly backupDrill: BackupDrill;
@@ -90,6 +92,7 @@ export interface Indexes {
   readonly volumeBackup: never;
   readonly volumeCopy: "volume" | "node";
   readonly stackVersion: "stack";
+  readonly stackCommand: "stack";
   readonly hostCertificate: never;
   readonly receiver: never;
   readonly backupDrill: never;

@@ -9959,6 +9959,217 @@ export const skep = $root.skep = (() => {
             return StackVersion;
         })();
 
+        v1.StackCommand = (function() {
+
+            const StackCommand = function (properties) {
+                this.objects = [];
+                this.kept = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StackCommand.prototype.id = "";
+
+            StackCommand.prototype.meta = null;
+
+            StackCommand.prototype.stack = "";
+
+            StackCommand.prototype.beganIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            StackCommand.prototype.beganCount = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            StackCommand.prototype.kind = "";
+
+            StackCommand.prototype.client = "";
+
+            StackCommand.prototype.version = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            StackCommand.prototype.objects = $util.emptyArray;
+
+            StackCommand.prototype.prunes = false;
+
+            StackCommand.prototype.kept = $util.emptyArray;
+
+            StackCommand.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.stack != null && $Object.hasOwnProperty.call(message, "stack") && message.stack !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.stack);
+                if (message.beganIndex != null && $Object.hasOwnProperty.call(message, "beganIndex") && (typeof message.beganIndex === "object" ? message.beganIndex.low || message.beganIndex.high : message.beganIndex !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.beganIndex);
+                if (message.beganCount != null && $Object.hasOwnProperty.call(message, "beganCount") && (typeof message.beganCount === "object" ? message.beganCount.low || message.beganCount.high : message.beganCount !== 0))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.beganCount);
+                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== "")
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.kind);
+                if (message.client != null && $Object.hasOwnProperty.call(message, "client") && message.client !== "")
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.client);
+                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.version);
+                if (message.objects != null && message.objects.length)
+                    for (let i = 0; i < message.objects.length; ++i)
+                        writer.uint32(/* id 9, wireType 2 =*/74).string(message.objects[i]);
+                if (message.prunes != null && $Object.hasOwnProperty.call(message, "prunes") && message.prunes !== false)
+                    writer.uint32(/* id 10, wireType 0 =*/80).bool(message.prunes);
+                if (message.kept != null && message.kept.length)
+                    for (let i = 0; i < message.kept.length; ++i)
+                        writer.uint32(/* id 11, wireType 2 =*/90).string(message.kept[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            StackCommand.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.StackCommand();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.beganIndex = value;
+                            else
+                                delete message.beganIndex;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.beganCount = value;
+                            else
+                                delete message.beganCount;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.client = value;
+                            else
+                                delete message.client;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.version = value;
+                            else
+                                delete message.version;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.objects && message.objects.length))
+                                message.objects = [];
+                            message.objects.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.prunes = value;
+                            else
+                                delete message.prunes;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.kept && message.kept.length))
+                                message.kept = [];
+                            message.kept.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return StackCommand;
+        })();
+
         v1.StackService = (function() {
 
             const StackService = function (properties) {
@@ -16246,13 +16457,15 @@ export const skep = $root.skep = (() => {
 
             StoreObject.prototype.stackOrigin = null;
 
+            StoreObject.prototype.stackCommand = null;
+
             StoreObject.prototype.level = 0;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             $Object.defineProperty(StoreObject.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy", "lastingVolume", "backupRepository", "clusterBackup", "backupDrill", "access", "ownedStack", "ownedVolume", "auditRecord", "uploadedImage", "mountRecord", "stackOrigin"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy", "lastingVolume", "backupRepository", "clusterBackup", "backupDrill", "access", "ownedStack", "ownedVolume", "auditRecord", "uploadedImage", "mountRecord", "stackOrigin", "stackCommand"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -16317,6 +16530,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.MountRecord.encode(message.mountRecord, writer.uint32(/* id 26, wireType 2 =*/210).fork(), _depth + 1).ldelim();
                 if (message.stackOrigin != null && $Object.hasOwnProperty.call(message, "stackOrigin"))
                     $root.skep.v1.StackOrigin.encode(message.stackOrigin, writer.uint32(/* id 27, wireType 2 =*/218).fork(), _depth + 1).ldelim();
+                if (message.stackCommand != null && $Object.hasOwnProperty.call(message, "stackCommand"))
+                    $root.skep.v1.StackCommand.encode(message.stackCommand, writer.uint32(/* id 28, wireType 2 =*/226).fork(), _depth + 1).ldelim();
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
                     writer.uint32(/* id 40, wireType 0 =*/320).uint32(message.level);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -16539,6 +16754,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.stackOrigin = $root.skep.v1.StackOrigin.decode(reader, reader.size(), $undefined, _depth + 1, message.stackOrigin);
                             message.object = "stackOrigin";
+                            continue;
+                        }
+                    case 28: {
+                            if (wireType !== 2)
+                                break;
+                            message.stackCommand = $root.skep.v1.StackCommand.decode(reader, reader.size(), $undefined, _depth + 1, message.stackCommand);
+                            message.object = "stackCommand";
                             continue;
                         }
                     case 40: {

@@ -76,6 +76,7 @@ export type {
   Service,
   SizeDrop,
   SpecRevision,
+  StackCommand,
   StackFile,
   StackOrigin,
   StackService,

@@ -2,7 +2,12 @@
 
 import type { ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
-import type { StackChange, StackDeploy, StackResult } from "../../../shared/domain/api/stack.ts";
+import type {
+  CommandStart,
+  StackChange,
+  StackDeploy,
+  StackResult,
+} from "../../../shared/domain/api/stack.ts";
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type {
@@ -22,6 +27,7 @@ import type { Project } from "../../project/read/model.ts";
 import { type Config, resolveProject } from "../../project/read/project-driver.ts";
 import { awaitStack } from "../../waiting/await-stack.ts";
 import { changeLine, deployProject } from "../stacks/compose/deploy-driver.ts";
+import { askStart } from "../stacks/order-driver.ts";
 import { sendStack } from "../stacks/send-stack.ts";
 import { keepBeforeStart } from "../stop/anonymous-volumes.ts";
 import { changeServices } from "../stop/stop-driver.ts";
@@ -29,6 +35,7 @@ import { type Dependency, dependenciesIn, isMet, partOf } from "./dependencies.t
 
 interface PartChoice extends ProjectChoice {
   readonly build?: boolean;
+  readonly began?: CommandStart | undefined;
   /** Compose has printed this with all profiles. */
   readonly config: Config | undefined;
 }
@@ -71,7 +78,7 @@ export async function startDependencies(
       context,
       file,
       { key, wanted: missing },
-      choice,
+      { ...choice, began: await askStart(context) },
       (deploy) => sendMissing(context, stack, deploy),
     );
     const made = Changes.filter(({ Action }) => Action !== "none");
@@ -144,7 +151,7 @@ async function deployPart(
   context: CliContext,
   project: Project,
   { key, wanted }: { readonly key: string; readonly wanted: readonly string[] },
-  { file = [], envFile = [], build, config, projectName }: PartChoice,
+  { file = [], envFile = [], build, config, projectName, began }: PartChoice,
   send: (deploy: StackDeploy) => Promise<StackResult>,
 ): Promise<StackResult> {
   const { services = {} } = partOf(project, key, wanted);
@@ -166,6 +173,7 @@ async function deployPart(
   return deployProject(context, resolved, {
     isPlan: false,
     isNamed: projectName !== undefined,
+    began,
     ...(build && { build }),
     strict: true,
     send: ({ Spec, ...deploy }) => {

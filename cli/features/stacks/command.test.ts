@@ -30,7 +30,7 @@ test("a deployment that is interrupted takes no further step", async () => {
   const program = new Command().exitOverride();
   const context = {
     signal: interrupt.signal,
-    api: () => ({ logInEarly() {} }),
+    api: () => ({ target: {}, call: async () => [] }),
   } as Partial<CliContext>;
   registerStack(program, context as CliContext);
   const deployed = program.parseAsync(["stack", "deploy", "shop"], { from: "user" });

@@ -11,6 +11,7 @@ import { awaitStack } from "../../waiting/await-stack.ts";
 import { END_STEPS, registerStackCommands } from "./commands.ts";
 import { changeLine, deployProject, printStackFile } from "./compose/deploy-driver.ts";
 import { type ImageOptions, RESOLVE_CHOICES } from "./compose/images/images-driver.ts";
+import { withStart } from "./order-driver.ts";
 
 interface CommandOptions extends ProjectOptions, ImageOptions, GuardOptions {
   readonly dryRun?: boolean;
@@ -112,11 +113,11 @@ async function deploy(
   if (options.cache === false && options.build === false) {
     throw new CliError(EXIT.usage, "--no-cache and --no-build exclude each other");
   }
-  if (options.dryRun !== true) context.api().logInEarly();
-  const resolved = await resolveProject(context, stack, options);
-  if (options.dryRun === true) return printStackFile(context, resolved, options.strict === true);
+  const read = () => resolveProject(context, stack, options);
+  if (options.dryRun) return printStackFile(context, await read(), options.strict === true);
   // `skep plan` sets this variable. In a plan the end is reached at once, or never.
   const isPlan = process.env["SKEP_PLAN"] !== undefined;
+  const [resolved, began] = isPlan ? [await read()] : await withStart(context, read);
   const { isLikeDocker = false } = options;
   const result = await deployProject(context, resolved, {
     ...options,
@@ -124,6 +125,7 @@ async function deploy(
     timeoutMs,
     isPlan,
     isNamed: stack !== undefined,
+    began,
     rerunsJobs: isLikeDocker,
   });
   const changes = result.Changes.filter(({ Action }) => isLikeDocker || Action !== "none");

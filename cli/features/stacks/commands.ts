@@ -152,8 +152,9 @@ async function rollBack(
     ...(options.endSteps && { EndSteps: true }),
   };
   await requireGuards(context, options);
-  const result = await guarded(context, options, (guard) =>
-    postToStack<StackRollback>(context, name, "rollback", body, guard),
+  // The specs are for the wait alone, because they may hold passwords.
+  const { Specs = {}, ...result } = await guarded(context, options, (guard) =>
+    postToStack<StackRollback>(context, name, "rollback", { ...body, WithSpecs: true }, guard),
   );
   for (const { Kind, Name, Message } of result.Warnings) {
     warn(context, `${Kind} ${Name}: ${Message}`);
@@ -163,7 +164,7 @@ async function rollBack(
   if (options.detach === true || process.env["SKEP_PLAN"] !== undefined) return;
   const isForScripts = options.json === true || options.format !== undefined;
   const output = isForScripts ? { ...context, write: context.note } : context;
-  await awaitStack(output, name, result, timeoutMsOf(options));
+  await awaitStack(output, name, { ...result, Specs }, timeoutMsOf(options));
 }
 
 function describeRollback(name: string, { To, Version, Changes }: StackRollback): string {

@@ -10,6 +10,7 @@ import { CliError, EXIT } from "../../base/exit.ts";
 import { poll } from "../../base/poll.ts";
 import { errorOf } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
+import { announceRemoval } from "./order-driver.ts";
 
 const POLL_MS = 400;
 /** A task in one of these states may have a container that runs. */
@@ -39,6 +40,7 @@ export async function removeStack(
   if (services.length + others.length === 0) {
     throw errorOf(refusalOf(notFound("stack", stack)));
   }
+  await announceRemoval(context, stack);
   const turnOf = ({ id }: Member): number =>
     Math.max(
       0,

@@ -21,7 +21,8 @@ function clusterWith(runs, ServiceID: string, State: string) {
     if (path.endsWith("/volumes")) return { IsDone: true, Volumes: [], Unlisted: [] };
     if (method !== undefined) return writes.push(`${method} ${path}`);
     if (path === "/services") return query.filters.includes("skep.run") ? runs : [];
-    if (path === "/nodes") return [{ ID: "n", Spec: { Name: "node-2" }, Status: { State } }];
+    if (path === "/nodes")
+      return [{ ID: "n", Spec: { Name: "node-2" }, Status: { State }, ManagerStatus: {} }];
     return path === "/tasks" && writes.length === 0 ? [task] : [];
   };
   const print = (text) => printed.push(text);

@@ -33,7 +33,10 @@ async function down(folder, ...args) {
   const print = (name) => `echo '${JSON.stringify({ name, volumes })}'`;
   docker(`case "$*" in *--project-name*) ${print("shop")};; *) ${print(folder)};; esac`);
   const path = "/skep/v1/stacks/shop/volumes";
-  const context = contextWith({ [path]: { IsDone: true, Volumes: [], Unlisted: [] } });
+  const context = contextWith({
+    [path]: { IsDone: true, Volumes: [], Unlisted: [] },
+    "/nodes": [{ ManagerStatus: {} }],
+  });
   const program = new Command();
   registerDown(program, context);
   await program.parseAsync(["down", "-y", "-p", "shop", ...args], { from: "user" });

@@ -41,6 +41,7 @@ const SHOWN: { readonly [T in TableName]: Row<T> | null } = {
   specRevision: null,
   stackVersion: null,
   stackOrigin: null,
+  stackCommand: null,
   lastingVolume: null,
   mountRecord: null,
   backupRepository: null,

@@ -44,7 +44,8 @@ export function recordWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: Writ
   const result = write(tx);
   const { call, name, caller, now } = asked;
   if (caller === undefined || keepMsOf(tx) === undefined) return result;
-  const changes = tx.changes();
+  // A deploy that changes nothing still takes its place in the order of deploys.
+  const changes = tx.changes().filter(({ table }) => table !== "stackCommand");
   if (changes.length === 0) return result;
   const action = call.endsWith("action") ? name : `${call} ${name}`;
   const target = changes.find(({ before, after }) => (after ?? before).id === asked.subject);

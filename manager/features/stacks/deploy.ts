@@ -31,8 +31,9 @@ import { membersOf, nameOf, ownObject } from "./members.ts";
 import { changesOf, composeFilesOf, noteDeploy, settleStackMounts } from "./mount-writes.ts";
 import { guardMovedTags } from "./moved-tags.ts";
 import { ensureNetwork } from "./network-writes.ts";
+import { laterCommands, noteCommand, refuseOvertaken, refuseStaleRead, spares } from "./order.ts";
 import { deployerOf, noteOrigin } from "./origin.ts";
-import { allOrNothing, type StackWrite } from "./outcome.ts";
+import { allOrNothing, type StackWrite, specsOf } from "./outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
 import { acceptRollbacks, retried } from "./retries.ts";
 import {
@@ -64,10 +65,12 @@ export function deployStack(document: unknown): ClusterAct {
 function apply(write: StackWrite, deploy: Deploy): StackResult {
   const { tx, stack, outcome } = write;
   const history = historyOfStack(tx, stack, failingIn(write));
+  refuseStaleRead(tx, deploy);
+  const later = laterCommands(write, deploy.began);
   const listed = new Set(deploy.documents.service.map(({ Name }) => nameKey(Name)));
   const isUnlisted = (service: Service): boolean => !listed.has(nameKey(nameOf(service)));
   const isPruned = (one: Service): boolean =>
-    isUnlisted(one) && !deploy.kept.has(nameKey(nameOf(one)));
+    isUnlisted(one) && !deploy.kept.has(nameKey(nameOf(one))) && !spares(write, later, one);
   const attempts = attemptsOf(write);
   const removed = deploy.prunes ? removeServices(write, attempts, isPruned) : [];
   forEachObject(write, deploy, "network", (one) => ensureNetwork(write, parseNetworkSpec(one)));
@@ -87,6 +90,7 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   const changed = [...wanted.filter((one) => !isUnchanged(one)), ...followers];
   noteOrigin(write, deploy, changed);
   writeServices(write, changed, { kind: "deploy", cause: `deploy of the stack ${stack}` });
+  refuseOvertaken(write, later, (name) => listed.has(nameKey(name)));
   guardMovedTags(write, wanted, deploy);
   adoptVolumes(tx, stack, deploy.found);
   const leaving = settleStackMounts(write, {
@@ -112,7 +116,12 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   for (const service of retries) outcome.note("update", "service", nameOf(service), service.id);
   const Started = startStopped(write, wanted);
   awaitSteps(write, attempts, deploy.endsSteps);
-  return { ...outcome.result(version), ...(Started.length > 0 && { Started }) };
+  const result = { ...outcome.result(version), ...(Started.length > 0 && { Started }) };
+  const { began, prunes, kept } = deploy;
+  if (began === undefined) return result;
+  const objects = [...files, ...[...listed].map((name) => ({ kind: "service", name }))];
+  noteCommand(write, { kind: "deploy", began, version, objects, prunes, kept: [...kept] });
+  return { ...result, Specs: specsOf(tx, wanted.map(nameOf)) };
 }
 
 /** As `docker compose up` does. Returns their names. */

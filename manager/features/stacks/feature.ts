@@ -2,6 +2,7 @@
 import type { ManagerFeature } from "../../api/feature.ts";
 import { deployStack } from "./deploy.ts";
 import { forgetRemovedStacks } from "./forget-loop.ts";
+import { announceRemoval, beginCommand } from "./order.ts";
 import { checkStackRollback, rollBackStack } from "./rollback.ts";
 import { STACK_ROUTES } from "./routes.ts";
 import { listStackVolumes } from "./volumes.ts";
@@ -10,6 +11,8 @@ export const STACKS: ManagerFeature = {
   duty: forgetRemovedStacks,
   routes: STACK_ROUTES,
   clusterActions: {
+    "begin-command": beginCommand,
+    "announce-stack-removal": announceRemoval,
     "deploy-stack": deployStack,
     "roll-back-stack": rollBackStack,
     "check-stack-rollback": checkStackRollback,

@@ -6,11 +6,13 @@ import type {
   StackRemark,
   StackResult,
 } from "../../../shared/domain/api/stack.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ClusterActionContext } from "../../api/action.ts";
+import { renderServiceSpec } from "../../gateway/render-service.ts";
 import { WriteTooLarge } from "../../store/overlay.ts";
 import { nameKey } from "../../store/schema.ts";
-import type { WriteTx } from "../../store/types.ts";
+import type { ReadTx, WriteTx } from "../../store/types.ts";
 
 /** One deploy or rollback, as each of its steps gets it. */
 export interface StackWrite extends ClusterActionContext {
@@ -39,6 +41,10 @@ class Outcome {
     }
   }
 
+  get isChanged(): boolean {
+    return this.changes.some(({ Action }) => Action !== "none");
+  }
+
   isRefused(kind: StackObjectKind, name: string): boolean {
     return this.refusals.some(({ Kind, Name }) => Kind === kind && nameKey(Name) === nameKey(name));
   }
@@ -60,6 +66,15 @@ class Outcome {
       Refusals: this.refusals,
     };
   }
+}
+
+/** Returns the specs of these services by their ids, as a client would read them. */
+export function specsOf(
+  tx: ReadTx,
+  names: readonly string[],
+): Readonly<Record<string, ServiceSpec>> {
+  const services = names.flatMap((name) => tx.by("service", "name", name));
+  return Object.fromEntries(services.map(({ id, spec }) => [id, renderServiceSpec(spec)]));
 }
 
 /**

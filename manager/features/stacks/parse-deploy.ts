@@ -3,6 +3,7 @@
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import {
   type Checkout,
+  type CommandStart,
   type FoundVolumes,
   MAX_REMOTE_LENGTH,
   MAX_REMOTES,
@@ -22,6 +23,7 @@ import {
   show,
   string,
   type TypeOf,
+  uint64,
 } from "../../../shared/util/document.ts";
 import { NO_BYTES } from "../../api/requests.ts";
 import { parseDocument } from "../../control/parse-document.ts";
@@ -32,7 +34,7 @@ import type { StackWrite } from "./outcome.ts";
 const MAX_OBJECTS = 500;
 const MAX_FILES = 100;
 const MAX_FILE_NAME = 512;
-const STACK_NAME = /^[a-zA-Z0-9][\w.-]{0,62}$/;
+export const STACK_NAME: RegExp = /^[a-zA-Z0-9][\w.-]{0,62}$/;
 
 const NAMED = object({ Name: string });
 const LABELLED = object({ Labels: map(string) });
@@ -44,6 +46,8 @@ const SEEN = object({
 const CHECKOUT = object({ Commit: string, Root: string, Remotes: list(string), IsDirty: boolean });
 const DEPLOY = object({
   Spec: object({ Networks: OBJECTS, Secrets: OBJECTS, Configs: OBJECTS, Services: OBJECTS }),
+  Began: object({ Index: uint64, Count: uint64 }),
+  ReadAfter: uint64,
   Prune: boolean,
   Keep: list(string),
   Files: list(string),
@@ -62,6 +66,8 @@ const DEPLOY = object({
 
 export interface Deploy {
   readonly documents: Readonly<Record<StackObjectKind, readonly { readonly Name?: string }[]>>;
+  readonly began: CommandStart | undefined;
+  readonly readAfter: number | undefined;
   readonly prunes: boolean;
   /** The keys of the names that a prune leaves. */
   readonly kept: ReadonlySet<string>;
@@ -99,6 +105,8 @@ export function parseDeploy(document: unknown): Deploy {
   }
   if (given.Files?.some((file, at) => at >= MAX_FILES || file.length > MAX_FILE_NAME))
     refuse("Files", `expected at most ${MAX_FILES} names of ${MAX_FILE_NAME} characters`);
+  if (given.Keep?.some((name, at) => at >= MAX_OBJECTS || name.length > MAX_FILE_NAME))
+    refuse("Keep", `expected at most ${MAX_OBJECTS} names of ${MAX_FILE_NAME} characters`);
   const logins = new Map<string, Uint8Array>();
   for (const [name, text] of Object.entries(RegistryAuth)) {
     const field = `RegistryAuth[${show(name)}]`;
@@ -113,6 +121,8 @@ export function parseDeploy(document: unknown): Deploy {
   const seen = Object.entries(given.SeenVolumes ?? {});
   return {
     documents,
+    began: given.Began && { Index: 0, Count: 0, ...given.Began },
+    readAfter: given.ReadAfter,
     prunes: Prune,
     kept: new Set(given.Keep?.map(nameKey)),
     files: given.Files,

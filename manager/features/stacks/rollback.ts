@@ -39,7 +39,8 @@ import { reviveFile } from "./file-writes.ts";
 import { membersOf, nameOf, ownObject, stackOf } from "./members.ts";
 import { changesOf, settleStackMounts } from "./mount-writes.ts";
 import { ensureNetwork } from "./network-writes.ts";
-import { allOrNothing, type StackWrite } from "./outcome.ts";
+import { noteCommand } from "./order.ts";
+import { allOrNothing, type StackWrite, specsOf } from "./outcome.ts";
 import { acceptRollbacks } from "./retries.ts";
 import { chooseTarget, type Target } from "./rollback-target.ts";
 import {
@@ -53,7 +54,7 @@ import {
 import { finishWrite } from "./version-writes.ts";
 import { historyOfStack, isOwnFile, type StackHistory, specIn } from "./versions.ts";
 
-const ARGUMENTS = object({ To: uint64, EndSteps: boolean });
+const ARGUMENTS = object({ To: uint64, EndSteps: boolean, WithSpecs: boolean });
 type Arguments = TypeOf<typeof ARGUMENTS>;
 
 export const rollBackStack: ClusterAction = (document) => rollingBack(document, false);
@@ -61,10 +62,13 @@ export const checkStackRollback: ClusterAction = (document) => rollingBack(docum
 
 function rollingBack(document: unknown, isCheck: boolean): ClusterAct {
   const given = conform(document, ARGUMENTS, "");
-  const steps = isCheck ? check : apply;
-  return (tx, _now, context) => {
-    return { answer: allOrNothing(tx, context, isCheck, (write) => steps(write, given)) };
-  };
+  const steps = (write: StackWrite): StackRollback => ({
+    ...(isCheck ? check : apply)(write, given),
+    ...(given.WithSpecs && {
+      Specs: specsOf(write.tx, membersOf(write.tx, "service", write.stack).map(nameOf)),
+    }),
+  });
+  return (tx, _now, context) => ({ answer: allOrNothing(tx, context, isCheck, steps) });
 }
 
 /** Compares what runs before and after, because a scaled service may keep its replicas. */
@@ -117,6 +121,8 @@ function apply(write: StackWrite, { To, EndSteps = false }: Arguments): StackRol
   );
   acceptRollbacks(write.tx, wanted.filter(isUnchanged));
   awaitSteps(write, attempts, EndSteps);
+  const objects = [...files, ...wanted.map((one) => ({ kind: "service", name: nameOf(one) }))];
+  noteCommand(write, { kind: "rollback", version: next, objects, prunes: true });
   return { ...outcome.result(next), To: version.version };
 }
 

@@ -6,6 +6,7 @@ import { refuseMissing } from "../../../shared/domain/api/refusals.ts";
 import type { ServiceDifference } from "../../../shared/domain/api/settings-report.ts";
 import {
   refusalText,
+  START_PATH,
   type StackRemark,
   type StackResult,
   type StackSummary,
@@ -112,7 +113,29 @@ function comparing(shown: (difference: ServiceDifference) => ServiceDifference):
     });
 }
 
+/** The read barrier keeps a leader that was cut off from answering with an old place. */
+const tellStart: Handler = async (request, ports) => {
+  await read(ports, request.signal, () => {});
+  return asking("begin-command")(request, ports);
+};
+
 export const STACK_ROUTES: readonly Route[] = [
+  {
+    method: "GET",
+    path: START_PATH,
+    access: "read",
+    handler: tellStart,
+    about: "Gives a command its place in the order of deploys. Its deploy sends that as `Began`.",
+  },
+  {
+    method: "POST",
+    path: "/skep/v1/stacks/:id/removal",
+    access: "deploy",
+    handler: asking("announce-stack-removal"),
+    plan: true,
+    about:
+      "Refuses the stack's deploys that have begun until now (`skep down`). It removes nothing.",
+  },
   {
     method: "GET",
     path: "/skep/v1/stacks",

@@ -28,11 +28,10 @@ export function finishWrite(
 ): number | undefined {
   const { tx, stack, outcome, now, client } = write;
   const last = history.versions.at(-1);
-  const isChanged = outcome.changes.some(({ Action }) => Action !== "none");
   const hasCommit = commit !== undefined && managersLevel(tx) >= COMMIT_LEVEL;
   const git = hasCommit && { commit, ...(isDirty !== undefined && { isDirty }) };
   const origin = { cause, client: clientName(client), sinceMs: now, ...git };
-  if (!isChanged || outcome.refusals.length > 0) {
+  if (!outcome.isChanged || outcome.refusals.length > 0) {
     // The history shows that Skep has taken the stack over, so `skep diff` reads its file as Skep does.
     const takesOver =
       history.stored === 0 && !history.endsUndeployed && outcome.refusals.length === 0;

@@ -17,8 +17,28 @@ export interface StackSpec {
   readonly Services: readonly ServiceSpec[];
 }
 
+/** Answers with a `CommandStart`. Every manager must have `ORDER_LEVEL`. */
+export const START_PATH = "/skep/v1/command-start";
+/** From this feature level on, the leader orders the commands of a stack. */
+export const ORDER_LEVEL = 5;
+
+/** When a command began, without a clock. Of two commands, the later has the greater pair. */
+export interface CommandStart {
+  /** The last entry of the Raft log. Each leader begins with an entry of its own. */
+  readonly Index: number;
+  /** The leader counts the commands, to order those with no entry between them. */
+  readonly Count: number;
+}
+
 export interface StackDeploy {
   readonly Spec: StackSpec;
+  /** The deploy is refused if it would undo what a command that began later has asked for. */
+  readonly Began?: CommandStart;
+  /**
+   * The client has read the stored specs after this entry. If a service of `Spec` has got a new
+   * spec since the entry, the deploy fails with the reason `out-of-sequence`.
+   */
+  readonly ReadAfter?: number;
   /** Removes the stack's services that `Spec` lacks. */
   readonly Prune?: boolean;
   /** The names of services that `Prune` leaves. A leader of 0.4.0 ignores this field. */
@@ -131,6 +151,8 @@ export interface StackResult {
   /** Only for a `Check`: the git repository that has last deployed the stack, or left its volumes. */
   readonly Repository?: GitRepository;
   readonly Changes: readonly StackChange[];
+  /** What a wait must find running, by the service's id. Only for `Began` or `WithSpecs`. */
+  readonly Specs?: Readonly<Record<string, ServiceSpec>>;
   /** What becomes of the data of the changed services, if they have any. Absent before 0.5.0. */
   readonly Mounts?: readonly MountReport[];
   readonly Warnings: readonly StackRemark[];
@@ -138,7 +160,7 @@ export interface StackResult {
   readonly Refusals: readonly StackRemark[];
 }
 
-/** The answer to `POST /skep/v1/stacks/NAME/rollback`, which takes `{ To?: number }`. */
+/** The answer to `POST /skep/v1/stacks/NAME/rollback`, which takes `To` and `WithSpecs`. */
 export interface StackRollback extends StackResult {
   /** The version that runs again. */
   readonly To: number;

@@ -1588,6 +1588,61 @@ export function decodeStackOrigin(wire: skep.v1.StackOrigin.$Properties): StackO
   return value;
 }
 
+/** What a deploy, a rollback or a removal has asked of a stack. It outlives the stack. */
+export interface StackCommand {
+  readonly id: string;
+  readonly meta: Meta;
+  readonly stack: string;
+  /** see CommandStart */
+  readonly beganIndex: number;
+  readonly beganCount: number;
+  /** "deploy", "rollback" or "removal" */
+  readonly kind: string;
+  /** who gave it */
+  readonly client: string;
+  /** the stack's version after it; 0 if there is none */
+  readonly version: number;
+  /** the services, secrets and configs that it names, as "KIND name" */
+  readonly objects: readonly string[];
+  /** it wants no other service than those, and those of `kept` */
+  readonly prunes: boolean;
+  readonly kept: readonly string[];
+}
+
+export function encodeStackCommand(value: StackCommand): skep.v1.StackCommand.$Properties {
+  const wire: skep.v1.StackCommand.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    stack: value.stack,
+    beganIndex: value.beganIndex,
+    beganCount: value.beganCount,
+    kind: value.kind,
+    client: value.client,
+    version: value.version,
+    prunes: value.prunes,
+  };
+  if (value.objects.length > 0) wire.objects = value.objects.slice();
+  if (value.kept.length > 0) wire.kept = value.kept.slice();
+  return wire;
+}
+
+export function decodeStackCommand(wire: skep.v1.StackCommand.$Properties): StackCommand {
+  const value: Draft<StackCommand> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    stack: wire.stack ?? "",
+    beganIndex: wire.beganIndex ?? 0,
+    beganCount: wire.beganCount ?? 0,
+    kind: wire.kind ?? "",
+    client: wire.client ?? "",
+    version: wire.version ?? 0,
+    objects: decodeList(wire.objects),
+    prunes: wire.prunes ?? false,
+    kept: decodeList(wire.kept),
+  };
+  return value;
+}
+
 export interface ReadLogsRequest {
   /** includes old tasks; with `follow` also future ones */
   readonly serviceIds: readonly string[];

@@ -1,6 +1,7 @@
 /** Deploys a Compose project: converts it, has the manager check it, builds, and commits it. */
 
 import type {
+  CommandStart,
   StackChange,
   StackDeploy,
   StackResult,
@@ -8,6 +9,7 @@ import type {
 } from "../../../../shared/domain/api/stack.ts";
 import { FEATURE_LEVEL } from "../../../../shared/domain/feature-level.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
+import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { type GuardOptions, guard, requireGuards } from "../../../api/guard-driver.ts";
 import { requirePeers } from "../../../api/node-versions.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
@@ -24,11 +26,13 @@ import { placesIn } from "../../../project/read/lines.ts";
 import type { Project } from "../../../project/read/model.ts";
 import type { ResolvedProject } from "../../../project/read/project-driver.ts";
 import type { Remark } from "../../../project/remark.ts";
+import { askStart } from "../order-driver.ts";
 import { foreignStackDoubt } from "../other-repository.ts";
 import { sendStack } from "../send-stack.ts";
 import { clusterFacts, externalNetworkRemarks, findVolumes } from "./cluster-driver.ts";
 import { emptiedValueDoubts } from "./emptied-values-driver.ts";
 import {
+  type Builds,
   buildableImages,
   buildImages,
   builtServices,
@@ -54,13 +58,24 @@ export interface DeployOptions extends ImageOptions, GuardOptions {
   readonly timeoutMs?: number | undefined;
   /** The requests go to a plan, so no image is built. */
   readonly isPlan: boolean;
+  readonly began?: CommandStart | undefined;
   /** For a part of a project: takes the request in place of the stack's deploy. */
   readonly send?: (deploy: StackDeploy) => Promise<StackResult>;
+}
+
+/** What a deploy keeps when the stored specs have changed during its build. */
+interface Retry {
+  readonly builds: Builds;
+  readonly Checkout: StackDeploy["Checkout"];
+  readonly at: CommandStart | undefined;
+  readonly left: number;
 }
 
 /** Nodes report their devices every 20 s. */
 const LOOKS_FOR_DEVICES = 26;
 const LOOK_AGAIN_MS = 1_000;
+/** The last try counts in any case, so that other writers can't hold a deploy off. */
+const MAX_RETRIES = 3;
 
 export function deployProject(
   context: CliContext,
@@ -76,11 +91,12 @@ async function buildAndDeploy(
   resolved: ResolvedProject,
   options: DeployOptions,
   holds: Holds,
+  retry?: Retry,
 ): Promise<StackResult> {
   const { project, folder, sources } = resolved;
   const { name: stack } = project;
-  const { prune = false, strict = false, isPlan } = options;
-  const reading = readCheckout(folder);
+  const { prune = false, strict = false, isPlan, began } = options;
+  const reading = retry ? retry.Checkout : readCheckout(folder);
   await requireGuards(context, options);
   const { cluster, ...converted } = await convertForCluster(context, resolved, options);
   const { running, isLimited = false } = cluster;
@@ -124,7 +140,7 @@ async function buildAndDeploy(
 
   const builds = isPlan
     ? { built: builtServices(resolved, options) }
-    : await buildImages(context, resolved, cluster, options, holds);
+    : (retry?.builds ?? (await buildImages(context, resolved, cluster, options, holds)));
   const { built } = builds;
   if (isPlan && built.length > 0) context.note(unbuiltNote(built));
   const { spec } = checked ?? paths;
@@ -136,7 +152,10 @@ async function buildAndDeploy(
     options,
     builds,
   );
+  const { at = began, left = MAX_RETRIES } = retry ?? {};
   const deploy = {
+    ...(began && { Began: began }),
+    ...(at && left > 0 && { ReadAfter: at.Index }),
     Spec: { ...spec, Services: withImagesOfOwners(project, services) },
     ...pruning,
     ...(removals.length > 0 && { Prune: false, Keep: [] }),
@@ -155,8 +174,15 @@ async function buildAndDeploy(
     if (!isPlan) context.write(`Removing service ${name}\n`);
   }
   const resolves = options.resolveImage === "never" ? "never" : "always";
-  const result = await (options.send?.(deploy) ??
-    sendStack(context, stack, deploy, resolves, options));
+  const sent = options.send?.(deploy) ?? sendStack(context, stack, deploy, resolves, options);
+  const result = await sent.catch((error: unknown) => {
+    if (deploy.ReadAfter === undefined || !isBecause(error, "out-of-sequence")) throw error;
+  });
+  if (result === undefined) {
+    context.note(`${stack} has changed meanwhile, so the file is compared with it again.\n`);
+    const next = { builds, Checkout, at: await askStart(context), left: left - 1 };
+    return buildAndDeploy(context, resolved, options, holds, next);
+  }
   const warnings = result.Warnings.map((warning) => fromManager(project, "notice", warning));
   report(context, resolved, warnings, false);
   return result;

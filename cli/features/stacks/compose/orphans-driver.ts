@@ -36,7 +36,14 @@ export async function planPruning(
 ): Promise<Planned> {
   const isListed = (name?: string): boolean => Services.some(({ Name }) => Name === name);
   const unlisted = running.filter(({ Name }) => !isListed(Name));
-  if (unlisted.length === 0) return { pruning: { Prune: prunes }, remarks: [], names: [] };
+  const inactiveOf = (keys: readonly string[] = []): readonly string[] =>
+    keys.map((key) => fullName(files.project, key)).filter((name) => !isListed(name));
+  // A prune also concerns the services that another deploy brings meanwhile.
+  const inOrder = prunes && level >= KEEP_LEVEL;
+  if (unlisted.length === 0) {
+    const pruning = { Prune: prunes, ...(inOrder && { Keep: inactiveOf(keysIn(files)) }) };
+    return { pruning, remarks: [], names: [] };
+  }
   const listed = await files.compose(LIST_ALL, { failure: UNREADABLE }).catch((error: unknown) => {
     if (!isBecause(error, "docker-failed")) throw error;
   });
@@ -46,19 +53,19 @@ export async function planPruning(
     const why = "docker compose --profile '*' config --services says why";
     return unpruned(`${UNREADABLE}, so it may have ${names}. Nothing is pruned. ${why}`);
   }
-  const inactive = keys
-    .map((key) => fullName(files.project, key))
-    .filter((name) => !isListed(name));
+  const inactive = inactiveOf(keys.filter((key) => key !== ""));
   const [Keep, orphans]: [string[], string[]] = [[], []];
   for (const spec of unlisted) {
     const { Name = "" } = spec;
     (inactive.includes(ownerOfStep(spec) ?? Name) ? Keep : orphans).push(Name);
   }
-  if (orphans.length === 0) return { pruning: { Prune: false }, remarks: [], names: [] };
+  const pruning = { Prune: true, Keep: [...new Set([...inactive, ...Keep])] };
+  if (orphans.length === 0)
+    return { pruning: inOrder ? pruning : { Prune: false }, remarks: [], names: [] };
   const lacks = `the file lacks ${orphans.join(", ")}. Such services stay`;
   if (!prunes) return { ...unpruned(`${lacks}, unless you add --prune`), names: orphans };
   const removals = Keep.length > 0 && level < KEEP_LEVEL ? orphans : [];
-  return { pruning: { Prune: true, Keep }, remarks: [], removals, names: orphans };
+  return { pruning, remarks: [], removals, names: orphans };
 }
 
 /** Lets the leader tell a renamed service from one that other files have deployed. */

@@ -42,6 +42,13 @@ test.for([true, false])("an inactive profile's service is no orphan, prune: %s",
   expect(await plan([WEB, OPS, stepOf("shop_ops")], prunes, 4)).toEqual({ Prune: false, said: "" });
 });
 
+test("a prune that finds no orphan still tells the leader which services may exist", async () => {
+  const files = { sources: [{ text: "services: { web: {}, ops: {} }" }], hasAllSources: true };
+  const pruning = { Prune: true, Keep: ["shop_ops"], said: "" };
+  expect(await plan([WEB], true, 5, vi.fn(), files)).toEqual(pruning);
+  expect(await plan([WEB, OPS], true)).toEqual(pruning);
+});
+
 test("only the services that the file lacks are named", async () => {
   expect((await plan([WEB, OPS, OLD], false)).said).toContain("the file lacks shop_old. Such");
 });
@@ -53,7 +60,7 @@ test("a prune keeps a profile's steps, and no step that an active service has lo
 });
 
 test("the client prunes if a manager of 0.4.0 would remove a profile's service", async () => {
-  expect(await plan([WEB, OLD], true, 4)).toEqual({ Prune: true, Keep: [], said: "" });
+  expect(await plan([WEB, OLD], true, 4)).toEqual({ Prune: true, Keep: ["shop_ops"], said: "" });
   expect(await plan([WEB, OPS, OLD], true, 4)).toMatchObject({ removals: "shop_old", said: "" });
 });
 

@@ -30,6 +30,7 @@ import {
 } from "../../stop/anonymous-volumes.ts";
 import { stopOrder } from "../../stop/order.ts";
 import { readLeft, refuseUnseen } from "../../stop/stop-driver.ts";
+import { announceRemoval } from "../order-driver.ts";
 import { foreignStackDoubt } from "../other-repository.ts";
 import { removeStack } from "../remove-stack.ts";
 import { deleteVolumes, readStackVolumes, spareForeign } from "./volumes-driver.ts";
@@ -152,8 +153,10 @@ async function down(
   const { unseen } = await readLeft(context, members);
   const order = stopOrder(services).map((group) => group.map(({ ID }) => ID));
   if (exists) await removeStack(context, stack, timeoutMs, order);
-  else
+  else {
+    await announceRemoval(context, stack);
     context.note(`There is no stack ${escapedLine(stack)}. \`skep stack ls\` lists the stacks.\n`);
+  }
   const spared = await deleteVolumes(context, doomed);
   const kept = [...listed.Volumes.filter((one) => !doomed.includes(one)), ...spared];
   context.write(keptText(kept, deletes));

@@ -34,6 +34,7 @@ const onVisible = ({ answerOn, visible }: Asked): object => answerOn(visible);
 
 /** An action gets the whole store where a part would make its answer wrong. */
 const READING_ACTIONS: Readonly<Record<string, (asked: Asked) => object>> = {
+  "begin-command": onVisible,
   "describe-scale": onVisible,
   "show-volume-moves": onVisible,
   "measure-volume": onVisible,

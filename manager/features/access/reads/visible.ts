@@ -59,6 +59,7 @@ const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
   stackVersion: when(({ stack }, { tx, rights }) =>
     sees(rights, tx.get("ownedStack", stack)?.owner),
   ),
+  stackCommand: never,
   mountRecord: never,
   hostCertificate: never,
   stackOrigin: never,

@@ -37,6 +37,7 @@ const REQUESTS = {
   "/skep/v1/audit": ({ stack }) => ["", `?stack=${stack}`],
   "/skep/v1/configs/:id/history": ({ stack }) => [`${stack}_conf`],
   "/skep/v1/secrets/:id/history": ({ stack }) => [`${stack}_key`],
+  "/skep/v1/command-start": () => [""],
   "/skep/v1/disks": () => [""],
   "/skep/v1/http": () => [""],
   "/skep/v1/http/addresses": () => [""],

@@ -120,6 +120,7 @@ const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
   "deploy-stack": ofStackFile,
   "roll-back-stack": ofStack,
   "check-stack-rollback": ofStack,
+  "announce-stack-removal": ofStack,
   "record-upload": ofStack,
   "remove-upload": ofStack,
   "stop-services": ofServices,

@@ -20,6 +20,7 @@ export function claimStacks(
     }
     // An earlier stack of that name may have been removed a moment ago.
     forgetVersions(tx, stack);
+    for (const { id } of tx.by("stackCommand", "stack", stack)) tx.remove("stackCommand", id);
     tx.create("ownedStack", { id: stack, meta: newMeta(), owner: newId() });
     return [];
   });

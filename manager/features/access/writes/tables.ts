@@ -70,6 +70,8 @@ const MAY_WRITE: {
   lastingVolume: () => true,
   // It follows from a write of its service or its volume, which has passed this check.
   mountRecord: () => true,
+  // The request's stack was checked. Its command may push the oldest one of any stack out.
+  stackCommand: () => true,
   node: never,
   cluster: never,
   volume: never,

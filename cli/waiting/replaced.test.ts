@@ -1,0 +1,121 @@
+import { expect, test } from "vitest";
+import { EXIT } from "../base/exit.ts";
+import { awaitStack } from "./await-stack.ts";
+import { isReplaced } from "./replaced.ts";
+import { node, play, service, task } from "./testing.ts";
+
+const spec = ({
+  Image = "app:2",
+  own = "a",
+  foreign = "b",
+  Replicas = 1,
+  ForceUpdate = 0,
+  Labels = {},
+}) => ({
+  Labels,
+  Mode: { Replicated: { Replicas } },
+  TaskTemplate: {
+    ForceUpdate,
+    ContainerSpec: {
+      Image,
+      Secrets: [
+        { SecretName: "shop_key", SecretID: own },
+        { SecretName: "certificate", SecretID: foreign },
+      ],
+    },
+  },
+});
+const CHANGE = { Kind: "service", ID: "web", Name: "shop_web", Action: "update" };
+const Changes = [CHANGE, { Kind: "secret", ID: "a", Name: "shop_key", Action: "none" }];
+const SCALED = { Labels: { "skep.scale": "1..5", "skep.scale.redis": "jobs" } };
+
+test.for([
+  ["another image", true, {}, { Image: "app:3" }],
+  ["new data in the stack's secret", true, {}, { own: "c" }],
+  ["a scaling by hand", true, {}, { Replicas: 2 }],
+  ["the same content", false, {}, {}],
+  ["a restart", false, {}, { ForceUpdate: 1 }],
+  ["new data in a secret from outside", false, {}, { foreign: "c" }],
+  ["a scaling by load", false, SCALED, { ...SCALED, Replicas: 4 }],
+])("%s replaces a version: %s", ([, expected, own, present]) => {
+  expect(isReplaced({ Changes, Specs: { web: spec(own) } }, CHANGE, spec(present))).toBe(expected);
+});
+
+const web = (fields, more = {}) =>
+  service("web", [task("t", "running", { ServiceID: "web" })], spec(fields), more);
+const HISTORY = [{ Version: 3, Cause: "deploy", Client: "ada" }];
+
+/** @param present is told whether the wait has seen the stack to be well */
+function wait(present) {
+  let [now, isWell] = [0, false];
+  const call = async (path) => {
+    isWell ||= path === "/skep/v1/problems";
+    const services = present(isWell);
+    return {
+      "/services": services,
+      "/tasks": services.flatMap(({ tasks }) => tasks),
+      "/nodes": [node(1)],
+      "/info": {},
+      "/skep/v1/problems": { problems: [] },
+      "/skep/v1/why/shop_web": { Waiting: [] },
+      "/skep/v1/stacks/shop/history": HISTORY,
+    }[path];
+  };
+  const context = {
+    api: () => ({ call, target: { name: "unix:///skep.sock" } }),
+    ...Object.fromEntries(["write", "note", "rawNote"].map((name) => [name, () => {}])),
+    interactive: false,
+    signal: new AbortController().signal,
+    now: () => (now += 2_000),
+  };
+  const Specs = { web: web({}).Spec };
+  const result = { Version: 2, DeployedAt: "2026-01-01T12:00:00Z", Changes, Specs };
+  return awaitStack(context, "shop", result, 600_000);
+}
+
+const REPLACED = {
+  exitCode: EXIT.notConverged,
+  message: `shop did not come up.
+
+shop_web: another version has replaced it
+
+It was replaced by version 3: deploy, by ada.
+
+To see more: skep stack history shop`,
+};
+
+test("a wait succeeds with its own version", async () => {
+  await expect(wait(() => [web({})])).resolves.toBeUndefined();
+});
+
+test("a wait names the version that came before its first look", async () => {
+  await expect(wait(() => [web({ Image: "app:3" })])).rejects.toMatchObject(REPLACED);
+});
+
+test("a wait looks again after it has waited for the cluster's problems", async () => {
+  const present = (isWell) => [web(isWell ? { Image: "app:3" } : {})];
+  await expect(wait(present)).rejects.toMatchObject(REPLACED);
+});
+
+test("an automatic rollback keeps its cause, and names its version", async () => {
+  const UpdateStatus = { State: "rollback_completed", Message: "a task failed" };
+  await expect(wait(() => [web({ Image: "app:1" }, { UpdateStatus })])).rejects.toThrow(
+    /its update was rolled back: a task failed\n\nIt was replaced by version 3/,
+  );
+});
+
+test("a deploy whose service is stopped meanwhile has not come up", async () => {
+  const stopped = web({}, { SkepStoppedAt: "2026-01-01T12:00:01Z" });
+  await expect(wait(() => [stopped])).rejects.toThrow("shop_web: somebody stopped it");
+});
+
+test.for([
+  [12, 12],
+  [3_600, 35],
+])("an old task that stops for %d s holds the wait for %d s", ([stopsAt, endsAt]) => {
+  const old = { isUpToDate: false, DesiredState: "shutdown" };
+  const { second, progress } = play((at) => [
+    service("web", [task("a", at < stopsAt ? "running" : "shutdown", old), task("b", "running")]),
+  ]);
+  expect([second, progress.outcome]).toEqual([endsAt, "done"]);
+});

@@ -1,0 +1,30 @@
+/** Tells whether a service still has the spec that the waiting command gave it. */
+
+import type { StackChange, StackResult } from "../../shared/domain/api/stack.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
+import { isSameSpec } from "../../shared/domain/specs/same-spec.ts";
+import {
+  withFileIds,
+  withForceUpdateOf,
+  withReplicasOf,
+} from "../../shared/domain/specs/spec-parts.ts";
+
+/**
+ * As in a stack's history, these are no other version: a restart, the count of a service that
+ * follows its load, and new data in a secret or a config from outside the stack.
+ */
+export function isReplaced(
+  { Specs, Changes }: Pick<StackResult, "Specs" | "Changes">,
+  { ID }: StackChange,
+  present: ServiceSpec,
+): boolean {
+  const own = Specs?.[ID];
+  if (own === undefined) return false;
+  const plain = (spec: ServiceSpec): ServiceSpec =>
+    withFileIds(withForceUpdateOf({}, spec), ({ kind, name, id }) =>
+      Changes.some(({ Kind, Name }) => Kind === kind && Name === name) ? id : "",
+    );
+  const counted = rangeOf(own) === undefined ? present : withReplicasOf(own, present);
+  return !isSameSpec(plain(own), plain(counted));
+}

@@ -1,0 +1,192 @@
+import { describe, expect, test } from "vitest";
+import { START_PATH } from "../../../shared/domain/api/stack.ts";
+import { isSameSpec } from "../../../shared/domain/specs/same-spec.ts";
+import { app, changesOf, file, replicas, secret, shopForTest } from "./testing.ts";
+
+const web = (version: number) => app("web", { Env: [`V=${version}`] });
+const LATER = "service shop_web: a deploy by ada that began later has asked for something else";
+
+async function orderedShop() {
+  const shop = await shopForTest();
+  /** Begins a command, and returns its deploy. */
+  const begin = async () => {
+    const Began = await shop.ok("GET", START_PATH);
+    return (Services, rest = {}, more = {}) =>
+      shop.deploy({ Services, ...more }, { Began, ...rest });
+  };
+  return {
+    ...shop,
+    begin,
+    up: async (...args) => (await begin())(...args),
+    stored: () => shop.store.view((tx) => tx.count("stackCommand")),
+  };
+}
+
+describe("a deploy that began earlier", () => {
+  test("is refused, also as a first deploy with no write between the two starts", async () => {
+    const shop = await orderedShop();
+    const [slow, quick] = [await shop.begin(), await shop.begin()];
+    await quick([web(2)]);
+    const before = shop.index();
+    await expect(slow([web(1), app("db")])).rejects.toThrow(`${LATER} (version 1)`);
+    expect(shop.index()).toBe(before);
+  });
+
+  test("succeeds if it arrives first, and so does the later one", async () => {
+    const shop = await orderedShop();
+    const [first, second] = [await shop.begin(), await shop.begin()];
+    await first([web(1)]);
+    await second([web(2)]);
+    expect(shop.envOf("shop_web")).toEqual(["V=2"]);
+  });
+
+  test("is refused after a later one that changed nothing and added no version", async () => {
+    const shop = await orderedShop();
+    await shop.up([web(1)]);
+    const slow = await shop.begin();
+    expect(changesOf(await shop.up([web(1)]))).toEqual([]);
+    await expect(slow([web(2)])).rejects.toThrow(LATER);
+    expect(await shop.history()).toHaveLength(1);
+  });
+
+  test("succeeds with the same content, without taking the later one's place", async () => {
+    const shop = await orderedShop();
+    const [first, second] = [await shop.begin(), await shop.begin()];
+    await shop.up([web(3)]);
+    expect(changesOf(await first([web(3)]))).toEqual([]);
+    await expect(second([web(2)])).rejects.toThrow(LATER);
+  });
+
+  test("succeeds with the same content after a scaling", async () => {
+    const shop = await orderedShop();
+    const slow = await shop.begin();
+    await shop.up([web(1)]);
+    await shop.update("shop_web", (spec) => ({ ...spec, ...replicas(3) }));
+    expect(changesOf(await slow([web(1)]))).toEqual(["update shop_web"]);
+  });
+
+  test("succeeds with other services, and its prune spares those of the later one", async () => {
+    const shop = await orderedShop();
+    await shop.up([app("old")]);
+    const slow = await shop.begin();
+    await shop.up([app("db")]);
+    const result = await slow([web(1)], { Prune: true });
+    expect(changesOf(result)).toEqual(["remove shop_old", "create shop_web"]);
+    expect(result.Warnings.map(({ Message }) => Message)).toEqual([
+      "shop_db stays, because a deploy by ada that began later has asked for it",
+    ]);
+  });
+
+  test("does not bring back older data of a secret that other services share", async () => {
+    const shop = await orderedShop();
+    const slow = await shop.begin();
+    await shop.up([app("db", secret("shop_key"))], {}, { Secrets: [file("key", "new")] });
+    const deploy = (data) =>
+      slow([app("web", secret("shop_key"))], {}, { Secrets: [file("key", data)] });
+    await expect(deploy("old")).rejects.toThrow(
+      "secret shop_key: a deploy by ada that began later",
+    );
+    await deploy("new");
+    expect(shop.dataOf("shop_db")).toEqual(["new"]);
+  });
+
+  test("creates no service that a later prune does not want", async () => {
+    const shop = await orderedShop();
+    const slow = await shop.begin();
+    await shop.up([web(1)], { Prune: true, Keep: ["shop_ops"] });
+    await shop.up([web(1)]);
+    await expect(slow([web(1), app("db")])).rejects.toThrow(/shop_db: .* asked for its removal/);
+    expect(changesOf(await slow([web(1), app("ops")]))).toEqual(["create shop_ops"]);
+  });
+
+  test("does not undo a rollback", async () => {
+    const shop = await orderedShop();
+    await shop.up([web(1)]);
+    await shop.up([web(2)]);
+    const slow = await shop.begin();
+    await shop.rollBack();
+    await expect(slow([web(3)])).rejects.toThrow(/a rollback by ada .* \(version 3\)/);
+    await shop.up([web(3)]);
+  });
+
+  test("does not bring back a removed stack", async () => {
+    const shop = await orderedShop();
+    await shop.up([web(1)]);
+    const slow = await shop.begin();
+    await shop.ok("POST", "/skep/v1/stacks/shop/removal");
+    await shop.ok("DELETE", "/services/shop_web");
+    await expect(slow([web(1)])).rejects.toThrow("a removal by ada that began later");
+    await shop.up([web(1)]);
+  });
+});
+
+test("clients that take no place are never refused, and refuse nobody", async () => {
+  const shop = await orderedShop();
+  const slow = await shop.begin();
+  await shop.up([app("db")]);
+  await shop.deploy({ Services: [web(1), app("db", { Env: ["V=1"] })] });
+  await shop.stockDeploy(web(2));
+  await slow([web(3)]);
+  expect(shop.envOf("shop_web")).toEqual(["V=3"]);
+});
+
+test("a made-up start blocks no later command", async () => {
+  const shop = await orderedShop();
+  const claim = (Index) =>
+    shop.deploy({ Services: [web(1)] }, { Began: { Index, Count: Number.MAX_SAFE_INTEGER } });
+  await expect(claim(shop.index() + 1)).rejects.toThrow(/^Began.Index: \d+: expected at most/);
+  await claim(shop.index());
+  await claim(shop.index());
+  await shop.up([web(2)]);
+  expect(shop.envOf("shop_web")).toEqual(["V=2"]);
+});
+
+test("a deploy must read again if one of its services has changed since it read them", async () => {
+  const shop = await orderedShop();
+  await shop.up([web(1), app("db")]);
+  const ReadAfter = shop.index();
+  await shop.update("shop_db", (spec) => ({ ...spec, ...replicas(2) }));
+  await shop.up([web(2)], { ReadAfter });
+  const body = { Spec: { Services: [app("db")] }, ReadAfter };
+  const { status, json } = await shop.ask("POST", "/skep/v1/stacks/shop/deploy", body);
+  expect([status, json.message]).toEqual([
+    400,
+    "service shop_db has changed since the client has read it",
+  ]);
+});
+
+test("a deploy that changes nothing does not raise the level in use", async () => {
+  const shop = await orderedShop();
+  await shop.deploy({ Services: [web(1)] });
+  await shop.up([web(1)]);
+  expect(shop.store.view((tx) => tx.level)).toBeLessThan(5);
+});
+
+test("keeps one record for repeated deploys, and a bounded number in all", async () => {
+  const shop = await orderedShop();
+  for (const version of [1, 2, 2]) await shop.up([web(version)]);
+  expect(shop.stored()).toBe(1);
+  const copy = (count, stackAt) =>
+    shop.store.update((tx) => {
+      const [one] = tx.all("stackCommand");
+      for (let at = 0; at < count; at++)
+        tx.create("stackCommand", { ...one, id: `${count}-${at}`, stack: stackAt(at) });
+    });
+  await copy(49, () => "shop");
+  await shop.up([app("db")]);
+  expect(shop.stored()).toBe(50);
+  await copy(950, (at) => `s${at}`);
+  await shop.ok("POST", "/skep/v1/stacks/other/removal");
+  expect(shop.stored()).toBe(1_000);
+});
+
+test("answers with the specs that a wait will read, if the client asks", async () => {
+  const shop = await orderedShop();
+  await shop.deploy({ Services: [web(1)] });
+  const { Specs } = await shop.up([web(2)]);
+  const { ID, Spec } = await shop.ok("GET", "/services/shop_web");
+  expect(Specs).toEqual({ [ID]: Spec });
+  expect(await shop.rollBack()).not.toHaveProperty("Specs");
+  const back = await shop.ok("POST", "/skep/v1/stacks/shop/rollback", { WithSpecs: true });
+  expect(isSameSpec(back.Specs[ID], Spec)).toBe(true);
+});

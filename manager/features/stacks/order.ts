@@ -1,0 +1,175 @@
+/**
+ * Orders a stack's commands by when they began, so that a slow deploy does not undo a later one.
+ * A command leaves a record only with its write, so one that is killed blocks nobody.
+ */
+
+import { type CommandStart, ORDER_LEVEL } from "../../../shared/domain/api/stack.ts";
+import type { Service, StackCommand } from "../../../shared/domain/objects.ts";
+import { refuse } from "../../../shared/util/document.ts";
+import type { ServiceId } from "../../../shared/util/ids.ts";
+import type { ClusterAction } from "../../api/action.ts";
+import { clientName } from "../../control/service-writes.ts";
+import { managersLevel } from "../../store/managers-level.ts";
+import { newMeta } from "../../store/new-meta.ts";
+import { nameKey } from "../../store/schema.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { hasMembers, nameOf } from "./members.ts";
+import { allOrNothing, type StackWrite } from "./outcome.ts";
+import { type Deploy, STACK_NAME } from "./parse-deploy.ts";
+import { runsAsIn } from "./versions.ts";
+
+const MAX_COMMANDS_PER_STACK = 50;
+const MAX_COMMANDS = 1_000;
+
+interface Asked {
+  readonly kind: "deploy" | "rollback" | "removal";
+  /** A command that builds nothing begins with its write. */
+  readonly began?: CommandStart;
+  readonly version?: number | undefined;
+  readonly objects: readonly { readonly kind: string; readonly name: string }[];
+  readonly prunes: boolean;
+  readonly kept?: readonly string[];
+}
+
+/** Need not survive this process, because the next leader begins with a greater index. */
+let begun = 0;
+
+export const beginCommand: ClusterAction = () => {
+  const Count = ++begun;
+  return (tx) => ({ answer: { Index: tx.index, Count } satisfies CommandStart });
+};
+
+export const announceRemoval: ClusterAction = () => (tx, _now, context) => {
+  const answer = allOrNothing(tx, context, false, (write) => {
+    // The docker CLI makes stacks with names that no deploy can have.
+    if (STACK_NAME.test(write.stack))
+      noteCommand(write, { kind: "removal", objects: [], prunes: true });
+    return write.outcome.result(undefined);
+  });
+  return { answer };
+};
+
+type Start = Pick<StackCommand, "beganIndex" | "beganCount">;
+
+function latestFirst(a: Start, b: Start): number {
+  return b.beganIndex - a.beganIndex || b.beganCount - a.beganCount;
+}
+
+function keyOf(kind: string, name: string): string {
+  return `${kind} ${nameKey(name)}`;
+}
+
+/** A client derives parts of a spec from the stored one, such as the digest of a kept image. */
+export function refuseStaleRead(tx: ReadTx, { documents, readAfter }: Deploy): void {
+  if (readAfter === undefined) return;
+  for (const { Name = "" } of documents.service) {
+    const [{ specSince = -1 } = {}] = tx.by("service", "name", Name);
+    if (specSince < readAfter || tx.hides("service", Name)) continue;
+    const message = `service ${Name} has changed since the client has read it`;
+    refuse("", message, "INVALID_ARGUMENT", { kind: "out-of-sequence" });
+  }
+}
+
+/** Returns the latest first. No client can claim a start that would block commands yet to begin. */
+export function laterCommands(
+  { tx, stack }: StackWrite,
+  began: CommandStart | undefined,
+): readonly StackCommand[] {
+  if (began === undefined) return [];
+  const { Index: beganIndex, Count: beganCount } = began;
+  if (beganIndex > tx.index) refuse("Began.Index", `${beganIndex}: expected at most ${tx.index}`);
+  return tx
+    .by("stackCommand", "stack", stack)
+    .filter((command) => latestFirst(command, { beganIndex, beganCount }) < 0)
+    .sort(latestFirst);
+}
+
+/** Returns the first command that has asked for the object, or for the absence of a service. */
+function askerOf(
+  commands: readonly StackCommand[],
+  kind: string,
+  name: string,
+): StackCommand | undefined {
+  return commands.find(
+    ({ objects, prunes, kept }) =>
+      objects.includes(keyOf(kind, name)) ||
+      (prunes && kind === "service" && !kept.includes(nameKey(name))),
+  );
+}
+
+function describe({ kind, client }: StackCommand): string {
+  return `a ${kind}${client && ` by ${client}`} that began later`;
+}
+
+/** True, with a warning, if a prune must leave the service because a later command wants it. */
+export function spares(
+  { outcome }: StackWrite,
+  later: readonly StackCommand[],
+  service: Service,
+): boolean {
+  const name = nameOf(service);
+  const asker = askerOf(later, "service", name);
+  if (!asker?.objects.includes(keyOf("service", name))) return false;
+  outcome.warn("service", name, [`${name} stays, because ${describe(asker)} has asked for it`]);
+  return true;
+}
+
+/**
+ * Refuses each change so far that goes against a later command.
+ * @param isListed false for a service that only follows the deploy's secrets and configs
+ */
+export function refuseOvertaken(
+  { tx, stack, outcome }: StackWrite,
+  later: readonly StackCommand[],
+  isListed: (service: string) => boolean,
+): void {
+  for (const { Kind, Name, ID, Action } of outcome.changes) {
+    const asker = askerOf(later, Kind, Name);
+    if (asker === undefined || Action === "none" || (Kind === "service" && !isListed(Name)))
+      continue;
+    // Both may want the same, although the service was scaled or has gone back in between.
+    const service = tx.get("service", ID as ServiceId);
+    const version = tx.get("stackVersion", `${stack}@${asker.version}`);
+    if (service && runsAsIn(version, service.spec)) continue;
+    const which = asker.version > 0 ? ` (version ${asker.version})` : "";
+    const what = asker.objects.includes(keyOf(Kind, Name)) ? "something else" : "its removal";
+    const Message = `${describe(asker)} has asked for ${what}${which}. To overrule it, deploy again`;
+    outcome.refusals.push({ Kind, Name, Message });
+  }
+}
+
+/** Stores the command, and forgets those that it makes needless, and the oldest of too many. */
+export function noteCommand(write: StackWrite, asked: Asked): void {
+  const { tx, stack, outcome } = write;
+  const { began = { Index: tx.index, Count: Number.MAX_SAFE_INTEGER }, prunes, kept = [] } = asked;
+  // A command that changes nothing must not end an upgraded cluster's way back.
+  const changes = asked.kind === "removal" ? hasMembers(tx, stack) : outcome.isChanged;
+  if ((changes ? managersLevel(tx) : tx.level) < ORDER_LEVEL) return;
+  const command: StackCommand = {
+    id: write.newId(),
+    meta: newMeta(),
+    stack,
+    beganIndex: began.Index,
+    beganCount: began.Count,
+    kind: asked.kind,
+    client: clientName(write.client),
+    version: asked.version ?? 0,
+    objects: asked.objects.map(({ kind, name }) => keyOf(kind, name)),
+    prunes,
+    kept,
+  };
+  const named = new Set(command.objects);
+  const isNeedless = (old: StackCommand): boolean =>
+    latestFirst(command, old) <= 0 &&
+    (prunes || !old.prunes) &&
+    old.objects.every((key) => named.has(key));
+  const forget = (commands: readonly StackCommand[]): void => {
+    for (const { id } of commands) tx.remove("stackCommand", id);
+  };
+  const own = (): readonly StackCommand[] => tx.by("stackCommand", "stack", stack);
+  forget(own().filter(isNeedless));
+  tx.create("stackCommand", command);
+  forget(own().toSorted(latestFirst).slice(MAX_COMMANDS_PER_STACK));
+  if (tx.count("stackCommand") > MAX_COMMANDS)
+    forget([...tx.all("stackCommand")].sort(latestFirst).slice(MAX_COMMANDS));
+}
