@@ -77,7 +77,9 @@ export function describeHistory(
 ): string {
   const rows = [
     ...commands.map((one) => {
-      const output = isShown(one) ? `\n${one.output.trim().replaceAll(/^/gm, "\t\t| ")}` : "";
+      // BuildKit numbers its steps with "#".
+      const lines = isShown(one) ? one.output.split("\n").filter((line) => /^[^#]/.test(line)) : [];
+      const output = lines.map((line) => `\n\t\t| ${line}`).join("");
       return { from: one.spawned, to: one.ended, text: describeCommand(one) + output };
     }),
     ...lives.map((one) => ({ from: one.first, to: one.last, text: `    ${describeLife(one)}` })),
