@@ -1,8 +1,9 @@
 /** A migration ends by itself. */
 import assert from "node:assert/strict";
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
+import { condaProgram } from "../../../lib/hosts/conda.ts";
 import { eventually } from "../../../lib/wait.ts";
 import { ok, refused, type Sequences, SOON_MS, type Stage } from "../../volumes/sequences/stage.ts";
 import { startSkep } from "./background.ts";
@@ -85,10 +86,15 @@ export const STEPS: Sequences = {
   },
   "P4-pre-start": {
     title: "a rollback waits for a step of pre_start, unless --end-steps ends it",
+    // Only a newer Compose knows `pre_start`, and the other sequences keep the usual one.
+    hosts: {},
     async play(stage) {
+      const plugin = stage.manager.file("/root/.docker/cli-plugins/docker-compose");
+      cpSync(condaProgram("compose-5"), plugin, { dereference: true });
       const journal = new Journal(stage, "pre");
       const project = (version: string) => {
-        const web = { ...IDLE, deploy: QUICK, pre_start: [journal.migration(version)] };
+        const { volumes, command } = journal.migration(version);
+        const web = { ...IDLE, volumes, deploy: QUICK, pre_start: [{ command }] };
         return stage.project(`pre-${version}`, { name: "pre", services: { web } });
       };
       journal.letEnd("v1");
