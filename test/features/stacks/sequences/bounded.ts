@@ -18,8 +18,16 @@ async function keptOn(manager: Host): Promise<number> {
   return (await manager.api("/skep/v1/images")).length;
 }
 
-/** host-1 builds, host-2 is another manager, and host-3 is a worker. Each runs every version. */
-async function deployOften(stage: Stage, imageOf: (version: number) => string): Promise<void> {
+/**
+ * Deploys two builds, and then so many that those two leave the history. With fewer than a full
+ * history, `skep down` makes the stack forget them.
+ * host-1 builds, host-2 is another manager, and host-3 is a worker. Each runs every version.
+ */
+async function deployOften(
+  stage: Stage,
+  later: number,
+  imageOf: (version: number) => string,
+): Promise<void> {
   const { manager, hosts } = stage;
   const before = await Promise.all(hosts.nodes.map(idsOn));
   const countImages = (): Promise<readonly number[]> =>
@@ -35,35 +43,38 @@ async function deployOften(stage: Stage, imageOf: (version: number) => string): 
   const deploy = { mode: "global", update_config: { parallelism: 0, monitor: "1ms" } };
   const ids: string[] = [];
   let folder = "";
-  for (let version = 1; version <= HISTORY + 2; version++) {
+  for (let version = 1; version <= later + 2; version++) {
     const image = imageOf(version);
     const compose = { services: { web: { ...BUILT, image, deploy } } };
     folder = builtProject(stage, "often", `v${version}`, { compose });
     await ok(stage.skepIn(folder, "up"));
     ids.push(await manager.engine("image", "inspect", "--format", "{{.Id}}", image));
     if (version === 1) await manager.engine("tag", image, "mine:1");
+    if (version !== 2) continue;
+    assert.match(await ok(stage.skep("image", "prune")), /Total: 0 ?B/);
+    if (later < HISTORY) await ok(stage.skepIn(folder, "down"));
   }
-  await expectUse([HISTORY + 1, HISTORY, HISTORY], HISTORY);
+  await expectUse([later + 1, later, later], later);
   const left = await idsOn(manager);
   assert.deepEqual(
     ids.filter((id) => !left.includes(id)),
     [ids[1]],
   );
 
-  await ok(stage.skep("stack", "rollback", "often", "--to", "3"));
+  await ok(stage.skep("stack", "rollback", "often", "--to", later < HISTORY ? "1" : "3"));
   const containers = await stage.containers("often_web");
   const contents = containers.map(({ host, id }) => host.engine("exec", id, "cat", "/content"));
   assert.deepEqual(await Promise.all(contents), ["v3", "v3", "v3"]);
 
   // What a deploy does while it is under way.
-  await manager.engine("tag", ids[5], holdOf(imageOf(6), undefined, "ab"));
+  await manager.engine("tag", ids[2], holdOf(imageOf(3), undefined, "ab"));
   await ok(stage.skepIn(folder, "down"));
   await eventually("only the held build and the user's are left", REMOVAL_MS, async () => {
     await ok(stage.skep("image", "prune"));
     const now = await idsOn(manager);
     assert.deepEqual(
       ids.filter((id) => now.includes(id)),
-      [ids[0], ids[5]],
+      [ids[0], ids[2]],
     );
     assert.equal(await keptOn(manager), 1);
     return true;
@@ -74,11 +85,16 @@ export const BOUNDED: Sequences = {
   P10: {
     title: "builds leave all nodes with the history, which can still be rolled back to",
     hosts: { managers: 2 },
-    play: (stage) => deployOften(stage, () => "often-web:latest"),
+    play: (stage) => deployOften(stage, HISTORY, () => "often-web:latest"),
+  },
+  "P10-down": {
+    title: "the builds of a removed stack leave when it comes back with another",
+    hosts: { managers: 2 },
+    play: (stage) => deployOften(stage, 2, () => "often-web:latest"),
   },
   "P10-tags": {
     title: "so do builds that each have another tag, with the containerd store",
     hosts: { managers: 2, engine: "docker-28-containerd" },
-    play: (stage) => deployOften(stage, (version) => `often-web:${version}`),
+    play: (stage) => deployOften(stage, 2, (version) => `often-web:${version}`),
   },
 };
