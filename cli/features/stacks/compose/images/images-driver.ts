@@ -19,6 +19,7 @@ import {
   sourceOf,
   withPullPolicy,
 } from "../../../../project/pull-policy.ts";
+import type { Project } from "../../../../project/read/model.ts";
 import type { ResolvedProject } from "../../../../project/read/project-driver.ts";
 import {
   buildAndUpload,
@@ -82,7 +83,7 @@ export function builtServices(
   );
 }
 
-export function buildableImages(project: ResolvedProject["project"]): readonly string[] {
+export function buildableImages(project: Project): readonly string[] {
   return Object.entries(project.services ?? {}).flatMap(([name, service]) =>
     service.build === undefined ? [] : taggedImage(imageOf(project, name, service)),
   );
@@ -122,9 +123,12 @@ export async function buildImages(
   const uploads = await replaceUploads(context, resolved, cluster, images, uploaded);
   const pins = new Map<string, Pin>();
   const share = async ([key, image]: readonly [string, BuiltImage]): Promise<void> => {
-    if (uploads.has(key) || options.resolveImage === "never") return;
-    const stored = cluster.running.find(({ Name }) => Name === `${project.name}_${key}`);
-    const pin = await shareBuild(context, image, pinOf(stored ?? {}));
+    const stored = pinOf(storedIn(cluster, project, key));
+    // A service that has a digest would keep it, and so its older image.
+    const goesByName =
+      options.resolveImage === "never" && !stored.image.startsWith(`${image.name}@`);
+    if (uploads.has(key) || goesByName) return;
+    const pin = await shareBuild(context, image, stored);
     if (pin !== undefined) pins.set(key, pin);
   };
   await Promise.all([...images].map(share));
@@ -203,10 +207,14 @@ export async function nameImages(
     const seesEngine = cluster.isLimited !== true;
     const mayBeRebuilt = follows === "name" && seesEngine && service.build !== undefined;
     const isRebuilt = mayBeRebuilt && (await wasRebuilt(context, image, stored));
+    // A service may name the image that another one builds.
+    const builder = built.includes(key) ? key : built.find((one) => imageIn(one) === imageIn(key));
+    const theirs = uploads?.get(builder ?? "");
+    const shared = theirs ? pinFor(theirs) : pins?.get(builder ?? "");
     const keeps = follows === "name" && !isRebuilt;
     const when = options.resolveImage ?? (keeps ? "changed" : "always");
     const isSame = stored?.Labels?.[IMAGE_LABEL] === image;
-    const kept = when !== "always" && stored && isSame ? pinOf(stored) : undefined;
+    const kept = when !== "always" && stored && isSame && !shared ? pinOf(stored) : undefined;
     // The id changes only with the image, because a changed or lost label replaces the tasks.
     const before = isSame ? stored : undefined;
     const mayDiffer =
@@ -214,10 +222,6 @@ export async function nameImages(
       (service.build !== undefined && !isSame) ||
       (isRebuilt && cluster.level >= KEEPS_ID_LEVEL);
     const takesId = mayDiffer && seesEngine && !kept?.image.includes("@");
-    // A service may name the image that another one builds.
-    const builder = built.includes(key) ? key : built.find((one) => imageIn(one) === imageIn(key));
-    const theirs = uploads?.get(builder ?? "");
-    const shared = theirs ? pinFor(theirs) : pins?.get(builder ?? "");
     const keptId = shared?.image === pinOf(stored ?? {}).image ? idOf(stored) : undefined;
     const id = takesId
       ? (keptId ?? images?.get(key)?.Id ?? (await builtId(context, image, before)))
@@ -237,6 +241,10 @@ function pinFor(upload: Upload): Pin {
     image: pinOfUpload(upload),
     platforms: [{ ...(Architecture !== "arm" && { Architecture }), OS }],
   };
+}
+
+function storedIn({ running }: ClusterFacts, project: Project, key: string): ServiceSpec {
+  return running.find(({ Name }) => Name === `${project.name}_${key}`) ?? {};
 }
 
 function pinOf({ TaskTemplate: task }: ServiceSpec): Pin {

@@ -50,10 +50,14 @@ test("a rebuilt image brings its id, so that a rebuild of the earlier one is not
   expect(await deploy(service, { engine: "new", level: 4 })).toEqual([NAME, "old"]);
 });
 
-test("a build reaches each service of its name, and only other images are guarded", async () => {
+test.for([
+  ["by default", {}, {}],
+  ["whatever its pull_policy", { pull_policy: "never" }, {}],
+  ["with --resolve-image changed", {}, { resolveImage: "changed" }],
+])("a build reaches each service of its name, %s", async ([, policy, options]) => {
   const services = {
     web: { image: NAME, build: BUILD },
-    worker: { image: NAME },
+    worker: { image: NAME, ...policy },
     db: { image: "db:1" },
   };
   const specs = Object.entries(services).map(([key, { image }]) => ({
@@ -66,11 +70,11 @@ test("a build reaches each service of its name, and only other images are guarde
     pins: new Map([["web", { image: `${NAME}@sha256:b`, platforms: [] }]]),
   };
   const project = { name: "app", services };
-  const named = await nameImages({}, { project }, specs, { running: specs }, {}, builds);
+  const named = await nameImages({}, { project }, specs, { running: specs }, options, builds);
   expect(named.services.map((one) => one.TaskTemplate.ContainerSpec)).toEqual([
     { Image: `${NAME}@sha256:b`, Labels: { "skep.image-id": "own" } },
     { Image: `${NAME}@sha256:b`, Labels: {} },
-    { Image: "db:1", Labels: {} },
+    { Image: options.resolveImage ? "db:1@sha256:a" : "db:1", Labels: {} },
   ]);
   expect(named.guardedTags).toEqual(["app_db"]);
 });
