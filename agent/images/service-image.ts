@@ -43,6 +43,11 @@ export function delegationOf(query: URLSearchParams, userAgent: string): Delegat
   return hasAsked ? "what it has asked for" : "cluster's images";
 }
 
+/** False for a client that leaves all names to skepd: it means the very digests that it sends. */
+export function mayPinAnswer(query: URLSearchParams): boolean {
+  return query.get(RESOLVE_IMAGE) !== "always";
+}
+
 /** The docker CLI 29 never asks for a digest in `service update`, and is known by this parameter. */
 export function isCli29Update(query: URLSearchParams): boolean {
   return query.get("rollback") === "none";

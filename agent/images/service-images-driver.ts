@@ -18,6 +18,7 @@ import {
   imageOfSpec,
   isCli29Update,
   isResolvable,
+  mayPinAnswer,
   nameOf,
   pinnedImage,
   pinOf,
@@ -119,7 +120,8 @@ export class ServiceImages {
     const { image } = imageOfSpec(document) ?? {};
     if (image === undefined || delegation === "nothing") return { warnings: [] };
     const isDelegated = delegation !== "what it has asked for" && isResolvable(image);
-    const answered = isDelegated ? undefined : this.#takeAnswer(image, write);
+    const answered =
+      isDelegated || !mayPinAnswer(query) ? undefined : this.#takeAnswer(image, write);
     if (!isDelegated && answered === undefined) return { warnings: [] };
     const service = await this.serviceOf(write);
     const isSame = service !== undefined && taggedImage(service.image) === taggedImage(image);

@@ -21,6 +21,7 @@ import {
   imageOfSpec,
   isCli29Update,
   isResolvable,
+  mayPinAnswer,
   nameOf,
   pinOf,
   type ServiceImage,
@@ -116,7 +117,7 @@ export class TeamImages {
     const { image = "" } = imageOfSpec(write.document) ?? {};
     const isRollback = write.query.get("rollback") === "previous";
     const hasImage = image !== "" && !isRollback && !isHostImage(image);
-    const told = hasImage ? this.#takeTold(image, write) : undefined;
+    const told = hasImage && mayPinAnswer(write.query) ? this.#takeTold(image, write) : undefined;
     if (write.caller !== SKEPD) {
       // The leader refuses a change to any image that is not `allowed`.
       return hasImage ? this.#settleLimited(write, image, told) : { warnings: [] };

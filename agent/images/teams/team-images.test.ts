@@ -88,6 +88,15 @@ test("the write corrects an answer that came from the caller's other stack", asy
   expect((await settle(KIM, "shop", image)).allowed).toBe(`app:1@${PUBLIC}`);
 });
 
+test("a deploy keeps its own upload, whatever another command of its login was told", async () => {
+  const { push, settle, answer } = await teamsForTest();
+  const { image } = await push(JANE, "shop", "app:1", ["own"]);
+  await answer(JANE, "app:1");
+  await push(JANE, "shop", "app:1", ["other"]);
+  const query = "resolveImage=always";
+  expect(await settle(JANE, "shop", image, { query })).toMatchObject({ image, allowed: image });
+});
+
 test("an admin's deploy of a team's stack gets its upload, and says so", async () => {
   const { push, settle, answer, tags } = await teamsForTest();
   tags.set("app:1", PUBLIC);
