@@ -93,16 +93,26 @@ export class Resolver {
   }
 
   /** Shares one image of this node's engine, whichever image the name means by now. */
-  async shareBuild({ Name: name, ID: id }: BuildRequest): Promise<SharedBuild> {
+  async shareBuild({ Name: name, ID: id, YieldsTo }: BuildRequest): Promise<SharedBuild> {
     const { images, signal } = this.#options;
     const report = await images.report(name, signal);
     const named = report.record.image ?? { id, atMs: report.nowMs };
     // A later build that has taken the name stays the newest.
     const atMs = named.id === id ? named.atMs : named.atMs - 1;
-    const place = { kind: "engine", report: 0, id } as const;
+    const own = { host: report.host, atMs, place: { kind: "engine", report: 0, id } } as const;
+    const winner = report.builds.find(({ digest }) => digest === YieldsTo);
+    if (YieldsTo !== undefined && (winner === undefined || named.id !== id))
+      return { Platforms: [], Warnings: [] };
+    const chosen = winner
+      ? {
+          host: winner.host,
+          atMs: report.nowMs,
+          place: { kind: "kept", digest: winner.digest } as const,
+        }
+      : own;
     const shared = await this.#share(
       { name, reports: [report], answer: undefined, warnings: [] },
-      { host: report.host, origin: "built", atMs, digests: [], mayBePushed: false, place },
+      { ...chosen, origin: "built", digests: [], mayBePushed: false },
       [undefined],
     );
     const { image, platforms } =

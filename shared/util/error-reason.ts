@@ -16,6 +16,8 @@ const VALUES = {
   "node-not-down": ["node"],
   "node-is-manager": ["node"],
   "out-of-sequence": [],
+  /** A command that began later has asked for something else. */
+  overtaken: [],
   "too-large": [],
 
   /** The server has no such path. */

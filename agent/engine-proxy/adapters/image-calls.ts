@@ -31,7 +31,7 @@ import { specIn, volumeWarnings } from "./volume-warnings.ts";
 
 /** The engine has no limit for a registry that accepts connections and is silent. */
 const REGISTRY_TIMEOUT_MS = 30_000;
-const BUILD = object({ Name: string, ID: string });
+const BUILD = object({ Name: string, ID: string, YieldsTo: string });
 const AUTH_HEADER = "x-registry-auth";
 /** Podman's words for the route that it lacks. */
 const NO_ROUTE = /^Not Found$|^Path .* is not supported$/;
@@ -116,10 +116,14 @@ async function listProgress(parts: ProxyParts, exchange: Exchange): Promise<void
 
 async function shareBuild(parts: ProxyParts, { incoming, response }: Exchange): Promise<void> {
   requireManager(parts);
-  const { Name = "", ID = "" } = conform((await readDocument(incoming)).document, BUILD, "");
+  const {
+    Name = "",
+    ID = "",
+    ...rest
+  } = conform((await readDocument(incoming)).document, BUILD, "");
   if (!isResolvable(Name)) refuse("Name", `${show(Name)}: expected a name without a digest`);
   if (parseDigest(ID) === undefined) refuse("ID", `${show(ID)}: expected an image's whole id`);
-  const shared = await parts.images?.()?.shareBuild({ Name: taggedImage(Name), ID });
+  const shared = await parts.images?.()?.shareBuild({ ...rest, Name: taggedImage(Name), ID });
   sendJson(response, shared ?? { Platforms: [], Warnings: [] });
 }
 

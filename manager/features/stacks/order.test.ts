@@ -32,6 +32,14 @@ describe("a deploy that began earlier", () => {
     expect(shop.index()).toBe(before);
   });
 
+  test("is refused with a reason, so that its client can give its builds' names back", async () => {
+    const shop = await orderedShop();
+    const body = { Spec: { Services: [web(1)] }, Began: await shop.ok("GET", START_PATH) };
+    await shop.up([web(2)]);
+    const { json } = await shop.ask("POST", "/skep/v1/stacks/shop/deploy", body);
+    expect(json.reason).toEqual({ kind: "overtaken" });
+  });
+
   test("succeeds if it arrives first, and so does the later one", async () => {
     const shop = await orderedShop();
     const [first, second] = [await shop.begin(), await shop.begin()];

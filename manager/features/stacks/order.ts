@@ -134,7 +134,7 @@ export function refuseOvertaken(
     const which = asker.version > 0 ? ` (version ${asker.version})` : "";
     const what = asker.objects.includes(keyOf(Kind, Name)) ? "something else" : "its removal";
     const Message = `${describe(asker)} has asked for ${what}${which}. To overrule it, deploy again`;
-    outcome.refusals.push({ Kind, Name, Message });
+    outcome.refusals.push({ Kind, Name, Message, Reason: { kind: "overtaken" } });
   }
 }
 

@@ -37,7 +37,8 @@ export function actingOnStack(action: string): Handler {
     const doubts = result.Refusals.map((one) => one.Message);
     if (refusals.length === 0) throw guardRefusal(doubts, "INVALID_ARGUMENT");
     const message = refusalText(subject, refusals);
-    if (!result.Refusals.some(isDenial)) return refuse("", message);
+    const reason = refusals.find(({ Reason }) => Reason?.kind === "overtaken")?.Reason;
+    if (!result.Refusals.some(isDenial)) return refuse("", message, "INVALID_ARGUMENT", reason);
     // The audit would record a thrown text whole, and the other refusals may quote a variable.
     audited(ports, asked, result);
     return json({ message }, FORBIDDEN);

@@ -6,6 +6,8 @@ export interface BuildRequest {
   readonly Name: string;
   /** In the engine of the manager that takes the request. Another image may have the name by now. */
   readonly ID: string;
+  /** After a later deploy has won: the digest of its build, which gets the name back from `ID`. */
+  readonly YieldsTo?: string;
 }
 
 export interface SharedBuild {

@@ -106,6 +106,21 @@ export async function uploadImage(
   }
 }
 
+/** Gives the name to the stack's upload with this digest, unless another one has taken it from `own`. */
+export async function yieldUpload(
+  context: CliContext,
+  stack: string,
+  own: Upload,
+  digest: string,
+): Promise<void> {
+  const { Uploads = [] } = (await readUploads(context, stack)) ?? {};
+  const named = Uploads.filter(({ Name }) => Name === own.Name);
+  const winner = named.find(({ Digest }) => Digest === digest);
+  if (winner === undefined || winner === named[0] || named[0]?.Digest !== own.Digest) return;
+  const body = { Name: own.Name, EngineID: winner.EngineID } satisfies UploadRequest;
+  await context.api().call(uploadsPath(stack), { method: "POST", body });
+}
+
 /** Goes through the docker CLI, which reaches an engine in a virtual machine too. */
 async function save(
   { signal }: CliContext,

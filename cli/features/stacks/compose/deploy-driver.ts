@@ -10,6 +10,7 @@ import type {
 import { FEATURE_LEVEL } from "../../../../shared/domain/feature-level.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
+import { messageOf } from "../../../../shared/util/errors.ts";
 import { type GuardOptions, guard, requireGuards } from "../../../api/guard-driver.ts";
 import { requirePeers } from "../../../api/node-versions.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
@@ -39,6 +40,7 @@ import {
   type ImageOptions,
   nameImages,
   withPullFlag,
+  yieldNames,
 } from "./images/images-driver.ts";
 import { filesIn, type Pruning, planPruning } from "./orphans-driver.ts";
 import { withoutRefusedLabels } from "./refused-labels.ts";
@@ -175,7 +177,12 @@ async function buildAndDeploy(
   }
   const resolves = options.resolveImage === "never" ? "never" : "always";
   const sent = options.send?.(deploy) ?? sendStack(context, stack, deploy, resolves, options);
-  const result = await sent.catch((error: unknown) => {
+  const result = await sent.catch(async (error: unknown) => {
+    if (isBecause(error, "overtaken")) {
+      await yieldNames(context, project, cluster, builds).catch((failure: unknown) =>
+        warn(context, `a refused build keeps its image's name: ${messageOf(failure)}`),
+      );
+    }
     if (deploy.ReadAfter === undefined || !isBecause(error, "out-of-sequence")) throw error;
   });
   if (result === undefined) {

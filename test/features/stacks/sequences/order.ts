@@ -57,6 +57,7 @@ export const ORDER: Sequences = {
       const overtaken = await slowUp(stage, v1);
       assert.doesNotMatch(await ok(stage.skepIn(v2, "up")), /Updating/);
       assert.match(await refused(overtaken()), LATER);
+      assert.doesNotMatch(await ok(stage.skepIn(v2, "up", "--no-build")), /Updating/);
       assert.equal(await contentOf(stage, "slow_web"), "v2");
     },
   },

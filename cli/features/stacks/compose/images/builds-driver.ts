@@ -54,6 +54,15 @@ export function managersEngine(context: CliContext, cluster: ClusterFacts): Buil
   };
 }
 
+export async function yieldBuild(
+  context: CliContext,
+  { name, Id }: BuiltImage,
+  digest: string,
+): Promise<void> {
+  const body = { Name: name, ID: Id, YieldsTo: digest } satisfies BuildRequest;
+  await context.api().call(BUILDS_PATH, { method: "POST", body });
+}
+
 /**
  * Returns undefined where skepd can't take a build by its id, so that the deploy names it as usual.
  * @param stored what the service runs

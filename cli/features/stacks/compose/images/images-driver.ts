@@ -27,7 +27,8 @@ import {
   type ServiceUploads,
   uploadedNames,
 } from "../../../access/images/project-images.ts";
-import { managersEngine, type Pin, shareBuild } from "./builds-driver.ts";
+import { yieldUpload } from "../../../access/images/upload-driver.ts";
+import { managersEngine, type Pin, shareBuild, yieldBuild } from "./builds-driver.ts";
 
 export const RESOLVE_CHOICES = ["always", "changed", "never"] as const;
 
@@ -133,6 +134,25 @@ export async function buildImages(
   };
   await Promise.all([...images].map(share));
   return { built, uploads, images, pins };
+}
+
+/**
+ * Gives the names of an overtaken deploy's builds back to the images that its services have. A later
+ * deploy that builds nothing would otherwise run the refused ones.
+ */
+export async function yieldNames(
+  context: CliContext,
+  project: Project,
+  cluster: ClusterFacts,
+  { built, uploads, images }: Builds,
+): Promise<void> {
+  for (const key of built) {
+    const [, digest] = pinOf(storedIn(cluster, project, key)).image.split("@");
+    const [upload, image] = [uploads?.get(key), images?.get(key)];
+    if (digest === undefined) continue;
+    if (upload !== undefined) await yieldUpload(context, project.name, upload, digest);
+    else if (image !== undefined) await yieldBuild(context, image, digest);
+  }
 }
 
 /** Pulls for an admin, and returns the services that need a build. */

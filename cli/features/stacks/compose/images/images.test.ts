@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { nameImages } from "./images-driver.ts";
+import { nameImages, yieldNames } from "./images-driver.ts";
 
 const [NAME, PINNED] = ["shop:1", "shop:1@sha256:a"];
 const BUILD = { context: "." };
@@ -77,4 +77,36 @@ test.for([
     { Image: options.resolveImage ? "db:1@sha256:a" : "db:1", Labels: {} },
   ]);
   expect(named.guardedTags).toEqual(["app_db"]);
+});
+
+test("an overtaken deploy gives its names back, unless a third upload has taken one", async () => {
+  const uploaded = (digest) => ({
+    Name: NAME,
+    Digest: `sha256:${digest}`,
+    EngineID: `id-${digest}`,
+  });
+  const sentFor = async (builds, Uploads = []) => {
+    const bodies = [];
+    const api = {
+      find: async () => [{ Uploads }],
+      call: async (_path, { body }) => bodies.push(body),
+    };
+    const cluster = { running: [specOf(PINNED)] };
+    await yieldNames({ api: () => api }, { name: "app" }, cluster, {
+      built: ["web", "new"],
+      ...builds,
+    });
+    return bodies;
+  };
+  const image = { name: NAME, Id: "own" };
+  const images = new Map([
+    ["web", image],
+    ["new", image],
+  ]);
+  expect(await sentFor({ images })).toEqual([{ Name: NAME, ID: "own", YieldsTo: "sha256:a" }]);
+  const uploads = new Map([["web", uploaded("b")]]);
+  expect(await sentFor({ uploads }, ["b", "a"].map(uploaded))).toEqual([
+    { Name: NAME, EngineID: "id-a" },
+  ]);
+  expect(await sentFor({ uploads }, ["c", "b", "a"].map(uploaded))).toEqual([]);
 });
