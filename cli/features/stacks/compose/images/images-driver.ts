@@ -117,9 +117,10 @@ export async function buildImages(
   }
   const built = await pullOrBuild(context, resolved, cluster, options);
   if (built.length === 0) return { built };
+  const keys = await makersFirst(context, cluster, built);
   const [uploaded, images] = await Promise.all([
     uploadedNames(context, project.name),
-    buildOn(context, managersEngine(context, cluster), build, built),
+    buildOn(context, managersEngine(context, cluster), build, keys),
   ]);
   const uploads = await replaceUploads(context, resolved, cluster, images, uploaded);
   const pins = new Map<string, Pin>();
@@ -153,6 +154,28 @@ export async function yieldNames(
     if (upload !== undefined) await yieldUpload(context, project.name, upload, digest);
     else if (image !== undefined) await yieldBuild(context, image, digest);
   }
+}
+
+/**
+ * Of services with the same image and build, the first is built, and Compose labels the image with
+ * its name. Another one than the last time would replace the tasks of all.
+ */
+export async function makersFirst(
+  context: CliContext,
+  { running }: ClusterFacts,
+  keys: readonly string[],
+): Promise<readonly string[]> {
+  const ids = running.flatMap((spec) => idOf(spec) ?? []);
+  const makerOf = async (id: string): Promise<string | undefined> => {
+    const image = await context
+      .api()
+      .find<{ Config?: { Labels?: Record<string, string> } }>(
+        `/images/${encodeURIComponent(id)}/json`,
+      );
+    return image?.Config?.Labels?.["com.docker.compose.service"];
+  };
+  const makers = await Promise.all(ids.filter((id, at) => ids.indexOf(id) < at).map(makerOf));
+  return keys.toSorted((a, b) => Number(makers.includes(b)) - Number(makers.includes(a)));
 }
 
 /** Pulls for an admin, and returns the services that need a build. */

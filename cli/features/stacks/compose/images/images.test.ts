@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { nameImages, yieldNames } from "./images-driver.ts";
+import { makersFirst, nameImages, yieldNames } from "./images-driver.ts";
 
 const [NAME, PINNED] = ["shop:1", "shop:1@sha256:a"];
 const BUILD = { context: "." };
@@ -109,4 +109,11 @@ test("an overtaken deploy gives its names back, unless a third upload has taken 
     { Name: NAME, EngineID: "id-a" },
   ]);
   expect(await sentFor({ uploads }, ["c", "b", "a"].map(uploaded))).toEqual([]);
+});
+
+test("of services that share a build, the one whose image they have is built again", async () => {
+  const find = async () => ({ Config: { Labels: { "com.docker.compose.service": "worker" } } });
+  const cluster = { running: [specOf(PINNED, "old"), specOf(PINNED, "old")] };
+  const keys = await makersFirst({ api: () => ({ find }) }, cluster, ["api", "web", "worker"]);
+  expect(keys).toEqual(["worker", "api", "web"]);
 });
