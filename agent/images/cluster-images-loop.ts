@@ -102,7 +102,7 @@ export class ClusterImages {
   }
 
   async shareBuild(build: BuildRequest): Promise<SharedBuild> {
-    const isShared = this.#options.images.hasEngine && !isHostImage(build.Name);
+    const isShared = this.#options.images.client !== undefined && !isHostImage(build.Name);
     return isShared ? this.#resolver.shareBuild(build) : { Platforms: [], Warnings: [] };
   }
 

@@ -142,10 +142,6 @@ export class Images implements ClusterImageSource {
     this.declared.follow(engine, () => clock.now());
   }
 
-  get hasEngine(): boolean {
-    return this.#engine !== undefined;
-  }
-
   get pulls(): PullRecords | undefined {
     return this.#brought;
   }

@@ -187,12 +187,12 @@ export interface Healthcheck {
   readonly start_interval?: string;
 }
 
-/** A container that runs to its end before its service starts. */
 export interface Build {
   readonly platforms?: readonly string[];
   readonly secrets?: readonly FileUse[];
 }
 
+/** A container that runs to its end before its service starts. */
 export interface Step extends Service {
   readonly per_replica?: boolean;
 }
