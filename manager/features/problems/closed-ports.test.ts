@@ -19,7 +19,7 @@ async function start(spec = {}) {
 }
 
 test("closed ports are a warning after a minute, through a restart and an election, until the task listens", async () => {
-  const { cluster, reports, report } = await start();
+  const { cluster, reports, report } = await start({ Labels: { "skep.start.timeout": "10m" } });
   report({ addresses: [] });
   await cluster.run(55);
   expect(cluster.problems()).toEqual([]);
@@ -43,7 +43,6 @@ test("closed ports are a warning after a minute, through a restart and an electi
 
 test.each([
   ["a job", { Mode: { ReplicatedJob: {} } }, { addresses: [] }, "a"],
-  ["a slow start", { Labels: { "skep.start.timeout": "5m" } }, { addresses: [] }, "a"],
   ["a task that its node has not looked at", {}, {}, "a"],
   ["an address that the engine may use", {}, { addresses: ["172.18.0.2"] }, "a"],
   ["another node's claim", {}, { addresses: [] }, "b"],

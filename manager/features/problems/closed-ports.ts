@@ -2,8 +2,6 @@
  * Finds the servers that listen on none of their published TCP ports. The problem is a warning, and
  * names no node, so that it stops no deploy and no upgrade.
  */
-import { labelOf } from "../../../shared/domain/labels/label-values.ts";
-import { START_TIMEOUT_LABEL } from "../../../shared/domain/labels/start-timeout.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { isOnLoopback, listenAdvice } from "../../../shared/domain/task-reasons/listening.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
@@ -23,7 +21,10 @@ export const CLOSED_PORTS: DutyView<ReadonlyMap<NodeId, ReadonlyMap<string, Clos
   name: "closed-ports",
 };
 
-/** A task without a health check counts as running while its server still starts. */
+/**
+ * A task without a health check counts as running while its server still starts. `skep.start.timeout`
+ * says nothing of that time, because a deploy sets it on every service.
+ */
 const START_MS = 60_000;
 /** An older manager would show a problem of this kind to every team. */
 const LEVEL = 5;
@@ -59,8 +60,7 @@ function isClosed({ tx, hasLasted }: Scene, task: Task, { addresses }: ClosedPor
   if (addresses?.some((one) => (isByIngress ? ingress.includes(one) : !isOnLoopback(one))))
     return false;
   // A node that has not looked yet begins no problem, and its restart ends none.
-  const startMs = addresses && Math.max(START_MS, labelOf(spec, START_TIMEOUT_LABEL) ?? 0);
-  return hasLasted("closed-ports", task.id, startMs ?? Number.POSITIVE_INFINITY);
+  return hasLasted("closed-ports", task.id, addresses ? START_MS : Number.POSITIVE_INFINITY);
 }
 
 function findingOf(
