@@ -52,7 +52,7 @@ async function deployOften(
     if (version === 1) await manager.engine("tag", image, "mine:1");
     if (version !== 2) continue;
     assert.match(await ok(stage.skep("image", "prune")), /Total: 0 ?B/);
-    if (later < HISTORY) await ok(stage.skepIn(folder, "down"));
+    if (later < HISTORY) await ok(stage.skepIn(folder, "down", "--yes"));
   }
   await expectUse([later + 1, later, later], later);
   const left = await idsOn(manager);
@@ -68,7 +68,7 @@ async function deployOften(
 
   // What a deploy does while it is under way.
   await manager.engine("tag", ids[2], holdOf(imageOf(3), undefined, "ab"));
-  await ok(stage.skepIn(folder, "down"));
+  await ok(stage.skepIn(folder, "down", "--yes"));
   await eventually("only the held build and the user's are left", REMOVAL_MS, async () => {
     await ok(stage.skep("image", "prune"));
     const now = await idsOn(manager);
