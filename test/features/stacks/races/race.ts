@@ -45,6 +45,8 @@ function composeOf(stack: string): object {
     ...recording("web"),
     build: ".",
     healthcheck: { test, interval: "2s", retries: 2 },
+    // Otherwise sick content would have the command's whole timeout to become healthy.
+    deploy: { labels: { "skep.start.timeout": "10s" } },
     depends_on: { migrate: { condition: "service_completed_successfully" } },
   };
   return { services: { web, migrate: { ...recording("migrate"), restart: "no" } } };
@@ -55,6 +57,7 @@ export class Race {
   readonly #note: (what: string) => void;
   readonly #recorder: Background;
   readonly #commands: Command[] = [];
+  readonly #started = new Map<string, Background>();
   readonly #elections: Election[] = [];
   readonly #builds: (Build & { readonly stack: string })[] = [];
   /** The versions with which rounds have ended well, the newest last. */
@@ -70,6 +73,14 @@ export class Race {
   get history(): History {
     const lives = parseLives(this.#recorder.output);
     return { commands: this.#commands, lives, elections: this.#elections };
+  }
+
+  /** The history lacks these commands, if an error or a signal ends the run. */
+  describeUnfinished(): string {
+    return [...this.#started]
+      .filter(([, { isRunning }]) => isRunning)
+      .map(([name, { output }]) => `\n${name} still runs:\n${output.slice(-2_000)}`)
+      .join("");
   }
 
   async prepare(): Promise<void> {
@@ -129,6 +140,7 @@ export class Race {
     const words = [`HOME=${home}`, target, process.execPath, SKEP, ...args, "--timeout", "3m"];
     const spawned = uptime();
     const running = new Background(host.enter, folder, words);
+    this.#started.set(`${name}: ${args.join(" ")} of ${stack}`, running);
     const begun = running.firstOutput.then(uptime);
     const timer =
       killAfterMs === undefined ? undefined : setTimeout(() => void running.kill(), killAfterMs);

@@ -23,7 +23,8 @@ export const program = declare({
     // An error or a signal leaves a history too.
     atEnd(() => {
       const isShown = (one: Command): boolean => one.code !== 0 || named.includes(one);
-      if (named !== undefined) console.log(describeHistory(race.history, isShown));
+      if (named !== undefined)
+        console.log(describeHistory(race.history, isShown) + race.describeUnfinished());
     });
     await race.prepare();
     const all = drawRounds(seed, rounds);
