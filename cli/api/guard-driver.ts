@@ -39,8 +39,11 @@ export async function guard(
 ): Promise<void> {
   if (doubts.length === 0) return;
   if (careful) throw new CliError(EXIT.failed, guardRefusal(doubts).message);
-  for (const doubt of doubts) warn(context, doubt);
-  if (!yes && mayAsk(context)) await confirm(context, question);
+  const asks = !yes && mayAsk(context);
+  // `--quiet` drops notes, and would leave the person before a question that nobody can see.
+  const shown = asks ? { ...context, note: context.rawNote } : context;
+  for (const doubt of doubts) warn(shown, doubt);
+  if (asks) await confirm(shown, question);
 }
 
 /** Call it before any change. An older leader would go on without a word. */

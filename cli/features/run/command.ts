@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { type Command, Option } from "commander";
 import { type CreatedRun, RUNS_PATH } from "../../../shared/features/run/api.ts";
+import { withGuards } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, gather, warn } from "../../context/context.ts";
 import { mayHaveInput } from "../../context/terminal.ts";
@@ -51,7 +52,7 @@ export function registerRun(program: Command, context: CliContext): void {
   for (const flags of [...HIDDEN_FLAGS, ...Object.keys(REFUSED_FLAGS)]) {
     command.addOption(new Option(flags).hideHelp());
   }
-  withProjectChoice(command)
+  withProjectChoice(withGuards(command))
     .passThroughOptions()
     .action((name: string, words: readonly string[], options: RunOptions) =>
       // Options end at the service's name, so the usual `--` after it arrives as an argument.

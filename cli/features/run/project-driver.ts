@@ -16,6 +16,7 @@ import type {
   FileRunResult,
   RunRequest,
 } from "../../../shared/features/run/api.ts";
+import { type GuardOptions, guarded } from "../../api/guard-driver.ts";
 import { listMembers, NEW_IMAGE_TIMEOUT_MS, stackFilter, stackPath } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -33,7 +34,7 @@ import { keepBeforeStart } from "../stop/anonymous-volumes.ts";
 import { changeServices } from "../stop/stop-driver.ts";
 import { type Dependency, dependenciesIn, isMet, partOf } from "./dependencies.ts";
 
-interface PartChoice extends ProjectChoice {
+interface PartChoice extends ProjectChoice, GuardOptions {
   readonly build?: boolean;
   readonly began?: CommandStart | undefined;
   /** Compose has printed this with all profiles. */
@@ -59,10 +60,7 @@ export async function startDependencies(
     stored: deployed.find(({ Spec }) => Spec.Name === one.service),
   }));
   const Services = found.flatMap(({ stored }) => (stored?.SkepStoppedAt ? stored.ID : []));
-  if (Services.length > 0) {
-    await keepBeforeStart(context, Services, "run");
-    await changeServices(context, "start", { Services });
-  }
+  if (Services.length > 0) await keepBeforeStart(context, Services, "run", choice);
   const changes: StackChange[] = [];
   for (const { stored, service: Name, condition } of found) {
     if (stored === undefined) continue;
@@ -79,12 +77,14 @@ export async function startDependencies(
       file,
       { key, wanted: missing },
       { ...choice, began: await askStart(context) },
-      (deploy) => sendMissing(context, stack, deploy),
+      (deploy) => sendMissing(context, stack, deploy, choice),
     );
     const made = Changes.filter(({ Action }) => Action !== "none");
     context.write(made.map(changeLine).join(""));
     changes.push(...made);
   }
+  // After the deploy, whose guards may refuse.
+  if (Services.length > 0) await changeServices(context, "start", { Services });
   if (changes.length === 0) return;
   const result = { Changes: changes, Warnings: [], Refusals: [] };
   const headline = "The dependencies are up.";
@@ -102,6 +102,7 @@ async function sendMissing(
   context: CliContext,
   stack: string,
   deploy: StackDeploy,
+  guards: GuardOptions,
 ): Promise<StackResult> {
   const { Spec } = deploy;
   const lacking = async (
@@ -113,11 +114,8 @@ async function sendMissing(
   };
   const Secrets = await lacking("secret", Spec.Secrets);
   const Configs = await lacking("config", Spec.Configs);
-  return sendStack(context, stack, {
-    ...deploy,
-    IsPart: true,
-    Spec: { ...Spec, Secrets, Configs },
-  });
+  const part = { ...deploy, IsPart: true, Spec: { ...Spec, Secrets, Configs } };
+  return sendStack(context, stack, part, "always", guards);
 }
 
 /** Creates a run of the service as the file has it. The service itself is not deployed. */
@@ -135,13 +133,15 @@ export async function runFromFile(
     part,
     choice,
     ({ AnonymousVolumes, ...deploy }) =>
-      context.api().call<FileRunResult>(stackPath(project.name, "run"), {
-        method: "POST",
-        query: { [RESOLVE_IMAGE]: "always" },
-        body: { ...deploy, Run } satisfies FileRunRequest,
-        signal: context.signal,
-        timeoutMs: NEW_IMAGE_TIMEOUT_MS,
-      }),
+      guarded(context, choice, (guard) =>
+        context.api().call<FileRunResult>(stackPath(project.name, "run"), {
+          method: "POST",
+          query: { [RESOLVE_IMAGE]: "always", ...guard },
+          body: { ...deploy, Run } satisfies FileRunRequest,
+          signal: context.signal,
+          timeoutMs: NEW_IMAGE_TIMEOUT_MS,
+        }),
+      ),
   );
   return (result as FileRunResult).Run;
 }
@@ -151,9 +151,10 @@ async function deployPart(
   context: CliContext,
   project: Project,
   { key, wanted }: { readonly key: string; readonly wanted: readonly string[] },
-  { file = [], envFile = [], build, config, projectName, began }: PartChoice,
+  choice: PartChoice,
   send: (deploy: StackDeploy) => Promise<StackResult>,
 ): Promise<StackResult> {
+  const { file = [], envFile = [], build, config, projectName, began } = choice;
   const { services = {} } = partOf(project, key, wanted);
   const profile = Object.values(services).flatMap(({ profiles = [] }) => profiles);
   // Another profile's secrets, networks and volumes must stay out of the stack.
@@ -174,6 +175,8 @@ async function deployPart(
     isPlan: false,
     isNamed: projectName !== undefined,
     began,
+    careful: choice.careful === true,
+    yes: choice.yes === true,
     ...(build && { build }),
     strict: true,
     send: ({ Spec, ...deploy }) => {

@@ -1,6 +1,7 @@
 /** Turns the flags of `skep run`, which are those of `docker compose run`, into its request. */
 import type { Mount } from "../../../shared/domain/spec.ts";
 import type { RunRequest } from "../../../shared/features/run/api.ts";
+import type { GuardOptions } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { parsePairs, usageError } from "../../base/units.ts";
 import { capabilityName } from "../../flags/capabilities.ts";
@@ -10,7 +11,7 @@ import { volumeCalled } from "../../project/names/project-names.ts";
 import type { ProjectChoice } from "../../project/names/read-project-driver.ts";
 import type { Project } from "../../project/read/model.ts";
 
-export interface RunOptions extends ProjectChoice {
+export interface RunOptions extends ProjectChoice, GuardOptions {
   readonly detach?: boolean;
   readonly rm?: boolean;
   readonly env?: readonly string[];

@@ -69,6 +69,8 @@ export const ORIGIN: Sequences = {
       const foreign = /deployed from another git repository \(git.example\/acme\/one\)/;
       assert.match(await refused(stage.skepIn(second, "up", "--careful")), foreign);
       assert.match(await refused(stage.skepIn(second, "down", "--yes", "--careful")), foreign);
+      const run = ["run", "--careful", "--build", "db", "true"];
+      assert.match(await refused(stage.skepIn(second, ...run)), foreign);
       writeFileSync(join(second, ".env"), "COMPOSE_PROJECT_NAME=app");
       assert.doesNotMatch((await stage.skepIn(second, "diff")).stderr, foreign);
       rmSync(join(second, ".env"));
