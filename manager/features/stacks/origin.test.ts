@@ -4,6 +4,7 @@ import { forgotten } from "../../volumes/home.ts";
 import { endRecords } from "../../volumes/mounts/records.ts";
 import { openShop } from "../../../test/features/volumes/shop.ts";
 import { NODE_ID } from "../../gateway/testing/gateway.ts";
+import { claimStacks } from "../access/writes/owned-stacks.ts";
 import { creatorOf, deployerOf, endedOrigins } from "./origin.ts";
 import { app, changesOf, LABELS, shopForTest } from "./testing.ts";
 
@@ -111,7 +112,32 @@ describe("a volume's repository", () => {
     expect(shop.cluster.store.view((tx) => deployerOf(tx, "shop"))).toEqual(checkout("a").Checkout);
     await shop.up(db("old", "first", "slot-{{.Task.Slot}}", "second"), checkout("b"));
     const names = ["old", "first", "slot-1", "slot-2", "second"];
-    expect(creators(shop, ...names)).toEqual([undefined, "a", "a", "a", "b"]);
+    expect(creators(shop, ...names)).toEqual(["a", "a", "a", "a", "b"]);
+  });
+
+  test("is the stack's, if a deploy without git has made the volume", async () => {
+    const shop = await openShop();
+    await shop.up(db("first"), checkout("a"));
+    await shop.up(db("first", "plain"));
+    await shop.up(db("first", "plain"), checkout("b"));
+    expect(creators(shop, "plain")).toEqual(["a"]);
+  });
+
+  test("stays when a team gets the removed stack's name, but the team does not learn it", async () => {
+    const shop = await openShop();
+    const { store } = shop.cluster;
+    await shop.up(db("data"), checkout("a"));
+    await shop.down();
+    expect(await store.update((tx) => claimStacks(tx, ["shop"], () => "team"))).toEqual([]);
+    await shop.up(db("own"));
+    // The gateway gives a new service its owner.
+    await store.update((tx) => {
+      for (const service of [...tx.all("service")])
+        tx.update("service", { ...service, owner: "team" });
+    });
+    expect(store.view((tx) => deployerOf(tx, "shop"))).toBeUndefined();
+    await shop.up(db("own"), checkout("b"));
+    expect(creators(shop, "data", "own")).toEqual(["a", "b"]);
   });
 
   test("ends with the volume, and so does the stack's", async () => {

@@ -1,6 +1,6 @@
 /**
- * Remembers the git repository that has last deployed a stack, and the one that has created each of
- * its volumes. Only a client can tell two repositories apart, because that takes git.
+ * Remembers the git repository that has last deployed a stack, and the first one that deployed each
+ * of its volumes. Only a client can tell two repositories apart, because that takes git.
  */
 
 import type { Checkout, GitRepository } from "../../../shared/domain/api/stack.ts";
@@ -11,9 +11,8 @@ import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import { managersLevel } from "../../store/managers-level.ts";
 import { newMeta } from "../../store/new-meta.ts";
-import { ownerOfVolume } from "../../store/owners.ts";
 import { KINDS } from "../../store/schema.ts";
-import type { ReadTx } from "../../store/types.ts";
+import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { mayBeSame, patternOf } from "../../store/volume-patterns.ts";
 import { binds } from "../../volumes/home.ts";
 import { hasMembers, membersOf } from "./members.ts";
@@ -34,20 +33,34 @@ export function noteOrigin(
   // A deploy that changes nothing does not raise the level in use.
   const mayStore = changed.length > 0 ? managersLevel(tx) >= level : tx.level >= level;
   if (stored === undefined && !mayStore) return;
-  const own = checkout && repositoryOf(checkout, stored?.repository);
-  const repository = isPart ? (stored?.repository ?? own) : (own ?? stored?.repository);
+  const last = lastOf(stored);
+  const own = checkout && repositoryOf(checkout, last);
+  const repository = isPart ? (last ?? own) : (own ?? last);
   if (repository === undefined) return;
   const mounted = membersOf(tx, "service", stack).flatMap(({ spec }) => volumesOf(spec, stack));
   const exists = (name: string): boolean =>
     mounted.includes(name) || found.Names.includes(name) || isStored(tx, name);
-  const created = new Set(changed.flatMap(({ spec }) => volumesOf(spec, stack)));
-  const volumes = [
-    ...(stored?.volumes ?? []).filter(({ name }) => exists(name)),
-    ...[...created].flatMap((name) => (own && !exists(name) ? { name, repository: own } : [])),
-  ];
+  const volumes = (stored?.volumes ?? []).filter(({ name }) => exists(name));
+  for (const name of [...mounted, ...changed.flatMap(({ spec }) => volumesOf(spec, stack))]) {
+    // A volume from before 0.5.0, or of a deploy without git, is that of the stack's repository.
+    const first = exists(name) ? (last ?? own) : own;
+    if (first && !volumes.some((one) => one.name === name))
+      volumes.push({ name, repository: first });
+  }
   const next = { id: stack, meta: stored?.meta ?? newMeta(), repository, volumes };
   if (stored === undefined) tx.create("stackOrigin", next);
   else if (!isSame(stored, next)) tx.update("stackOrigin", next);
+}
+
+/** A team that gets the name of a removed stack learns nothing of it. Its volumes stay protected. */
+export function forgetDeployer(tx: WriteTx, stack: string): void {
+  const origin = tx.get("stackOrigin", stack);
+  const repository = { commit: "", root: "", remotes: [] };
+  if (origin !== undefined) tx.update("stackOrigin", { ...origin, repository });
+}
+
+function lastOf(origin: StackOrigin | undefined): Repository | undefined {
+  return origin?.repository.commit ? origin.repository : undefined;
 }
 
 /** Nothing tells the repository of a shallow clone without a remote. */
@@ -81,20 +94,18 @@ function isStored(tx: ReadTx, name: string): boolean {
 }
 
 /** The record outlives its stack for as long as one of its volumes does. */
-export function endedOrigins(tx: ReadTx): readonly StackOrigin[] {
-  return [...tx.all("stackOrigin")].filter(
-    ({ id, volumes }) => !volumes.some(({ name }) => isStored(tx, name)) && !hasMembers(tx, id),
-  );
+function hasEnded(tx: ReadTx, { id, volumes }: StackOrigin): boolean {
+  return !hasMembers(tx, id) && !volumes.some(({ name }) => isStored(tx, name));
 }
 
-/** A team learns nothing of a removed stack of its name whose volumes it has not got. */
+export function endedOrigins(tx: ReadTx): readonly StackOrigin[] {
+  return [...tx.all("stackOrigin")].filter((origin) => hasEnded(tx, origin));
+}
+
 export function deployerOf(tx: ReadTx, stack: string): GitRepository | undefined {
   const origin = tx.get("stackOrigin", stack);
-  const owner = tx.get("ownedStack", stack)?.owner;
-  const isLeft = ({ name }: StackOrigin["volumes"][number]): boolean =>
-    isStored(tx, name) && (owner === undefined || ownerOfVolume(tx, name) === owner);
-  if (origin === undefined || !(origin.volumes.some(isLeft) || hasMembers(tx, stack))) return;
-  return reportOf(origin.repository);
+  const last = origin && !hasEnded(tx, origin) ? lastOf(origin) : undefined;
+  return last && reportOf(last);
 }
 
 export function creatorOf(tx: ReadTx, stack: string, volume: string): GitRepository | undefined {

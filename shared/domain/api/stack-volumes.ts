@@ -21,7 +21,7 @@ export interface StackVolume {
   readonly MountedBy?: readonly string[];
   /** It would be deleted if its node could be asked. */
   readonly IsOutOfReach?: boolean;
-  /** The git repository whose deploy has created it. Absent for a volume that is kept anyway. */
+  /** The git repository that has deployed it first. Absent for a volume that is kept anyway. */
   readonly Repository?: GitRepository;
 }
 

@@ -1563,7 +1563,7 @@ export interface StackOrigin {
   /** the stack's name */
   readonly id: string;
   readonly meta: Meta;
-  /** of the last deploy that had one */
+  /** of the last deploy that had one. Empty once a team has got the name */
   readonly repository: Repository;
   readonly volumes: readonly CreatedVolume[];
 }
@@ -3473,7 +3473,7 @@ export function decodeRepository(wire: skep.v1.Repository.$Properties): Reposito
 export interface CreatedVolume {
   /** as in OwnedVolume.id */
   readonly name: string;
-  /** of the deploy that created it */
+  /** the first one that deployed it */
   readonly repository: Repository;
 }
 

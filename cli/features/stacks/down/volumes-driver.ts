@@ -57,7 +57,7 @@ export async function readStackVolumes(
 }
 
 /**
- * Keeps the volumes that another git repository has created, if the stack has its name only from
+ * Keeps the volumes that another git repository deployed first, if the stack has its name only from
  * the folder. The result has a `Repository` only if such a repository has deployed the stack.
  * @param choice undefined if the command has named the stack
  */
@@ -79,12 +79,14 @@ export async function spareForeign(
   for (const one of all)
     if (one && (isUnread || (await isOtherRepository(folder, own, one)))) others.push(one);
   if (others.length === 0 || (await namesItself())) return listed;
-  const Volumes = listed.Volumes.map(({ Repository: creator, ...volume }) => {
+  const Volumes = listed.Volumes.map(({ Repository: recorded, ...volume }) => {
+    // A deploy without git records no repository for its volumes.
+    const creator = recorded ?? (volume.Kept === undefined ? deployer : undefined);
     if (creator === undefined || !others.includes(creator)) return volume;
     const named = sh`skep down --volumes -p ${stack}`;
     const why = isUnread
       ? "git cannot tell whether this repository created it"
-      : `${otherRepository(creator)} created it`;
+      : `${otherRepository(creator)} deployed it first`;
     return { ...volume, Kept: `${why}. To delete it: ${named}` };
   });
   return {

@@ -3,6 +3,7 @@ import type { OwnedStack } from "../../../../shared/domain/objects.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import { MEMBER_KINDS } from "../../stacks/members.ts";
+import { forgetDeployer } from "../../stacks/origin.ts";
 import { forgetVersions } from "../../stacks/version-writes.ts";
 import { isStackInUse } from "../needs/names.ts";
 import { ALL_STACKS } from "../rights.ts";
@@ -20,6 +21,7 @@ export function claimStacks(
     }
     // An earlier stack of that name may have been removed a moment ago.
     forgetVersions(tx, stack);
+    forgetDeployer(tx, stack);
     for (const { id } of tx.by("stackCommand", "stack", stack)) tx.remove("stackCommand", id);
     tx.create("ownedStack", { id: stack, meta: newMeta(), owner: newId() });
     return [];
