@@ -14,7 +14,12 @@ async function start(given = {}) {
     signal: life.signal,
     worker: {
       statuses: () => [["web", { state: task.state }]],
-      withSpec: () => ({ spec: { EndpointSpec: { Ports: task.Ports } } }),
+      withSpec: () => ({
+        spec: {
+          EndpointSpec: { Ports: task.Ports },
+          TaskTemplate: { ContainerSpec: { FromLabels: task.FromLabels } },
+        },
+      }),
       described: () => ({ containerId: "c0ffee" }),
       pidOf: () => task.pid,
     },
@@ -40,6 +45,7 @@ test.each([
   ["publishes only UDP", { Ports: [{ TargetPort: 53, Protocol: "udp" }] }, undefined],
   ["is not healthy yet", { state: "starting" }, undefined],
   ["runs in a virtual machine", { isSeen: false }, undefined],
+  ["runs in a sandbox", { FromLabels: { EngineOptions: '{"Runtime":"runsc"}' } }, undefined],
 ])("the report of a task that %s", async (_what, given, report) => {
   expect(await (await start(given)).after(6)).toEqual(report);
 });

@@ -1,4 +1,5 @@
 /** Reads the sockets of the running tasks that publish TCP ports, now and then. */
+import { engineOptionsOf } from "../../../../shared/domain/devices/engine-options.ts";
 import { isWildcard } from "../../../../shared/domain/network/bind-address.ts";
 import { portKey } from "../../../../shared/domain/specs/published-ports.ts";
 import {
@@ -42,8 +43,11 @@ export async function checkPorts(ports: CheckPorts): Promise<void> {
 
 async function look(ports: CheckPorts, id: TaskId): Promise<ClosedPorts | undefined> {
   const { worker } = ports;
-  const published = tcpPortsIn(worker.withSpec(id)?.spec ?? {});
-  if (published.length === 0) return undefined;
+  const spec = worker.withSpec(id)?.spec ?? {};
+  const published = tcpPortsIn(spec);
+  const { Runtime } = engineOptionsOf(spec.TaskTemplate?.ContainerSpec?.FromLabels?.EngineOptions);
+  // A runtime like gVisor or Kata keeps the sockets in a kernel of its own.
+  if (published.length === 0 || Runtime) return undefined;
   const [pid, containerId] = [worker.pidOf(id), worker.described(id)?.containerId];
   // A skepd that has just started learns its tasks' processes in a moment.
   if (!pid || !containerId) return {};
