@@ -56,6 +56,7 @@ export async function readSnapshot(
         .filter(({ ID }) => ids.includes(ID))
         .map((service) => [service.ID, { ...service, tasks: byService.get(service.ID) ?? [] }]),
     ),
+    others: new Map(services.filter(({ ID }) => !ids.includes(ID)).map((one) => [one.ID, one])),
     nodes: new Map(nodes.map((node) => [node.ID, node])),
   };
 }

@@ -46,7 +46,7 @@ const web = (fields, more = {}) =>
 const HISTORY = [{ Version: 3, Cause: "deploy", Client: "ada" }];
 
 /** @param present is told whether the wait has seen the stack to be well */
-function wait(present) {
+function wait(present, removed = [], timeoutMs = 600_000) {
   let [now, isWell] = [0, false];
   const call = async (path) => {
     isWell ||= path === "/skep/v1/problems";
@@ -69,8 +69,8 @@ function wait(present) {
     now: () => (now += 2_000),
   };
   const Specs = { web: web({}).Spec };
-  const result = { Version: 2, DeployedAt: "2026-01-01T12:00:00Z", Changes, Specs };
-  return awaitStack(context, "shop", result, 600_000);
+  const result = { Version: 2, DeployedAt: "2026-01-01T12:00:00Z", Specs };
+  return awaitStack(context, "shop", { ...result, Changes: [...Changes, ...removed] }, timeoutMs);
 }
 
 const REPLACED = {
@@ -107,6 +107,15 @@ test("an automatic rollback keeps its cause, and names its version", async () =>
 test("a deploy whose service is stopped meanwhile has not come up", async () => {
   const stopped = web({}, { SkepStoppedAt: "2026-01-01T12:00:01Z" });
   await expect(wait(() => [stopped])).rejects.toThrow("shop_web: somebody stopped it");
+});
+
+test("a wait goes on while a step that the command has removed still runs", async () => {
+  const Message = "waits for shop_step: completed; an earlier attempt of shop_step still runs";
+  const step = service("step", [], {}, { UpdateStatus: { State: "updating", Message } });
+  const removed = [{ Kind: "service", ID: "step", Name: "shop_step", Action: "remove" }];
+  await expect(wait(() => [web({}), step], removed, 30_000)).rejects.toThrow(Message);
+  let reads = 0;
+  await wait(() => [web({}), ...(reads++ < 3 ? [step] : [])], removed);
 });
 
 test.for([

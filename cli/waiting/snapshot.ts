@@ -15,9 +15,11 @@ export interface StackService extends ApiService {
   readonly tasks: readonly MarkedTask[];
 }
 
-/** Both maps have ids as keys. */
+/** The maps have ids as keys. */
 export interface Snapshot {
   readonly services: ReadonlyMap<string, StackService>;
+  /** The stack's services that the command has not deployed. */
+  readonly others?: ReadonlyMap<string, ApiService>;
   readonly nodes: ReadonlyMap<string, ApiNode>;
 }
 

@@ -1,6 +1,6 @@
 /** Decides whether the wait for a stack is over. */
 import type { Instant } from "../../shared/util/clock.ts";
-import { nodesAmong } from "../api/api-verdict.ts";
+import { nodesAmong, serviceFacts } from "../api/api-verdict.ts";
 import { judgeService, type ServiceProgress } from "./service-progress.ts";
 import type { Snapshot } from "./snapshot.ts";
 import type { Awaited, Blocker } from "./wait-rules.ts";
@@ -19,8 +19,20 @@ const QUICK_FOR_MS = 10_000;
 /** @param watch has seen `snapshot` already */
 export function judgeStack(watch: Watch, snapshot: Snapshot, now: Instant): StackProgress {
   const nodeOf = nodesAmong(snapshot.nodes.values());
-  const services = watch.services.map((one) => judgeService(one, watch, snapshot, nodeOf, now));
+  const own = watch.services.map((one) => judgeService(one, watch, snapshot, nodeOf, now));
+  const services = [...own, ...leavingOf(watch, snapshot)];
   return { outcome: outcomeOf(new Set(services.map(({ state }) => state))), services };
+}
+
+/** A service that the command has removed stays for as long as a running step needs it. */
+function leavingOf({ result, first }: Watch, { others }: Snapshot): readonly ServiceProgress[] {
+  return result.Changes.filter(({ ID }) => first?.others?.has(ID)).map(({ ID, Name }) => {
+    const service = others?.get(ID);
+    const named = { id: ID, name: Name, count: "" };
+    if (service === undefined) return { ...named, state: "done", text: "removed" };
+    const { heldBy } = serviceFacts(service, []);
+    return { ...named, state: heldBy ? "held" : "done", text: heldBy ?? "stays" };
+  });
 }
 
 /** Returns the pause before the next reading. It is short early in a wait, and ends when a watch does. */
