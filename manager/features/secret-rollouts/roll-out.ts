@@ -15,7 +15,7 @@ import {
 import { keepRevision, withRoomInHistory } from "../../orchestrator/history.ts";
 import { changedService } from "../../orchestrator/next-spec.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
-import { stackOf } from "../stacks/members.ts";
+import { membersOf, stackOf } from "../stacks/members.ts";
 import { awaitedDeploy, type Follower, followersOf, type Rollout, rolloutsOf } from "./due.ts";
 
 /** The store refuses a much larger entry. The next write does the rest. */
@@ -60,16 +60,17 @@ export function rollOut(tx: WriteTx, now: Instant): readonly string[] {
     ({ service }): ServiceId => service.id,
   );
   const changed: string[] = [];
-  const stacks = groupBy(due.size > 0 ? [...tx.all("service")] : [], stackOf);
+  const servicesOf = (stack: string | undefined): readonly Service[] =>
+    stack === undefined ? [] : membersOf(tx, "service", stack, true);
   const attempts = new Map<string | undefined, Attempts>();
   for (const id of [...due.keys()].sort()) {
     const service = tx.get("service", id);
     if (service === undefined) continue;
     if (!hasRoom(COPIES_OF_A_SPEC * JSON.stringify(service.spec).length)) return changed;
-    const before = cached(attempts, stackOf(service), () =>
-      attemptsAmong(tx, stacks.get(stackOf(service)) ?? []),
-    );
-    holdForAttempts(tx, before, [change(tx, service, due.get(id) ?? [], now)], now);
+    const stack = stackOf(service);
+    const before = cached(attempts, stack, () => attemptsAmong(tx, servicesOf(stack)));
+    change(tx, service, due.get(id) ?? [], now);
+    if (before.tasks.length > 0) holdForAttempts(tx, before, servicesOf(stack), now);
     changed.push(service.spec.Name ?? id);
   }
   const open = new Set(steps.filter(({ dueMs }) => dueMs > now).map(({ rollout }) => rollout));
@@ -81,7 +82,7 @@ export function rollOut(tx: WriteTx, now: Instant): readonly string[] {
 }
 
 /** Keeps `specSince`, so that a client's update that was decided before is not out of sequence. */
-function change(tx: WriteTx, service: Service, steps: readonly Step[], now: Instant): Service {
+function change(tx: WriteTx, service: Service, steps: readonly Step[], now: Instant): void {
   const spec = withFiles(
     service.spec,
     new Map(steps.flatMap(({ rollout }) => [...rollout.newest])),
@@ -91,5 +92,4 @@ function change(tx: WriteTx, service: Service, steps: readonly Step[], now: Inst
   const next = withRoomInHistory(tx, withoutUndeployed(tx, changed));
   tx.update("service", next.service);
   keepRevision(tx, next.revision);
-  return tx.get("service", service.id) ?? next.service;
 }

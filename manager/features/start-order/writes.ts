@@ -101,7 +101,9 @@ export function afterDeploy(
   // This deploy overrules the rollbacks before it, and no later call belongs to it.
   for (const service of read()) {
     if (service.hold === undefined) continue;
-    const { settledIndex, ...hold } = service.hold;
+    const { settledIndex, endsWithAttempts, ...rest } = service.hold;
+    const isFree = endsWithAttempts && updateDependenciesOf(service.spec).length === 0;
+    const hold = { ...rest, ...(isFree && { endsWithAttempts }) };
     tx.update("service", { ...service, hold: { ...hold, sinceMs: now, expectsUpdates: false } });
   }
   return [...owners, ...jobs].map(({ id }) => id);

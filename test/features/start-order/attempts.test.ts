@@ -94,6 +94,18 @@ describe.each(KINDS)("the step is %s", (_, kind) => {
     expect(cluster.service("migrate").updateStatus?.message).toBe(NOT_RUN_AGAIN);
   });
 
+  test("a deploy after a rollback that still waits runs its own step first", async () => {
+    const cluster = await migrating("complete");
+    await cluster.run(15);
+    await cluster.deploy([db(1), step(3, "long complete"), app(3)]);
+    await cluster.run(5);
+    await cluster.rollBackStack(1);
+    await cluster.deploy([db(1), step(4), app(1)], { EndSteps: true });
+    cluster.log.length = 0;
+    await cluster.run(20);
+    expectOrder(cluster, "migrate:3 shutdown", "migrate:4 complete", "app:1 starting");
+  });
+
   test("a renamed step, and the database that it uses, stay until it has ended", async () => {
     const cluster = await migrating();
     const next = [member("schema", 3, "complete", kind), app(3, "schema")];
@@ -189,6 +201,32 @@ describe.each(KINDS)("the step is %s", (_, kind) => {
     expect(at("db:1 shutdown")).toBeGreaterThan(at("migrate:1 complete"));
     expect(cluster.images("app")).toEqual(["app:1"]);
   });
+
+  test("a new secret releases no step that waits for it", async () => {
+    const cluster = await migrating();
+    const ContainerSpec = { Secrets: [await cluster.setSecret("key", "a")] };
+    const own = { ...kind, TaskTemplate: { ...kind.TaskTemplate, ContainerSpec } };
+    await cluster.deploy([db(1), member("schema", 3, "complete", own), app(3, "schema")]);
+    await cluster.setSecret("key", "b", true);
+    await cluster.run(110);
+    expectOrder(cluster, "migrate:2 complete", "schema:3 starting");
+  });
+});
+
+test("outside a stack, no step holds back a new secret", async () => {
+  const cluster = await OrderCluster.start();
+  onTestFinished(() => cluster.stop());
+  const Secrets = [await cluster.setSecret("key", "a")];
+  const Mounts = [{ Type: "tmpfs", Target: "/tmp" }] as const;
+  await cluster.send(
+    { ...db(1, { TaskTemplate: { ContainerSpec: { Secrets, Mounts } } }), Labels: {} },
+    { ...member("migrate", 1, "long complete", JOB), Labels: {} },
+    { ...app(1), ...awaiting("s_migrate:completed") },
+  );
+  await cluster.run(5);
+  await cluster.setSecret("key", "b", true);
+  await cluster.run(60);
+  expect(cluster.starts("db:1")).toBe(2);
 });
 
 test("a task that was replaced while it waited for another service waits no more", async () => {
