@@ -10,8 +10,8 @@ const [ID, DIGEST] = ["1", "a"].map((digit) => `sha256:${digit.repeat(64)}`);
 const [MARK, HOLD] = [markOf(NAME, ID), holdOf(NAME, undefined, "ab")];
 
 /** Of the engine's only image. */
-let tags;
-let images;
+let tags: string[];
+let images: Record<string, unknown>;
 
 async function call(method, path) {
   const Metadata = { LastTagTime: new Date(images.taggedMs).toISOString() };

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { CliError, EXIT } from "../../base/exit.ts";
 import { fakeCompose } from "../../../test/lib/fake-compose.ts";
+import { CliError, EXIT } from "../../base/exit.ts";
 import { runFromFile, startDependencies } from "./project-driver.ts";
 
 const started = { condition: "service_started" };

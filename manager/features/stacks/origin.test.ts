@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
-import { forgotten } from "../../volumes/home.ts";
-import { endRecords } from "../../volumes/mounts/records.ts";
 import { openShop } from "../../../test/features/volumes/shop.ts";
 import { NODE_ID } from "../../gateway/testing/gateway.ts";
+import { forgotten } from "../../volumes/home.ts";
+import { endRecords } from "../../volumes/mounts/records.ts";
 import { claimStacks } from "../access/writes/owned-stacks.ts";
 import { creatorOf, deployerOf, endedOrigins } from "./origin.ts";
 import { app, changesOf, LABELS, shopForTest } from "./testing.ts";
