@@ -90,6 +90,13 @@ test.for([
   for (const isAsked of [false, true]) expect(decide({ ...view, used, isAsked })).toEqual([]);
 });
 
+test("spares the newest build of a name while an older one is needed, unless asked", () => {
+  const view = { kept: [kept(0), kept(1)], marked: [marked(1, [NAME])], used: [pinOf(0)] };
+  expect(decide(view)).toEqual([]);
+  expect(decide({ ...view, kept: [kept(0)], now: NOW + LIFE_MS })).toEqual([]);
+  expect(decide({ ...view, isAsked: true })).toEqual([BOTH]);
+});
+
 test.for([
   ["a user has tagged", { marked: [marked(1, ["mine:1"])] }],
   ["has a container", { withContainer: new Set([idOf(1)]) }],

@@ -60,8 +60,11 @@ export function spareBuilds(view: BuildsView): readonly SpareBuild[] {
   const keys = new Set(used.map(keyOf));
   const ids = used.filter((image) => SHORT_ID.test(image));
   const needed = kept.filter(({ digest }) => keys.has(digest));
+  // Without the image that has its name now, a needed older one would be the name's newest again.
+  const names = new Set(isAsked ? [] : needed.map(({ name }) => keyOf(name)));
   const isNeeded = (image: EngineImage): boolean =>
     isAmong(image, keys) ||
+    isAmong(image, names) ||
     ids.some((id) => image.Id.includes(id)) ||
     (tagsOf(image, port).some(isHold) && now - taggedMsOf(image, now) < HOLD_LIFE_MS);
   const mayLeave = (image: EngineImage): boolean =>
