@@ -10,6 +10,7 @@ import type { Hold, Service, Task } from "../../shared/domain/objects.ts";
 import { isHeld, servedSpec } from "../../shared/domain/specs/served-spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { awaitedBy } from "../../shared/domain/verdict/facts.ts";
+import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { managersLevel } from "../store/managers-level.ts";
 import { nameKey } from "../store/schema.ts";
@@ -100,8 +101,7 @@ export function holdForAttempts(
   for (const task of ended) tx.update("task", { ...task, ...CUT_SHORT });
   const left = attempts.flatMap(({ id }) => tx.get("task", id) ?? []);
   const steps = [...replaced, ...stepsAmong(after)];
-  const hasMounts = (one: Service): boolean =>
-    (servedSpec(one).TaskTemplate?.ContainerSpec?.Mounts ?? []).length > 0;
+  const hasMounts = (one: Service): boolean => mountsOf(servedSpec(one)).length > 0;
   const mayDisturb = (one: Service): boolean =>
     replaced.length > 0 ||
     (isChanged(one) && (steps.includes(one) || isNeeded(before, one) || hasMounts(one)));
