@@ -103,8 +103,10 @@ export async function findVolumes(
     ...all.flatMap(({ Spec }) => volumeNamesOf(Spec)),
   ]);
   if (cluster.isLimited) return { remarks: unlocatedVolumes({ project, services, known }) };
-  const node = nodeFrom(await api.call<ApiNode>(`/nodes/${info.Swarm.NodeID}`, { signal }));
-  const onNode = await engineVolumes(context);
+  const [node, onNode] = await Promise.all([
+    api.call<ApiNode>(`/nodes/${info.Swarm.NodeID}`, { signal }).then(nodeFrom),
+    engineVolumes(context),
+  ]);
   const { names, remarks } = existingVolumes({ project, services, node, onNode, known });
   const torn: Remark[] = [];
   for (const name of [...mounted].filter((one) => onNode.has(one) && !known.has(one))) {

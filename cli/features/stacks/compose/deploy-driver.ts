@@ -68,9 +68,18 @@ export interface DeployOptions extends ImageOptions, GuardOptions {
 /** What a deploy keeps when the stored specs have changed during its build. */
 interface Retry {
   readonly builds: Builds;
-  readonly Checkout: StackDeploy["Checkout"];
+  readonly reading: Promise<StackDeploy["Checkout"]>;
   readonly at: CommandStart | undefined;
   readonly left: number;
+}
+
+interface Prepared {
+  readonly cluster: ClusterFacts;
+  readonly spec: StackSpec;
+  /** The services that the CLI removes itself. */
+  readonly removals: readonly string[];
+  /** What does not depend on the images. */
+  readonly request: Pruning & Pick<StackDeploy, "Checkout" | "FoundVolumes">;
 }
 
 /** Nodes report their devices every 20 s. */
@@ -88,17 +97,16 @@ export function deployProject(
   return withHolds(context, (holds) => buildAndDeploy(context, pulling, options, holds));
 }
 
-async function buildAndDeploy(
+/** Converts the project, has the manager check it, and asks the guards. Changes no service. */
+async function prepare(
   context: CliContext,
   resolved: ResolvedProject,
   options: DeployOptions,
-  holds: Holds,
-  retry?: Retry,
-): Promise<StackResult> {
+  reading: Promise<StackDeploy["Checkout"]>,
+): Promise<Prepared> {
   const { project, folder, sources } = resolved;
   const { name: stack } = project;
-  const { prune = false, strict = false, isPlan, began } = options;
-  const reading = retry ? retry.Checkout : readCheckout(folder);
+  const { prune = false, strict = false } = options;
   await requireGuards(context, options);
   const { cluster, ...converted } = await convertForCluster(context, resolved, options);
   const { running, isLimited = false } = cluster;
@@ -139,13 +147,33 @@ async function buildAndDeploy(
     // A part changes no service that runs.
     ...(isPart ? [] : await emptiedValueDoubts(context, resolved, converted.spec, cluster)),
   ]);
+  const { spec } = checked ?? paths;
+  const request = {
+    ...pruning,
+    ...(removals.length > 0 && { Prune: false, Keep: [] }),
+    ...(Checkout && { Checkout }),
+    ...(volumes.found && { FoundVolumes: volumes.found }),
+  };
+  return { cluster, spec, removals, request };
+}
 
+async function buildAndDeploy(
+  context: CliContext,
+  resolved: ResolvedProject,
+  options: DeployOptions,
+  holds: Holds,
+  retry?: Retry,
+): Promise<StackResult> {
+  const { project, folder } = resolved;
+  const { name: stack } = project;
+  const { isPlan, began } = options;
+  const reading = retry?.reading ?? readCheckout(folder);
+  const { cluster, spec, removals, request } = await prepare(context, resolved, options, reading);
   const builds = isPlan
     ? { built: builtServices(resolved, options) }
     : (retry?.builds ?? (await buildImages(context, resolved, cluster, options, holds)));
   const { built } = builds;
   if (isPlan && built.length > 0) context.note(unbuiltNote(built));
-  const { spec } = checked ?? paths;
   const { services, logins, guardedTags } = await nameImages(
     context,
     { ...resolved, project: withSteps(project).project },
@@ -159,16 +187,13 @@ async function buildAndDeploy(
     ...(began && { Began: began }),
     ...(at && left > 0 && { ReadAfter: at.Index }),
     Spec: { ...spec, Services: withImagesOfOwners(project, services) },
-    ...pruning,
-    ...(removals.length > 0 && { Prune: false, Keep: [] }),
+    ...request,
     RegistryAuth: logins,
     GuardedTags: guardedTags,
     RerunJobs: options.rerunsJobs === true,
     ...(options.endSteps && { EndSteps: true }),
     AnonymousVolumes: options.renewAnonVolumes ? ("renew" as const) : ("keep" as const),
-    ...(isPlan && isLimited && { Unbuilt: buildableImages(project) }),
-    ...(Checkout && { Checkout }),
-    ...(volumes.found && { FoundVolumes: volumes.found }),
+    ...(isPlan && cluster.isLimited && { Unbuilt: buildableImages(project) }),
   };
   // These go first, as in a prune, because a new service may take their ports or volumes.
   for (const name of removals) {
@@ -187,7 +212,7 @@ async function buildAndDeploy(
   });
   if (result === undefined) {
     context.note(`${stack} has changed meanwhile, so the file is compared with it again.\n`);
-    const next = { builds, Checkout, at: await askStart(context), left: left - 1 };
+    const next = { builds, reading, at: await askStart(context), left: left - 1 };
     return buildAndDeploy(context, resolved, options, holds, next);
   }
   const warnings = result.Warnings.map((warning) => fromManager(project, "notice", warning));
