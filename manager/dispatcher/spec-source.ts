@@ -1,26 +1,49 @@
 /** Encodes tasks' specs, once for all agents. */
 import type { skep } from "../../proto/messages.ts";
 import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
-import { isNodeLocal } from "../../shared/domain/network/node-local.ts";
+import { isHostImage } from "../../shared/domain/images/host-image.ts";
+import { isNodeLocal, nodeLocalId } from "../../shared/domain/network/node-local.ts";
 import type { SpecRevision } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import type { NetworkId, SpecRevisionId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
-import { networksOf } from "../allocator/needs.ts";
+import { joinsIngress, networksOf } from "../allocator/needs.ts";
 import type { ReadTx } from "../store/types.ts";
 import { patternOf, recordOfVolume } from "../store/volume-patterns.ts";
 import type { SourceSpec } from "./assignment-set.ts";
 
-/** What agents need to create node-local networks. */
+/** Docker isolates its bridges anyway, and ignores this option of Podman. */
+const STACK_BRIDGE = { Name: "skep-stack", Driver: "bridge", Options: { isolate: "strict" } };
+
+/**
+ * What agents need to create node-local networks. An engine puts a container without a network on
+ * its default bridge, among those of all stacks, so a team's stack has a bridge of its own.
+ */
 function nodeLocalNetworks(
   tx: ReadTx,
   spec: ServiceSpec,
+  team: string | undefined,
 ): readonly skep.v1.NodeLocalNetwork.$Properties[] {
+  if (team !== undefined && networksOf(spec).length === 0 && !joinsIngress(spec))
+    return [{ id: nodeLocalId(team), specJson: jsonBytes(STACK_BRIDGE) }];
   return networksOf(spec).flatMap(({ Target = "" }) => {
     const network = isNodeLocal(Target) ? tx.get("network", Target as NetworkId) : undefined;
     return network === undefined ? [] : [{ id: network.id, specJson: jsonBytes(network.spec) }];
   });
+}
+
+/** With raw sockets, a task could pose as another stack's on the ingress network. Adding them takes a grant. */
+function withoutRawSockets(spec: ServiceSpec): ServiceSpec {
+  const container = spec.TaskTemplate?.ContainerSpec ?? {};
+  const { CapabilityAdd = [], CapabilityDrop = [] } = container;
+  const isSettled = [...CapabilityAdd, ...CapabilityDrop].some((one) =>
+    /^(?:CAP_)?(?:ALL|NET_RAW)$/i.test(one),
+  );
+  if (isSettled || !joinsIngress(spec)) return spec;
+  const ContainerSpec = { ...container, CapabilityDrop: [...CapabilityDrop, "CAP_NET_RAW"] };
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } };
 }
 
 /** Returns the indexes of the mounts whose volumes a team has claimed, and no admin has seen. */
@@ -34,7 +57,7 @@ function newVolumeMounts(tx: ReadTx, spec: ServiceSpec): number[] {
 
 export class SpecSource {
   readonly #logger: Logger;
-  readonly #made = new WeakMap<SpecRevision, SourceSpec>();
+  readonly #made = new WeakMap<SpecRevision, SourceSpec & { readonly team: string | undefined }>();
 
   constructor(logger: Logger) {
     this.#logger = logger;
@@ -56,7 +79,9 @@ export class SpecSource {
           : undefined;
     const { spec, serviceId } = revision;
     const guarded = service?.owner === undefined ? [] : newVolumeMounts(tx, spec);
-    const isCurrent = (known?.wire.newVolumeMounts?.length ?? 0) === guarded.length;
+    const team = isHostImage(imageOf(spec)) ? undefined : service?.owner;
+    const isCurrent =
+      known?.team === team && (known?.wire.newVolumeMounts?.length ?? 0) === guarded.length;
     if (
       known !== undefined &&
       isCurrent &&
@@ -65,13 +90,13 @@ export class SpecSource {
       return known;
     const wire: skep.v1.AssignedSpec.$Properties = {
       id,
-      specJson: jsonBytes(spec),
+      specJson: jsonBytes(team === undefined ? spec : withoutRawSockets(spec)),
       serviceId,
-      networks: [...nodeLocalNetworks(tx, spec)],
+      networks: [...nodeLocalNetworks(tx, spec, team)],
     };
     if (guarded.length > 0) wire.newVolumeMounts = guarded;
     if (auth !== undefined) wire.registryAuth = auth;
-    const made = { spec, wire };
+    const made = { spec, wire, team };
     this.#made.set(revision, made);
     return made;
   }

@@ -1,6 +1,7 @@
 /**
  * Creates the swarm's node-local networks for their first task, and removes them after the last.
  */
+import { Slots } from "../../../shared/node/slots.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
 import type { NodeLocalNetwork } from "../runtime.ts";
@@ -11,6 +12,8 @@ export class NodeLocalNetworks {
   readonly #client: Pick<EngineClient, "call">;
   /** By the engine's name. After a restart of skepd, networks of older tasks stay in the engine. */
   readonly #users = new Map<string, Set<TaskId>>();
+  /** Engines before Docker 25 answer two requests at once with two networks of one name. */
+  readonly #turn = new Slots(1);
 
   constructor(client: Pick<EngineClient, "call">) {
     this.#client = client;
@@ -31,7 +34,9 @@ export class NodeLocalNetworks {
       try {
         // 409: it exists.
         const request = { body, expected: [409] };
-        await this.#client.call("POST", "/networks/create", request, signal);
+        await this.#turn.run(signal, () =>
+          this.#client.call("POST", "/networks/create", request, signal),
+        );
       } catch (error) {
         if (!(error instanceof EngineError)) throw error;
         throw asRejection(new EngineError(error.status, `network ${spec.Name}: ${error.message}`));
@@ -44,7 +49,9 @@ export class NodeLocalNetworks {
       if (!users.delete(taskId) || users.size > 0) continue;
       this.#users.delete(name);
       try {
-        await this.#client.call("DELETE", `/networks/${name}`, {}, signal);
+        await this.#turn.run(signal, () =>
+          this.#client.call("DELETE", `/networks/${name}`, {}, signal),
+        );
       } catch (error) {
         // Removed, or still in use.
         if (!(error instanceof EngineError) || error.status >= 500) throw error;

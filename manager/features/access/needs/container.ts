@@ -14,6 +14,7 @@ import type {
   Privileges,
 } from "../../../../shared/domain/spec.ts";
 import { show } from "../../../../shared/util/document.ts";
+import { joinsIngress } from "../../../allocator/needs.ts";
 import { containerLabels, labelField } from "./labels.ts";
 import {
   arePlainTmpfsOptions,
@@ -168,16 +169,21 @@ export const CONTAINER_RULES: Rules<ContainerSpec> = {
   Secrets: SECRET_REFERENCE_RULES,
   Configs: CONFIG_REFERENCE_RULES,
   Isolation: FREE,
-  Sysctls: new Rule("--allow kernel", ({ Sysctls = {} }) =>
+  Sysctls: new Rule("--allow kernel", ({ Sysctls = {} }, { spec }) =>
     Object.keys(Sysctls)
-      .filter((name) => !OWN_SYSCTL.test(name))
+      .filter(
+        (name) => !OWN_SYSCTL.test(name) || (name.includes(".proxy_arp") && joinsIngress(spec)),
+      )
       .map((name) => ({ ...allow("kernel"), value: show(name) })),
   ),
-  CapabilityAdd: new Rule("--capability", ({ CapabilityAdd = [] }) =>
+  CapabilityAdd: new Rule("--capability", ({ CapabilityAdd = [] }, { spec }) =>
     CapabilityAdd.flatMap((given) => {
       const name = given.toUpperCase().replace(/^CAP_/, "");
       const finding = { grant: `capability=${name}`, value: show(given) };
-      return USUAL_CAPABILITIES.includes(name) ? [] : finding;
+      // All stacks share the ingress network, where raw sockets would reach their traffic.
+      const isUsual =
+        USUAL_CAPABILITIES.includes(name) && !(name === "NET_RAW" && joinsIngress(spec));
+      return isUsual ? [] : finding;
     }),
   ),
   CapabilityDrop: FREE,

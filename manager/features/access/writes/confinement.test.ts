@@ -1,0 +1,52 @@
+import { expect, test } from "vitest";
+import { containerPlan } from "../../../../agent/runtime/docker/container-plan.ts";
+import { specRevisionId } from "../../../../shared/util/ids.ts";
+import { SpecSource } from "../../../dispatcher/spec-source.ts";
+import { app, ok, teamsForTest } from "./testing.ts";
+
+const PORT = { EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 8080 }] } };
+const decode = (bytes) => JSON.parse(new TextDecoder().decode(bytes));
+
+/** Returns what a node asks of its engine for a task of the service. */
+function hostConfigOf({ store, named }, name, source = new SpecSource(console)) {
+  const { id, specVersion } = named("service", name);
+  const { wire } = store.view((tx) => source.get(tx, specRevisionId(id, specVersion)));
+  const task = { id: "t", serviceName: name, slot: 1, assignedGeneric: [], endpointPorts: [] };
+  const nodeLocalNetworks = wire.networks.map((one) => ({ ...one, spec: decode(one.specJson) }));
+  const runnable = { task, spec: decode(wire.specJson), nodeLocalNetworks };
+  return containerPlan(runnable, { apiVersion: "1.47", files: [] }).body.HostConfig;
+}
+
+test("a team's task without a network gets its stack's bridge, from the hand-over on", async () => {
+  const teams = await teamsForTest();
+  const { admin, jane } = teams;
+  const source = new SpecSource(console);
+  const modeOf = (name) => hostConfigOf(teams, name, source).NetworkMode;
+  await ok(jane.create(app("web")));
+  await ok(jane.create(app("api", {}, { TaskTemplate: { Networks: [{ Target: "none" }] } })));
+  expect(modeOf("shop_web")).toMatch(/^skep-stack\./);
+  expect(modeOf("shop_api")).toBe("none");
+  expect(modeOf("billing_db")).toBe("default");
+  await ok(admin.post("/skep/v1/stacks/billing/hand-over", {}));
+  expect(modeOf("billing_db")).toMatch(/^skep-stack\./);
+  expect(modeOf("billing_db")).not.toBe(modeOf("shop_web"));
+});
+
+test.for([
+  ["a team's task on the ingress network", app("web", {}, PORT), ["CAP_NET_RAW"]],
+  [
+    "one that drops another",
+    app("web", { CapabilityDrop: ["KILL"] }, PORT),
+    ["KILL", "CAP_NET_RAW"],
+  ],
+  ["one that adds it", app("web", { CapabilityAdd: ["net_raw"] }, PORT), undefined],
+  ["one elsewhere", app("web"), undefined],
+  ["an admin's", app("web", {}, PORT, "billing"), undefined],
+  ["a process", app("web", { Image: "host", Command: ["id"] }, PORT), undefined],
+])("the capabilities that the node drops of %s", async ([, spec, dropped]) => {
+  const teams = await teamsForTest();
+  await ok(teams.admin.create(spec));
+  expect(hostConfigOf(teams, spec.Name).CapDrop).toEqual(dropped);
+  const stored = teams.named("service", spec.Name).spec;
+  expect(stored.TaskTemplate.ContainerSpec).toEqual(spec.TaskTemplate.ContainerSpec);
+});
