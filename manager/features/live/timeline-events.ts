@@ -15,6 +15,7 @@ import type {
 } from "../../../shared/features/live/protocol.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
+import { mayNameOthers } from "../access/reads/own-reasons.ts";
 
 /** The task has the whole message. */
 const MAX_REASON = 300;
@@ -130,7 +131,8 @@ function ofUpdate(before: LiveService, after: LiveService, update: LiveUpdate): 
   if (!isWaiting && (old?.state !== update.state || old.startedMs !== update.startedMs)) {
     const isNewImage = update.state === "updating" && before.image !== after.image;
     const isStopped = update.state === "paused" || update.state === "rollback_paused";
-    const why = isNewImage ? ` to ${after.image}` : isStopped ? `: ${update.message}` : "";
+    const isTold = isStopped && (after.owner === undefined || !mayNameOthers(update.message));
+    const why = isNewImage ? ` to ${after.image}` : isTold ? `: ${update.message}` : "";
     found.push(deploy(after, `${UPDATES[update.state]}${why}`, update.state));
   }
   if (old?.canary !== update.canary) {

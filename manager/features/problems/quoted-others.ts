@@ -2,15 +2,16 @@
 
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
+import { quotedErrorIn } from "../../../shared/domain/old-texts/service.ts";
 import { isKind, type TaskReason } from "../../../shared/domain/task-reasons/reason.ts";
 import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { Trouble } from "./trouble.ts";
 
-/** A cause quotes the error of a task that waits, that of its evidence, or the reason of a hold. */
+/** A cause quotes the error of a task that waits, that of its evidence, or the reason of a hold or a pause. */
 export function quotesOthers(tx: ReadTx, service: Service, { kind, evidence }: Trouble): boolean {
-  const { id, spec, owner, hold } = service;
+  const { id, spec, owner, hold, updateStatus } = service;
   if (owner === undefined || kind === "crash-loop") return false;
   const statuses = tx
     .by("task", "service", id)
@@ -18,7 +19,8 @@ export function quotesOthers(tx: ReadTx, service: Service, { kind, evidence }: T
     .map(({ status }) => status);
   const isInSpec = (name: string): boolean =>
     dependenciesOf(spec).some((one) => one.service === name);
-  return [...statuses, { err: hold?.reason }]
+  const quoted = kind === "update" ? quotedErrorIn(updateStatus?.message) : undefined;
+  return [...statuses, { err: hold?.reason }, { err: quoted }]
     .flatMap((status) => servicesIn(tx, reasonOf(status)))
     .filter((name) => !isInSpec(name))
     .some((name) => tx.by("service", "name", name).some((other) => other.owner !== owner));
@@ -28,7 +30,7 @@ function servicesIn(tx: ReadTx, reason: TaskReason | undefined): readonly string
   if (isKind(reason, "cannot-take-over", "no-longer-fits")) return servicesIn(tx, reason.obstacle);
   if (reason?.kind === "services") return reason.dependencies.map(({ service }) => service);
   if (reason?.kind === "earlier-writer" && reason.run !== undefined) return [reason.run];
-  if (!isKind(reason, "earlier-writer", "device-in-use", "address-in-use") || !reason.task)
-    return [];
+  if (reason?.kind === "address-in-use") return reason.taskName?.split(".", 1) ?? [];
+  if (!isKind(reason, "earlier-writer", "device-in-use") || !reason.task) return [];
   return tx.byIdPrefix("task", reason.task, 1).map(({ serviceName }) => serviceName);
 }

@@ -1,7 +1,7 @@
 /** Reads the texts that the store keeps of services and stacks, and that older managers send. */
 
 import type { StackVersionOrigin } from "../api/stack.ts";
-import type { UpdateFailure, UpdateReason } from "../specs/update-reason.ts";
+import { isUpdateFailure, type UpdateFailure, type UpdateReason } from "../specs/update-reason.ts";
 
 const FAILED = /^(?:update|rollback) (?:paused|rolled back) (?:due to|because) (.*)$/s;
 const TASK_FAILED = /^failure or early termination of task (\S+?)(?:: (.*)|\. .*)?$/s;
@@ -16,6 +16,12 @@ export function updateReasonIn(message: string): UpdateReason | undefined {
   if (AWAITS_SERVICES.test(message)) return { kind: "awaits-services" };
   const cause = FAILED.exec(message)?.[1];
   return cause === undefined ? undefined : failureIn(cause);
+}
+
+/** Returns the error of a task that a failed update's message quotes. */
+export function quotedErrorIn(message = ""): string | undefined {
+  const reason = updateReasonIn(message);
+  return isUpdateFailure(reason) ? reason.detail?.split(". A rollback would ")[0] : undefined;
 }
 
 function failureIn(cause: string): UpdateFailure {

@@ -8,6 +8,7 @@ import { quotesOthers } from "../../problems/quoted-others.ts";
 import { rightsOf } from "../rights.ts";
 import { OwnLines } from "./own-lines.ts";
 import { verdictsFor } from "./own-problems.ts";
+import { mayNameOthers } from "./own-reasons.ts";
 import { START_MS, teamsForTest } from "./testing.ts";
 import { visibleTo } from "./visible.ts";
 
@@ -141,6 +142,34 @@ describe.each([
     const { error, read, isQuoted } = await waiting(reasonWith, rest);
     expect(isQuoted).toBe(false);
     expect(read.map(({ err }) => err)).toEqual(read.map(() => error.err));
+  });
+});
+
+test.for([
+  "update paused because no new task began to run for 1m: ERROR",
+  "update rolled back due to failure or early termination of task t1: ERROR",
+  "update paused due to failure or early termination of task t1: ERROR. A rollback would stop a running attempt",
+])("a team reads no other stack's task in: %s", async (form) => {
+  const { store, ok, named } = await teamsForTest();
+  const own = "address 10.0.0.9 is in use on network shop_default";
+  const message = form.replace(
+    "ERROR",
+    `${own} by task boss_db.1.task${named("service", "boss_db").id}`,
+  );
+  await store.update((tx) => {
+    const updateStatus = { state: "paused", startedMs: 0, message };
+    tx.update("service", { ...named("service", "shop_db"), updateStatus });
+  });
+  const read = async (login) => (await ok(login, "GET", "/services/shop_db")).UpdateStatus;
+  expect((await read("boss")).Message).toBe(message);
+  expect((await read("shop")).Message).toBe(form.replace("ERROR", own));
+  expect(JSON.stringify(await read("shop"))).not.toContain("boss");
+  expect([message, form].map(mayNameOthers)).toEqual([true, false]);
+  store.view((tx) => {
+    const lines = new OwnLines(rightsOf(tx, { accessId: "shop" }, START_MS));
+    const { services } = lines.of({ kind: "state", state: projectState(tx) }).state;
+    expect(services.find(({ name }) => name === "shop_db").update.message).not.toContain("boss");
+    expect(quotesOthers(tx, named("service", "shop_db"), { kind: "update" })).toBe(true);
   });
 });
 

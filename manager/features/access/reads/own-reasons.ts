@@ -3,6 +3,7 @@
  * again. Stacks share nodes, devices, networks and volumes, so a task may wait for another's.
  */
 
+import { quotedErrorIn } from "../../../../shared/domain/old-texts/service.ts";
 import { isKind, type TaskReason } from "../../../../shared/domain/task-reasons/reason.ts";
 import { errorOf } from "../../../../shared/domain/task-reasons/reason-of.ts";
 import { faultSentence } from "../../../../shared/domain/task-reasons/volumes.ts";
@@ -35,9 +36,16 @@ export function filteredError(
   return { err: inner.kind === "volume-fault" ? faultSentence(inner) : wordsOf(reason), reason };
 }
 
-/** For a service's own text of what it waits for, from which the API makes errors of tasks. */
+/** For a service's own text of what it waits for, or of why its update has failed. */
 export function filteredText(text: string, known: Known): string {
-  return filteredError({ err: text }, known)?.err ?? text;
+  const err = quotedErrorIn(text) ?? text;
+  return text.replace(err, () => filteredError({ err }, known)?.err ?? err);
+}
+
+/** For a text that is stored once for all its readers. */
+export function mayNameOthers(text: string): boolean {
+  const stranger = { seesTask: () => false, seesService: () => false, isForeign: () => true };
+  return filteredText(text, stranger) !== text;
 }
 
 /** Returns the same object if it names nothing foreign. */

@@ -78,7 +78,7 @@ const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
 function ownService(service: Service, { rights, known }: Sight): Service | undefined {
   const { owner, waitsFor, hold, updateStatus } = service;
   if (!sees(rights, owner)) return undefined;
-  if (rights.seesAll || (waitsFor === undefined && hold === undefined)) return service;
+  if (rights.seesAll || (waitsFor ?? hold ?? updateStatus) === undefined) return service;
   const own = (text: string): string => filteredText(text, known);
   return {
     ...service,
