@@ -68,7 +68,7 @@ import { createUiToken, parseUiToken, removeUiToken } from "./ui-token-writes.ts
 // biome-ignore lint/suspicious/noConfusingVoidType: most writes return nothing
 type Write = (tx: WriteTx, context: WriteContext) => readonly string[] | void;
 
-type Asked = Pick<ClientWrite, "call" | "name" | "subject" | "argumentsJson">;
+type Asked = Pick<ClientWrite, "call" | "name" | "subject" | "specJson" | "argumentsJson">;
 
 export interface WritePorts extends MemoryOption {
   readonly store: Store;
@@ -98,7 +98,12 @@ export class LeaderWrites {
     const document = parseDocument(request);
     const fresh = newId<string>(this.#ports.rng);
     const id = request.kind === "network" && isNodeLocalSpec(document) ? nodeLocalId(fresh) : fresh;
-    const asked = { call: "create", name: request.kind, subject: id } as const;
+    const asked = {
+      call: "create",
+      name: request.kind,
+      subject: id,
+      specJson: request.specJson,
+    } as const;
     const plan = this.#planCreate(request, document, id);
     return { id, warnings: await this.#write(request, asked, plan, signal) };
   }
@@ -150,7 +155,8 @@ export class LeaderWrites {
   }
 
   async update(request: UpdateRequest, signal: AbortSignal): Promise<UpdateResult> {
-    const asked = { call: "update", name: request.kind, subject: request.id } as const;
+    const { kind, id: subject, specJson } = request;
+    const asked = { call: "update", name: kind, subject, specJson } as const;
     return { warnings: await this.#write(request, asked, await this.#planUpdate(request), signal) };
   }
 

@@ -112,7 +112,8 @@ function unshared(spec: ServiceSpec, mount: Mount): Mount {
 export function withPresentVolumes(earlier: ServiceSpec, present: ServiceSpec): ServiceSpec {
   const isSameImage = imageOf(earlier) === imageOf(present);
   const needed = mountsOf(present).filter((mount) => {
-    if (!isLasting(mount) || covers(earlier, targetOf(mount))) return false;
+    if (mount.Type !== "volume" || !isLasting(mount) || covers(earlier, targetOf(mount)))
+      return false;
     const wasUnnamed = mountAt(mountsOf(earlier), targetOf(mount)) !== undefined;
     return isSameImage || wasUnnamed || isEngineName(firstNameOf(mount));
   });

@@ -19,6 +19,8 @@ export interface Rights {
   /** The names of the stacks that it has, by the `owner` of their objects. */
   readonly owners: ReadonlyMap<string, string>;
   readonly seesAll: boolean;
+  /** The networks as the present request names them. */
+  readonly typedNetworks?: readonly string[];
   readonly grants: readonly string[];
 }
 

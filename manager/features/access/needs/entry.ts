@@ -1,7 +1,8 @@
 /**
- * An admin may have given a team's service more than the team's grants cover. Such a service must
- * run no code of the team's: not by exec, and not from a volume that the team can write.
+ * A service with more than a caller's grants is sealed, and runs no code of the caller's: not by
+ * exec, and not from a secret, a config or a volume that the caller can write.
  */
+import { stackOrRunsStack } from "../../../../shared/domain/labels/run-label.ts";
 import type { Service, Task } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isTerminal } from "../../../../shared/domain/task-state.ts";
@@ -12,7 +13,8 @@ import type { ReadTx } from "../../../store/types.ts";
 import { mayBeSame } from "../../../store/volume-patterns.ts";
 import { withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
 import { type Rights, requireRole } from "../rights.ts";
-import { deny, lackedFor, owns, refuseLacking } from "./lacking.ts";
+import { deny, lackedFor, owns, refuseLacking, ungranted } from "./lacking.ts";
+import { needsOfService } from "./needs.ts";
 import type { Need } from "./rules.ts";
 import { reachedVolumes, volumesOf } from "./volumes.ts";
 
@@ -56,14 +58,14 @@ export function refuseFeeding(
   what: string,
   counts: (need: Need) => boolean = () => true,
 ): void {
-  const lacking = lackedFor(tx, rights, spec, owner);
   if (owns(rights, owner)) {
-    refuseLacking(rights, lacking.filter(counts), `${what} would reach ${spec.Name}, which has `);
-  } else if (lacking.some(reachesNode)) {
-    deny(
-      `${what} would reach a service of another stack that has access to its node. Ask an admin`,
-    );
+    const lacking = lackedFor(tx, rights, spec, owner).filter(counts);
+    return refuseLacking(rights, lacking, `${what} would reach ${spec.Name}, which has `);
   }
+  // Only its own settings count, and not whose networks, volumes and services it uses.
+  const scene = { tx, spec, stack: stackOrRunsStack(spec) ?? "", isOwn: () => true };
+  if (!ungranted(rights, needsOfService(scene)).some(reachesNode)) return;
+  deny(`${what} would reach a service of another stack that has access to its node. Ask an admin`);
 }
 
 function writtenVolumes(spec: ServiceSpec): readonly string[] {

@@ -28,7 +28,9 @@ export function sceneOf(
   owner: string | undefined,
 ): Scene {
   const stack = rights.owners.get(owner ?? "") ?? "";
-  return { tx, spec, stack, isOwn: (other) => owns(rights, other) };
+  const hides = (name: string): boolean =>
+    !rights.typedNetworks?.includes(name) && !isGranted(rights.grants, `network=${name}`);
+  return { tx, spec, stack, isOwn: (other) => owns(rights, other), hides };
 }
 
 export function ungranted({ grants }: Rights, needs: readonly Need[]): readonly Need[] {

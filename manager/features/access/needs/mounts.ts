@@ -78,6 +78,8 @@ function ofVolume(mount: Mount, name: string, scene: Scene): readonly Finding[] 
 
 function ofSource(mount: Mount, scene: Scene): readonly Finding[] {
   const source = patternOf(mount.Source ?? "", scene.spec.Name);
+  // Such a template may mean any volume, also an admin's.
+  if (source === undefined && mount.Type === "volume" && scene.isOwn(undefined)) return [];
   if (!isPlain(source)) return [ADMIN];
   switch (mount.Type ?? "bind") {
     case "bind":
@@ -94,7 +96,7 @@ function ofSource(mount: Mount, scene: Scene): readonly Finding[] {
   }
 }
 
-/** Clients read these in a spec and send them back. They concern only the stack's own volumes. */
+/** These give a service no power. ../writes/written.ts keeps a limited caller from setting them. */
 const VOLUME_LABELS = [LASTING_LABEL, FOLDER_LABEL, KEPT_LABEL, "skep.migrate.was-start-first"];
 
 export const MOUNT_RULES: Rules<Mount> = {

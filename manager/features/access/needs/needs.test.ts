@@ -4,7 +4,7 @@ import { SERVICE_SPEC } from "../../../../shared/domain/spec.ts";
 import { grantOption, isGranted, parseGrant } from "../../../../shared/features/access/grants.ts";
 import { SERVICE_LABELS } from "../../../process/features.ts";
 import { rightsOf } from "../rights.ts";
-import { app, ok, teamsForTest } from "../writes/testing.ts";
+import { app, denied, ok, teamsForTest } from "../writes/testing.ts";
 import { RULES_BY_LABEL } from "./labels.ts";
 import { lackedFor } from "./lacking.ts";
 
@@ -196,6 +196,10 @@ test("every field is free, or needs the listed grant or an admin", async () => {
       lacked(spec).map((need) => need.grant),
       path,
     ).toEqual(path in GUARDED ? [grant] : []);
+    if (path.endsWith("VolumeOptions.Labels")) {
+      expect(await denied(check(jane, spec))).toContain("only Skep sets that label");
+      continue;
+    }
     const denials = await denialsOf(spec);
     // The leader ignores these in a request, and finds the ids by the names.
     const isIgnored = /FromLabels|ID$/.test(path) && !path.includes("Attachment");

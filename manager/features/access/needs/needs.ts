@@ -32,11 +32,13 @@ import {
 const NETWORK_OPTIONS = allowance("network-options");
 
 const ATTACHMENT_RULES: Rules<NetworkAttachmentConfig> = {
-  Target: new Rule("--network", ({ Target = "" }, scene) =>
-    Target === "none"
+  Target: new Rule("--network", ({ Target = "" }, scene) => {
+    const network = scene.tx.get("network", Target as NetworkId);
+    const isHidden = !scene.isOwn(network?.owner) && scene.hides?.(network?.spec.Name ?? "");
+    return Target === "none"
       ? []
-      : ifForeign(scene, "network", scene.tx.get("network", Target as NetworkId), Target),
-  ),
+      : ifForeign(scene, "network", isHidden ? undefined : network, Target);
+  }),
   Aliases: new Rule("--allow shared-names", ({ Target, Aliases = [] }, scene) =>
     isSharedNetwork(scene, Target) ? Aliases.flatMap((alias) => sharedName(scene, alias)) : [],
   ),

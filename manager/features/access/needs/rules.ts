@@ -23,6 +23,8 @@ export interface Scene {
   /** The stack that the object belongs to. */
   readonly stack: string;
   readonly isOwn: (owner: string | undefined) => boolean;
+  /** True if a refusal must not tell this name of another stack's network. */
+  readonly hides?: (network: string) => boolean;
 }
 
 /** Without a field or a value of its own, a finding has those of its rule's field. */

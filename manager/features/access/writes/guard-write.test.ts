@@ -70,12 +70,6 @@ const WAYS_OUT = {
     "Source",
     "volume=billing_data",
   ],
-  "another stack's network": [() => onNetwork("billing_net"), "Target", "network=billing_net"],
-  "that network by its id": [
-    ({ named }) => onNetwork(named("network", "billing_net").id),
-    "Target",
-    "network=billing_net",
-  ],
   "a host": [
     () => labelled({ "skep.http": "pay.example.com:80" }),
     "skep.http",
@@ -124,6 +118,18 @@ describe.each(Object.entries(WAYS_OUT))("%s", (name, [specOf, field, grant]) => 
     await ok(jane.update(spec));
     expect(named("service", "shop_web").specVersion, name).toBe(specVersion + 1);
   });
+});
+
+test("a way into others' traffic needs a grant only on the ingress network", async () => {
+  const { jane } = await teamsForTest(["host=shop.example.com"]);
+  const site = { Labels: { "skep.http": "shop.example.com:80" } };
+  for (const [name, container, grant] of [
+    ["raw", { CapabilityAdd: ["net_raw"] }, "--capability NET_RAW"],
+    ["arp", { Sysctls: { "net.ipv4.conf.all.proxy_arp_pvlan": "1" } }, "--allow kernel"],
+  ]) {
+    await ok(jane.create(app(name, container)));
+    expect(await denied(jane.update(app(name, container, site)))).toContain(grant);
+  }
 });
 
 test("a plan refuses the same", async () => {
@@ -300,6 +306,31 @@ describe("names", () => {
     }
   });
 
+  test("of other stacks' networks are told only to a caller who has typed them", async () => {
+    const { admin, jane, login, named } = await teamsForTest();
+    const { id } = named("network", "billing_net");
+    const ways = (spec) => [() => jane.create(spec), () => jane.deploy({ Services: [spec] })];
+    for (const call of ways(onNetwork("billing_net")))
+      expect(await denied(call())).toContain("skep access update jane --network billing_net");
+    const byId = [];
+    for (const call of ways(onNetwork(id))) byId.push(await denied(call()));
+    await ok(admin.create(onNetwork("billing_net")));
+    await ok(jane.update({ ...onNetwork(id), Mode: { Replicated: { Replicas: 2 } } }));
+    const changed = { ...onNetwork(id), Labels: { team: "a" } };
+    const run = () => jane.post("/skep/v1/runs?service=shop_web", { End: "day" });
+    byId.push(await denied(jane.update(changed)), await denied(run()));
+    await ok(admin.update(app("web")));
+    byId.push(await denied(jane.update(app("web"), "&rollback=previous")));
+    for (const message of byId) {
+      expect(message).toContain(`skep access update jane --network ${id}`);
+      expect(message).not.toContain("billing");
+    }
+    for (const grant of [id, "billing_net"]) {
+      await login("jane", "deploy", ["shop"], [`network=${grant}`]);
+      await ok(jane.update(changed));
+    }
+  });
+
   test("on a shared network are the stack's own", async () => {
     const { jane } = await teamsForTest(["network=billing_net"]);
     for (const alias of ["db", "billing_db", "shop_api.example.com"]) {
@@ -366,10 +397,6 @@ describe("a service that has more than the caller's grants", () => {
   test("gets no code of the caller's", async () => {
     const teams = await withAgent();
     const { jane, agent } = teams;
-    const lasting = {
-      Target: "/bin",
-      VolumeOptions: { NoCopy: true, Labels: { "skep.lasting": "image" } },
-    };
     const { Mounts } = agent().TaskTemplate.ContainerSpec;
     const changes = [
       agent({ Image: "app:2" }),
@@ -377,7 +404,7 @@ describe("a service that has more than the caller's grants", () => {
       agent({ Env: ["LD_PRELOAD=x"] }),
       agent({ Healthcheck: { Test: ["CMD", "sh"] } }),
       agent({}, { Labels: { "skep.pre-stop": '[{"Cmd":["sh"]}]' } }),
-      agent({ Mounts: [...Mounts, volume("shop_new", lasting)] }),
+      agent({ Mounts: [...Mounts, volume("shop_new", { Target: "/bin" })] }),
     ];
     for (const spec of changes) expect(await denied(jane.update(spec))).toContain("--socket full");
     expect(await denied(jane.change("secret", file("script", "evil")))).toContain("--socket full");

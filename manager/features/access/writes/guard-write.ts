@@ -33,6 +33,7 @@ import {
 } from "./stamps.ts";
 import { requireWritableObject } from "./tables.ts";
 import { checkUpload } from "./uploads.ts";
+import { checkWritten } from "./written.ts";
 
 type Member = Network | Secret | Config;
 
@@ -44,18 +45,17 @@ export function guardWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: Write
   if (rights === undefined) {
     return write(tx.count("ownedStack") === 0 ? tx : guarded(tx, undefined, images));
   }
-  const { isCheck = false, documents } =
+  const { isCheck = false } =
     asked.name === "deploy-stack" ? parseDeploy(argumentsOf(asked, object({}))) : {};
   // `skep up` asks for a check before it builds its images.
   const mayRun = (image: string): boolean => isCheck || images.includes(image);
   const guard: Guard = {
     tx,
-    rights,
+    rights: { ...rights, typedNetworks: checkWritten(tx, rights, asked) },
     mayRun,
     isCheck,
-    written: documents?.service ?? [],
     isAdoption: asked.name === "keep-volumes",
-    originals: new Map(),
+    originals: new Map(Array.from(tx.all("service"), (one) => [one.id, one])),
     claimed: new Set(),
   };
   checkRequest(guard, asked);
@@ -71,14 +71,9 @@ export const checkFirst: ServiceCheck = (tx, spec, stored) => {
     if (tx.count("ownedVolume") === 0) return [];
     return [...sharingWarnings(tx, spec, stored), ...carriedWarnings(tx, spec, stored)];
   }
-  judgeService(guard, spec, stored && originalOf(guard, stored.id));
+  judgeService(guard, spec, stored && guard.originals.get(stored.id));
   return [];
 };
-
-function originalOf({ tx, originals }: Guard, id: Service["id"]): Service | undefined {
-  if (!originals.has(id)) originals.set(id, tx.get("service", id));
-  return originals.get(id);
-}
 
 function admitService(tx: WriteTx, guard: Guard | undefined, given: Service): Service {
   const before = tx.get("service", given.id);
@@ -89,7 +84,7 @@ function admitService(tx: WriteTx, guard: Guard | undefined, given: Service): Se
     if (spec !== before?.spec) claimVolumes(tx, service, false);
     return service;
   }
-  const original = originalOf(guard, given.id);
+  const original = guard.originals.get(given.id);
   const service = withOwner(given, judgeService(guard, spec, original));
   for (const name of claimVolumes(tx, service, true)) guard.claimed.add(name);
   return withoutStoredLogin(service, original ?? originOf(tx, spec));

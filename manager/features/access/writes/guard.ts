@@ -19,12 +19,10 @@ export interface Guard {
   readonly mayRun: (image: string) => boolean;
   /** A deploy's check stores nothing, and its images have no digests yet. */
   readonly isCheck: boolean;
-  /** A deploy's services as the client has written them. Empty for any other request. */
-  readonly written: readonly { readonly Name?: string }[];
   /** True for the request in which a client names the anonymous volumes of a task. */
   readonly isAdoption: boolean;
-  /** The services as they were before this write, which may store one several times. */
-  readonly originals: Map<string, Service | undefined>;
+  /** The services as they were before this write, which may store one several times. By id. */
+  readonly originals: ReadonlyMap<string, Service>;
   /** The volumes that had no record before this write. */
   readonly claimed: Set<string>;
 }

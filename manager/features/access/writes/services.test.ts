@@ -1,14 +1,16 @@
 import { describe, expect, test } from "vitest";
 import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
-import { firstNameOf } from "../../../../shared/domain/volumes/image-volumes.ts";
+import { folderVolumeName } from "../../../../shared/domain/volumes/folder-volumes.ts";
+import { firstNameOf, originOf } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import { inFirstSlot, usualNameOf } from "../../../volumes/lasting-mounts.ts";
-import { app, bind, denied, ok, teamsForTest, volume } from "./testing.ts";
+import { app, bind, denied, file, ok, teamsForTest, volume } from "./testing.ts";
 
 const SOCKET = bind("/var/run/docker.sock");
 const PORT = { EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 8080 }] } };
+const ONLY_SKEP = "only Skep sets that label";
 const ANONYMOUS = "a".repeat(64);
 
 const lasting = (name) =>
@@ -59,12 +61,100 @@ describe("an anonymous volume of a service that the caller may not change", () =
 
 test("new code fills no new volume that a rollback would give to the admin's spec", async () => {
   const { admin, jane } = await teamsForTest();
-  await ok(admin.create(app("web", { Mounts: [SOCKET] })));
-  const Mounts = [lasting("shop_fresh")];
-  const message = await denied(jane.update(app("web", { Mounts, Command: ["sh"] })));
-  expect(message).toContain("share the volume shop_fresh");
-  await denied(jane.update(app("web", { Mounts })));
+  await ok(admin.deploy({ Services: [app("web", { Mounts: [SOCKET] })] }));
+  const usual = usualNameOf(app("web"), "/data");
+  const asUp = { AnonymousVolumes: "keep", SeenVolumes: { shop_web: { Paths: ["/data"] } } };
+  const deploy = (container) => jane.deploy({ Services: [app("web", container)] }, asUp);
+  expect(await denied(deploy({ Command: ["sh"] }))).toContain(`share the volume ${usual}`);
+  await ok(jane.create(app("writer", { Mounts: [volume(usual)] })));
+  expect(await denied(deploy({}))).toContain(`share the volume ${usual}`);
   await ok(jane.update(app("web", { Mounts: [volume("shop_fresh")] })));
+});
+
+test.for(["skep.lasting", "skep.migrate.kept", "skep.folder", "skep.of-a-later-version"])(
+  "a limited caller only sends back the label %s of a mount",
+  async (label) => {
+    const { admin, jane } = await teamsForTest();
+    const mount = volume("shop_data", { VolumeOptions: { Labels: { [label]: "image" } } });
+    const web = (one = mount, rest = {}) => app("web", { Mounts: [one] }, rest);
+    const Run = { End: "day", Mounts: [mount] };
+    await ok(jane.create(app("plain")));
+    for (const call of [
+      () => jane.create(web()),
+      () => jane.update({ ...web(), Name: "shop_plain" }),
+      () => jane.deploy({ Services: [web()] }),
+      () => jane.post("/skep/v1/runs?service=shop_plain", Run),
+      () => jane.post("/skep/v1/stacks/shop/run", { Spec: { Services: [app("new")] }, Run }),
+    ]) {
+      expect(await denied(call())).toContain(`"${label}": ${ONLY_SKEP}`);
+    }
+    await ok(admin.create(web()));
+    await ok(jane.update(web(mount, { Mode: { Replicated: { Replicas: 0 } } })));
+    for (const change of [{ Source: "shop_other" }, { Target: "/bin" }])
+      expect(await denied(jane.update(web({ ...mount, ...change })))).toContain(ONLY_SKEP);
+  },
+);
+
+test("a limited caller only sends back Skep's label of a secret", async () => {
+  const { admin, jane } = await teamsForTest();
+  const key = (text) => ({
+    ...file("key", text),
+    Labels: { [STACK_LABEL]: "shop", "skep.migrate.source": "x" },
+  });
+  expect(await denied(jane.post("/secrets/create", key("1")))).toContain(ONLY_SKEP);
+  expect(await denied(jane.deploy({ Configs: [key("1")] }))).toContain(ONLY_SKEP);
+  await ok(admin.post("/secrets/create", key("1")));
+  await ok(jane.change("secret", key("2")));
+});
+
+test("skep up gives a limited caller's folders and anonymous volumes their volumes", async () => {
+  const { jane, named } = await teamsForTest();
+  const Labels = { [STACK_LABEL]: "shop", "skep.folder": "data/db" };
+  const folder = volume(folderVolumeName("shop", "data/db", "0123abcd"), {
+    VolumeOptions: { Labels },
+  });
+  const anonymous = volume(usualNameOf(app("web"), "/cache"), { Target: "/cache" });
+  const asUp = { AnonymousVolumes: "keep", SeenVolumes: { shop_web: { Paths: ["/var/lib"] } } };
+  for (const Image of ["app:1", "app:2"])
+    await ok(jane.deploy({ Services: [app("web", { Image, Mounts: [folder, anonymous] })] }, asUp));
+  const { spec } = named("service", "shop_web");
+  expect(mountsOf(spec).map(originOf)).toEqual([undefined, "file", "image"]);
+  await ok(jane.update({ ...spec, Labels: { ...spec.Labels, team: "a" } }));
+  await ok(jane.post("/skep/v1/runs?service=shop_web", { End: "day" }));
+  await ok(jane.post("/skep/v1/stacks/shop/rollback", { To: 1 }));
+});
+
+describe("another stack's service that mounts the same volume", () => {
+  const other = (mount, container = {}) =>
+    app(
+      "logs",
+      {
+        Labels: { [STACK_LABEL]: "billing" },
+        Hostname: "logs",
+        ...container,
+        Mounts: [mount, ...(container.Mounts ?? [])],
+      },
+      { TaskTemplate: { Networks: [{ Target: "billing_net", Aliases: ["logs", "sink"] }] } },
+      "billing",
+    );
+
+  test("leaves the volume to its team unless it reaches its node", async () => {
+    const { admin, jane } = await teamsForTest();
+    const web = (Image) => app("web", { Image, Mounts: [volume("shop_data")] });
+    const reading = volume("shop_data", { ReadOnly: true });
+    const ofNode = volume("billing_{{.Node.Hostname}}", { Target: "/state" });
+    await ok(jane.create(web("app:1")));
+    await ok(admin.create(other(reading, { Mounts: [ofNode] })));
+    await ok(jane.update(web("app:2")));
+    await ok(admin.update(other(reading, { Mounts: [bind("/var/log")] })));
+    expect(await denied(jane.update(web("app:1")))).toContain("has access to its node");
+  });
+
+  test("lets a grant of its volume work", async () => {
+    const { admin, jane } = await teamsForTest(["volume=billing_data"]);
+    await ok(admin.create(other(volume("billing_data"))));
+    await ok(jane.create(app("web", { Mounts: [volume("billing_data")] })));
+  });
 });
 
 describe.each([
@@ -95,18 +185,18 @@ describe.each([
     ]) {
       const shared = [agent(mount), app("web", { Mounts: [mount] })];
       for (const Services of [shared, [agent(mount)]]) {
-        expect(await denied(jane.deploy({ Services }))).toContain(grant);
-        expect(await denied(jane.deploy({ Services }, asUp))).toContain(grant);
-        const { Refusals } = await ok(jane.deploy({ Services }, { Check: true }));
-        expect(Refusals).toContainEqual(expect.objectContaining({ Name: "shop_agent" }));
+        for (const how of [{}, asUp, { Check: true }])
+          expect(await denied(jane.deploy({ Services }, how))).toContain(ONLY_SKEP);
       }
-      expect(await denied(jane.update(agent(mount)))).toContain(grant);
+      expect(await denied(jane.update(agent(mount)))).toContain(ONLY_SKEP);
     }
     const respelt = { Name: "shop_agent", ...rest };
     respelt.tasktemplate = {
       containerspec: { image: "app:1", mounts: [...Mounts, lasting(usual)] },
     };
-    expect(await denied(jane.deploy({ Services: [respelt] }, asUp))).toContain(grant);
+    expect(await denied(jane.deploy({ Services: [respelt] }, asUp))).toContain(ONLY_SKEP);
+    const anonymous = volume(usualNameOf(agent(), "/bin"), { Target: "/bin" });
+    expect(await denied(jane.deploy({ Services: [agent(anonymous)] }, asUp))).toContain(grant);
     expect(mounted()).toEqual(Mounts);
   });
 
@@ -122,17 +212,15 @@ describe.each([
   });
 
   test("gets no mount from the rollback of an update that drops that", async () => {
-    const { jane, finishUpdate } = await deployed(["path=/home/jane"]);
+    const { jane } = await deployed(["path=/home/jane"]);
     const own = (...Mounts) => app("agent", { Mounts });
     const folder = { ...lasting("/home/jane"), Type: "bind" };
     for (const mount of [lasting("shop_new"), lasting(""), folder]) {
-      expect(await denied(jane.update(own(mount)))).toContain(grant);
-      expect(await denied(jane.deploy({ Services: [own(mount)] }))).toContain(grant);
+      expect(await denied(jane.update(own(mount)))).toContain(ONLY_SKEP);
+      expect(await denied(jane.deploy({ Services: [own(mount)] }))).toContain(ONLY_SKEP);
     }
     await ok(jane.deploy({ Services: [own()] }, asUp));
     await denied(jane.update(own(lasting("shop_new"))));
-    await finishUpdate("shop_agent");
-    await ok(jane.update(own(lasting("shop_new"))));
   });
 });
 
@@ -143,20 +231,18 @@ test("the volume that Skep gives to a service that reaches its node gets no writ
   const asUp = { AnonymousVolumes: "keep", SeenVolumes: { shop_agent: { Paths: ["/data"] } } };
   const usual = usualNameOf(agent, "/data");
   for (const name of ["a", "z"]) {
-    for (const mount of [volume(usual), lasting(usual)]) {
-      const Services = [agent, app(name, { Mounts: [mount] })];
-      expect(await denied(jane.deploy({ Services }, asUp))).toContain("--socket full");
-    }
+    const Services = [agent, app(name, { Mounts: [volume(usual)] })];
+    expect(await denied(jane.deploy({ Services }, asUp))).toContain("--socket full");
   }
 });
 
 test.for(["skep.lasting", "skep.migrate.kept"])(
   "an admin who gives access to a node hears of the team's mount that %s keeps",
   async (label) => {
-    const { admin, jane } = await teamsForTest();
+    const { admin } = await teamsForTest();
     const VolumeOptions = { Labels: { [label]: "image" } };
     const Mounts = [{ ...volume("shop_new"), Target: "/bin", VolumeOptions }];
-    await ok(jane.deploy({ Services: [app("agent", { Mounts })] }));
+    await ok(admin.deploy({ Services: [app("agent", { Mounts })] }));
     const warnings = async (container: object, rest = {}) =>
       (await ok(admin.deploy({ Services: [app("agent", container, rest)] }))).Warnings.map(
         ({ Message }) => Message,

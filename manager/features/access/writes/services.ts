@@ -5,20 +5,20 @@ import { taggedImage } from "../../../../shared/domain/images/image-name.ts";
 import { runOf, stackOrRunsStack } from "../../../../shared/domain/labels/run-label.ts";
 import { HOOK_LABEL_NAMES } from "../../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
-import { type Mount, SERVICE_SPEC, type ServiceSpec } from "../../../../shared/domain/spec.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isSameSpec } from "../../../../shared/domain/specs/same-spec.ts";
 import { asUpdateOf, imageOf, withReplicasOf } from "../../../../shared/domain/specs/spec-parts.ts";
-import { isAtOrIn } from "../../../../shared/domain/volumes/folders.ts";
-import { hasLastingMounts, isLasting } from "../../../../shared/domain/volumes/image-volumes.ts";
+import { originOf as volumeOriginOf } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf, targetOf, withMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
-import { conform, show } from "../../../../shared/util/document.ts";
+import { show } from "../../../../shared/util/document.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { recordOfVolume } from "../../../store/volume-patterns.ts";
-import { asLasting, mountAt, withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
+import { mountAt, withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
 import { isPower, requireFillable, sharedVolume, specsInEffect } from "../needs/entry.ts";
-import { deny, lackedFor, owns, refuseLacking, sceneOf } from "../needs/lacking.ts";
-import { isClaimable, type NamedVolume, volumesOf } from "../needs/volumes.ts";
+import { deny, lackedFor, owns, refuseLacking } from "../needs/lacking.ts";
+import { volumesOf } from "../needs/volumes.ts";
 import { checkRelabelling, type Guard, ownerOfNew } from "./guard.ts";
+import { checkHosts } from "./hosts.ts";
 
 /** Returns the service that a one-off run is a copy of, if the cluster has that. */
 export function originOf(tx: ReadTx, spec: ServiceSpec): Service | undefined {
@@ -44,12 +44,17 @@ export function judgeService(
   const asked = original
     ? withStoredDigest(guard, original, withoutKeptVolumes(guard, original, spec))
     : spec;
-  if (original && isOnlyScaled(original.spec, asked)) return owner;
+  // A scaling, a restart and a deploy of the same file are all that a sealed service allows.
+  if (
+    original &&
+    isSameSpec(original.spec, withReplicasOf(original.spec, asUpdateOf(original.spec, asked)))
+  )
+    return owner;
   if (original) checkRelabelling(guard, original, spec);
   refuseLacking(rights, lackedFor(tx, rights, spec, owner));
   requireFillable(tx, rights, spec, original?.id);
   if (original) checkDrop(guard, original, spec, asked);
-  if (original) checkCarriedMounts(guard, original, spec);
+  checkHosts(guard, { spec, owner });
   checkImage(guard, imageOf(spec), owner);
   return owner;
 }
@@ -63,73 +68,25 @@ function withStoredDigest({ isCheck }: Guard, original: Service, spec: ServiceSp
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } };
 }
 
-/** A restart counts too, and so does a deploy of the same file. */
-function isOnlyScaled(before: ServiceSpec, after: ServiceSpec): boolean {
-  return isSameSpec(before, withReplicasOf(before, asUpdateOf(before, after)));
-}
-
 /**
- * True for a lasting mount that the leader adds in this write, where skepd has seen an anonymous
- * volume. The mount's label proves nothing, because a client can write that too. An adoption has
- * only the client's word, which is enough for a service whose volumes the client may write.
- */
-function isAddedBySkep(guard: Guard, original: Service, mount: Mount): boolean {
-  const { tx, rights, written, isAdoption } = guard;
-  const isIn = (spec: ServiceSpec): boolean =>
-    mountAt(mountsOf(spec).filter(isLasting), targetOf(mount)) !== undefined;
-  if (!isLasting(mount) || isIn(original.spec)) return false;
-  if (isAdoption) {
-    const specs = specsInEffect(tx, original);
-    return !specs.some((spec) => lackedFor(tx, rights, spec, original.owner).some(isPower));
-  }
-  const document = written.find(({ Name }) => Name === original.spec.Name);
-  return document !== undefined && !isIn(conform(document, SERVICE_SPEC, ""));
-}
-
-function isSameMount(a: Mount, b: Mount): boolean {
-  return isSameSpec(withMounts({}, [a]), withMounts({}, [b]));
-}
-
-/**
- * Leaves out the mounts by which Skep keeps an image's `VOLUME` in a volume that nobody has had.
- * Such a volume holds only what the image has put there, unless it hides a part of another mount.
+ * Leaves out the mounts by which this write keeps an image's `VOLUME` in a volume that nobody has
+ * had. An adoption has only the client's word, which is enough if the client may write the volumes.
  */
 function withoutKeptVolumes(guard: Guard, original: Service, spec: ServiceSpec): ServiceSpec {
-  const { tx, rights, claimed } = guard;
-  const scene = sceneOf(tx, rights, spec, original.owner);
-  const isKept = (volume: NamedVolume): boolean => {
-    const { name, mount } = volume;
-    const { Source = "", Target = "" } = mount;
-    return (
-      isAddedBySkep(guard, original, mount) &&
-      isSameMount(mount, asLasting(spec, { Type: "volume", Target }, Source, "image")) &&
-      !/[^\w/.-]/.test(name + Target) &&
-      !mountsOf(original.spec).some((other) => isAtOrIn(Target, other.Target ?? "")) &&
-      (claimed.has(name) || (!recordOfVolume(tx, name) && isClaimable(scene, volume)))
-    );
-  };
-  const kept = volumesOf(spec).flatMap((volume) => (isKept(volume) ? volume.mount : []));
-  const others = mountsOf(spec).filter((mount) => !kept.includes(mount));
-  return kept.length === 0 ? spec : withMounts(spec, others);
-}
-
-/** A failed update goes back in nobody's name, and takes the new spec's lasting mounts along. */
-function checkCarriedMounts(guard: Guard, original: Service, spec: ServiceSpec): void {
-  const { tx, rights } = guard;
-  if (!hasLastingMounts(spec)) return;
-  for (const earlier of specsInEffect(tx, original)) {
-    const had = mountsOf(withPresentVolumes(earlier, original.spec));
-    const gained = mountsOf(withPresentVolumes(earlier, spec)).find(
-      (mount) =>
-        !had.some((one) => isSameMount(one, mount)) && !isAddedBySkep(guard, original, mount),
-    );
-    if (gained === undefined) continue;
-    refuseLacking(
-      rights,
-      lackedFor(tx, rights, earlier, original.owner),
-      `a rollback would give the old spec the mount at ${show(gained.Target)}. Add it after an update has dropped `,
-    );
-  }
+  const { tx, rights, claimed, isAdoption } = guard;
+  const lacked = (one: ServiceSpec) => lackedFor(tx, rights, one, original.owner);
+  if (isAdoption && specsInEffect(tx, original).flatMap(lacked).some(isPower)) return spec;
+  const kept = volumesOf(spec).filter(
+    ({ name, mount }) =>
+      volumeOriginOf(mount) === "image" &&
+      mountAt(mountsOf(original.spec), targetOf(mount)) === undefined &&
+      (claimed.has(name) || !recordOfVolume(tx, name)) &&
+      lacked(withMounts({ Name: spec.Name ?? "" }, [mount])).length === 0,
+  );
+  return withMounts(
+    spec,
+    mountsOf(spec).filter((one) => !kept.some(({ mount }) => mount === one)),
+  );
 }
 
 /**
@@ -145,7 +102,6 @@ function checkDrop(
   asked: ServiceSpec,
 ): void {
   const volumes = volumesOf(spec).map(({ name }) => name);
-  if (volumes.length === 0) return;
   for (const earlier of specsInEffect(tx, original)) {
     const name = sharedVolume(tx, withPresentVolumes(earlier, spec), volumes);
     if (name === undefined || runsSameCode(earlier, asked)) continue;
