@@ -2,6 +2,7 @@
 
 import { containerAttachments } from "../attachments/capability.ts";
 import type { Capability } from "../capability/capability.ts";
+import { chooseAdminApi } from "../engine-proxy/adapters/exchange.ts";
 import type { EngineProxy } from "../engine-proxy/engine-proxy-server.ts";
 import { accessPort } from "../features/access/capability.ts";
 import { taskSockets } from "../features/api-sockets/capability.ts";
@@ -37,7 +38,7 @@ export function listCapabilities(
 ): readonly Capability[] {
   return [
     nameServer,
-    taskSockets(() => proxy().createServer()),
+    taskSockets(() => proxy().createServer(chooseAdminApi)),
     imageExchange(images),
     taskNeeds,
     usage,

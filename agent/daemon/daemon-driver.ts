@@ -15,7 +15,7 @@ import type { SkepdConfig } from "../config/config-schema.ts";
 import { logFormatOf, logLevelOf } from "../config/log-settings.ts";
 import { parseEngineAddress } from "../engine/address.ts";
 import { EngineClient } from "../engine/client-driver.ts";
-import type { NetworkAccess } from "../engine-proxy/adapters/exchange.ts";
+import { chooseAdminApi, type NetworkAccess } from "../engine-proxy/adapters/exchange.ts";
 import { createEngineProxy, type EngineProxy } from "../engine-proxy/engine-proxy-server.ts";
 import { warnOfOpenAddresses } from "../engine-proxy/open-addresses.ts";
 import type { HostInfo } from "../engine-proxy/swarm-info.ts";
@@ -120,7 +120,7 @@ class Daemon {
     if (config.uiAddr !== "") await this.#servePage();
     await Promise.all([this.#life.start(), networksTried]);
     this.#removeEdgeOutsideCluster();
-    await listenAll(config, () => this.#proxy.createServer());
+    await listenAll(config, () => this.#proxy.createServer(chooseAdminApi));
     const where = { hosts: config.hosts, runtime: runtime.name, metrics: config.metricsAddr };
     logger.info(where, "skepd listens");
     tellWhenReady(this.#life, logger);

@@ -7,7 +7,7 @@ import { AUDIT_NOTE_PATH } from "../../shared/features/audit/api.ts";
 import { choosePageApi } from "../features/access/login-driver.ts";
 import { ask, exchange, MANAGER, proxyForTest } from "./testing/fakes.ts";
 
-const caller = formatApiCaller({ name: "the unix socket", from: "host1" });
+const caller = formatApiCaller({ kind: "admin", name: "the unix socket", from: "host1" });
 
 async function start(options = {}) {
   const seen = [];

@@ -86,8 +86,7 @@ const MAX_HEADERS = 500;
 
 export interface EngineProxy {
   readonly parts: ProxyParts;
-  /** @param choose by default, every client gets the whole API */
-  createServer(choose?: ChooseApi): Server;
+  createServer(choose: ChooseApi): Server;
   /** Serves a manager's calls on one container of this node's engine. */
   serveContainer(connection: Duplex, containerId: string): void;
   close(): void;
@@ -118,6 +117,7 @@ export function createEngineProxy(options: EngineProxyOptions): EngineProxy {
     engineUpstream,
     closed: closing.signal,
     refusePages: createPageGuard({ ...options, readOnly: false }),
+    caller: { kind: "nobody", name: "an unknown client", from: options.host.hostname },
     reachesTasks: true,
     manager: onManager((path) => path, "the swarm's manager", { keepsIdle: true }),
     writes: new ManagerWrites(writeSocketOf(options.life.apiSocket), closing.signal),
@@ -126,7 +126,7 @@ export function createEngineProxy(options: EngineProxyOptions): EngineProxy {
   const servers = new Set<Server>();
   return {
     parts,
-    createServer: (choose = (_incoming, whole) => whole) => {
+    createServer: (choose) => {
       const server = createProxyServer(parts, choose);
       servers.add(server);
       server.once("close", () => servers.delete(server));

@@ -1,6 +1,6 @@
 /** The part of a manager's node in the cluster's images: keeps what services use, and no more. */
 
-import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
+import { type ApiCaller, AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
 import type { ListedImage, PrunedNode } from "../../shared/domain/api/node-reports.ts";
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
 import { parseDigest } from "../../shared/domain/images/image-manifest.ts";
@@ -106,10 +106,10 @@ export class ClusterImages {
     return isShared ? this.#resolver.shareBuild(build) : { Platforms: [], Warnings: [] };
   }
 
-  /** @param accessId of a limited caller, which sees only the pulls for its own deploys */
-  async progress(accessId?: string): Promise<readonly ImageProgress[]> {
-    const shared = accessId === undefined ? await this.#resolver.progress() : [];
-    return [...shared, ...this.volumes.progress(accessId)];
+  /** @param caller `SKEPD` for an admin. A limited one sees only the pulls for its own deploys */
+  async progress(caller: ApiCaller): Promise<readonly ImageProgress[]> {
+    const shared = caller.kind === "skep" ? await this.#resolver.progress() : [];
+    return [...shared, ...this.volumes.progress(caller)];
   }
 
   async list(): Promise<readonly ListedImage[]> {

@@ -1,6 +1,11 @@
 /** Finds out where a service's image has a `VOLUME`, and which volumes its container has there. */
 
-import { type ApiCaller, AS_SKEPD, callerHeaders } from "../../shared/domain/api/api-caller.ts";
+import {
+  type ApiCaller,
+  AS_SKEPD,
+  accessIdOf,
+  callerHeaders,
+} from "../../shared/domain/api/api-caller.ts";
 import type { ApiTask } from "../../shared/domain/api/api-types.ts";
 import type { SeenContainer, SeenVolumes } from "../../shared/domain/api/stack.ts";
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
@@ -48,8 +53,8 @@ const SILENCE_MEMORY_MS = 60_000;
 
 export class ServiceVolumes {
   readonly #options: ServiceVolumesOptions;
-  /** Each with the login of the limited caller that waits for it. */
-  readonly #pulls = new Map<ImageProgress, string | undefined>();
+  /** Each with the caller that waits for it. */
+  readonly #pulls = new Map<ImageProgress, ApiCaller>();
   /** When each node last let a look time out. A node that hangs must not delay every write. */
   readonly #silentMs = new Map<string, Instant>();
 
@@ -57,9 +62,9 @@ export class ServiceVolumes {
     this.#options = options;
   }
 
-  progress(accessId?: string): readonly ImageProgress[] {
-    return [...this.#pulls].flatMap(([row, id]) =>
-      accessId === undefined || id === accessId ? row : [],
+  progress(caller: ApiCaller): readonly ImageProgress[] {
+    return [...this.#pulls].flatMap(([row, waiter]) =>
+      caller.kind === "skep" || accessIdOf(waiter) === accessIdOf(caller) ? row : [],
     );
   }
 
@@ -139,7 +144,7 @@ export class ServiceVolumes {
     for (const puller of new Set([node, undefined])) {
       const Node = puller === undefined ? "this manager" : hostOf(puller);
       const row = { Name: nameOf(image), Step: "pulling", Node, Bytes: 0, Size: 0 } as const;
-      this.#pulls.set(row, survey.caller.accessId);
+      this.#pulls.set(row, survey.caller);
       const paths = await this.#read(puller, image, withTimeout(signal, PULL_TIMEOUT_MS), pull);
       this.#pulls.delete(row);
       if (paths !== undefined) return paths;

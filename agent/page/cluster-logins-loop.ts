@@ -6,7 +6,8 @@
  * after a restart.
  */
 
-import { ACCESS_ROLES, type UiRole } from "../../shared/domain/objects.ts";
+import { type Identity } from "../../shared/domain/api/api-caller.ts";
+import { ACCESS_ROLES, UI_ROLES, type UiRole } from "../../shared/domain/objects.ts";
 import { isReduced, type LoginRights, UNCONFIRMED_MS } from "../../shared/features/access/api.ts";
 import type { Login, Logins } from "../../shared/node/page-server/logins.ts";
 import { digestOf } from "../../shared/node/page-server/one-time-logins.ts";
@@ -55,7 +56,7 @@ class ClusterLogin implements Login {
   readonly id: string;
   readonly digest: string;
   readonly name: string;
-  readonly accessId: string | undefined;
+  readonly identity: Identity;
   #token: UiToken;
   #over = new AbortController();
   #unconfirmed = new AbortController();
@@ -64,7 +65,8 @@ class ClusterLogin implements Login {
     this.id = token.ID;
     this.digest = token.Digest;
     this.name = token.Name;
-    this.accessId = token.Stacks && token.ID;
+    const isOfPage = UI_ROLES.some((role) => role === token.Role);
+    this.identity = isOfPage ? { kind: "admin" } : { kind: "login", accessId: token.ID };
     this.#token = token;
   }
 

@@ -144,8 +144,7 @@ export interface ClientWrite {
   readonly specJson?: Uint8Array;
   /** Those of a cluster action. */
   readonly argumentsJson?: Uint8Array;
-  /** Undefined for a manager's own write. */
-  readonly caller: ApiCaller | undefined;
+  readonly caller: ApiCaller;
   readonly now: Instant;
   readonly newId: () => string;
 }

@@ -17,7 +17,7 @@ import type { CopiedLists } from "../volumes/mounts/lists.ts";
 import type { SwarmEvent } from "./event.ts";
 import type { ManagerFeature } from "./feature.ts";
 import type { LogLine } from "./log-types.ts";
-import type { LeaderRequests } from "./requests.ts";
+import type { LeaderRequests, Signed } from "./requests.ts";
 
 export interface LogSelector {
   readonly serviceIds: readonly string[];
@@ -57,8 +57,8 @@ export interface EventSource {
 
 /** What a plan is asked. All answers are plain data. */
 export type PlanQuestion = {
-  /** Set for a limited caller, which reaches only its own plans and sees only its stacks there. */
-  readonly caller?: ApiCaller;
+  /** A limited caller reaches only its own plans, and sees only its stacks there. */
+  readonly caller: ApiCaller;
 } /** A request of the Docker API, to the plan's own gateway. */ & (
   | {
       readonly kind: "request";
@@ -75,10 +75,9 @@ export type PlanQuestion = {
 
 /** Copies of the cluster, on which changes are tried. */
 export interface Plans {
-  /** @param holder the limited caller that the plan belongs to */
-  open(signal: AbortSignal, holder?: ApiCaller): Promise<string>;
+  open(signal: AbortSignal, caller: ApiCaller): Promise<string>;
   ask(id: string, question: PlanQuestion): Promise<ApiAnswer>;
-  close(id: string, holder?: ApiCaller): Promise<void>;
+  close(id: string, caller: ApiCaller): Promise<void>;
 }
 
 /** Something for the audit that is no change of the cluster's state. */
@@ -125,6 +124,11 @@ export interface GatewayPorts extends MemoryOption {
   readonly logger: Logger;
   readonly now: () => Instant;
 }
+
+/** The router gives each handler a `control` that writes in the name of the request's caller. */
+export type RouterPorts = Omit<GatewayPorts, "control"> & {
+  readonly control: LeaderRequests<Signed>;
+};
 
 /** As DER. */
 export interface IssuerInfo {

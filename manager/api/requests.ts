@@ -1,5 +1,7 @@
 /** Control's requests, as they come over the wire. The leader checks them. */
+
 import type { skep } from "../../proto/messages.ts";
+import { type ApiCaller, formatApiCaller } from "../../shared/domain/api/api-caller.ts";
 import { GUARD_PARAMETER, GUARDS, type Guard } from "../../shared/domain/api/guard.ts";
 import { refuse } from "../../shared/util/document.ts";
 
@@ -17,13 +19,16 @@ export type DecodedRequest<Message> = {
 export interface Sender {
   /** The name for histories. */
   readonly client?: string;
-  /** As skepd's header has it. A write without one is a manager's own. */
-  readonly caller?: string;
   /** A `Guard`, or empty. */
   readonly guard?: string;
 }
 
-type Sent<Message> = Omit<DecodedRequest<Message>, keyof Sender> & Sender;
+/** The leader takes no write without its caller, as `formatApiCaller` writes it. */
+export interface Signed {
+  readonly caller: string;
+}
+
+type Sent<Message> = Omit<DecodedRequest<Message>, keyof (Sender & Signed)> & Sender;
 
 export interface CreateRequest extends Sent<skep.v1.CreateRequest.$Properties> {
   readonly kind: (typeof CREATED)[number];
@@ -84,32 +89,30 @@ export function updateRequest(
 
 export function checkCreate(
   request: DecodedRequest<skep.v1.CreateRequest.$Properties>,
-): CreateRequest {
+): CreateRequest & Signed {
   const { kind, specJson, registryAuth, client, caller, guard } = request;
   return { kind: oneOf("kind", kind, CREATED), specJson, registryAuth, client, caller, guard };
 }
 
 export function checkUpdate(
   request: DecodedRequest<skep.v1.UpdateRequest.$Properties>,
-): UpdateRequest {
-  const { kind, id, versionIndex, specJson, registryAuthFrom, rollback } = request;
-  return updateRequest({
+): UpdateRequest & Signed {
+  const { kind, id, registryAuthFrom, rollback } = request;
+  return {
     ...request,
     kind: oneOf("kind", kind, UPDATED),
     id: id || refuse("id", "expected a value"),
-    versionIndex,
-    specJson,
     registryAuthFrom: oneOf("registry_auth_from", registryAuthFrom || "spec", [
       "spec",
       "previous-spec",
     ]),
     rollback: rollback && oneOf("rollback", rollback, ["previous"]),
-  });
+  };
 }
 
 export function checkRemove(
   request: DecodedRequest<skep.v1.RemoveRequest.$Properties>,
-): RemoveRequest {
+): RemoveRequest & Signed {
   const { force, client, caller } = request;
   const kind = oneOf("kind", request.kind, REMOVED);
   return { kind, id: request.id || refuse("id", "expected a value"), force, client, caller };
@@ -139,7 +142,12 @@ function oneOf<const Value extends string>(
 }
 
 /** Returns requests whose writes say who sends them. */
-export function sentBy(control: LeaderRequests, sender: Sender): LeaderRequests {
+export function sentBy(
+  control: LeaderRequests<Signed>,
+  caller: ApiCaller,
+  more?: Sender,
+): LeaderRequests {
+  const sender = { ...more, caller: formatApiCaller(caller) };
   return {
     create: (request, signal) => control.create({ ...request, ...sender }, signal),
     update: (request, signal) => control.update({ ...request, ...sender }, signal),
@@ -151,11 +159,13 @@ export function sentBy(control: LeaderRequests, sender: Sender): LeaderRequests 
 }
 
 /** Any manager takes these requests, and the leader answers them. */
-export interface LeaderRequests {
-  create(request: CreateRequest, signal: AbortSignal): Promise<CreateResult>;
-  update(request: UpdateRequest, signal: AbortSignal): Promise<UpdateResult>;
-  remove(request: RemoveRequest, signal: AbortSignal): Promise<void>;
-  actOnService(request: ServiceActionRequest, signal: AbortSignal): Promise<ServiceActionResult>;
-  actOnCluster(request: ClusterActionRequest, signal: AbortSignal): Promise<ClusterActionResult>;
-  usage(request: UsageRequest, signal: AbortSignal): Promise<Uint8Array>;
+export interface LeaderRequests<With = unknown> {
+  readonly create: Ask<CreateRequest & With, CreateResult>;
+  readonly update: Ask<UpdateRequest & With, UpdateResult>;
+  readonly remove: Ask<RemoveRequest & With, void>;
+  readonly actOnService: Ask<ServiceActionRequest & With, ServiceActionResult>;
+  readonly actOnCluster: Ask<ClusterActionRequest & With, ClusterActionResult>;
+  readonly usage: Ask<UsageRequest, Uint8Array>;
 }
+
+type Ask<Request, Result> = (request: Request, signal: AbortSignal) => Promise<Result>;

@@ -17,8 +17,7 @@ export interface ApiRequest {
   readonly params: Readonly<Record<string, string | undefined>>;
   readonly query: URLSearchParams;
   readonly header: (name: string) => string | undefined;
-  /** Undefined for skepd's own requests. */
-  readonly caller: ApiCaller | undefined;
+  readonly caller: ApiCaller;
   readonly body: Uint8Array;
   readonly version: ApiVersion;
   readonly signal: AbortSignal;
@@ -43,6 +42,8 @@ export interface Route extends RouteFacts {
   /** A route for GET answers HEAD too. */
   readonly method: "GET" | "POST" | "PUT" | "DELETE";
   readonly handler: Handler;
+  /** True if skepd may also call the route for a client that has proved nothing. */
+  readonly isPublic?: true;
 }
 
 export function json(value: unknown, status = 200): ApiAnswer {

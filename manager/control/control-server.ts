@@ -20,6 +20,7 @@ import type {
   RemoveRequest,
   ServiceActionRequest,
   ServiceActionResult,
+  Signed,
   UpdateRequest,
   UpdateResult,
   UsageRequest,
@@ -58,7 +59,7 @@ const NO_LEADER =
   "The swarm does not have a leader. It's possible that too few managers are online. " +
   "Make sure more than half of the managers are online.";
 
-export class Control implements LeaderRequests {
+export class Control implements LeaderRequests<Signed> {
   /** These writes skip the search for the leader, and fail on another manager. */
   readonly writes: LeaderWrites;
   readonly #ports: ControlPorts;
@@ -68,31 +69,37 @@ export class Control implements LeaderRequests {
     this.writes = new LeaderWrites(ports);
   }
 
-  create(request: CreateRequest, signal: AbortSignal): Promise<CreateResult> {
+  create(request: CreateRequest & Signed, signal: AbortSignal): Promise<CreateResult> {
     return this.#lead(controlService.create, request, signal, (bounded) =>
       this.writes.create(request, bounded),
     );
   }
 
-  update(request: UpdateRequest, signal: AbortSignal): Promise<UpdateResult> {
+  update(request: UpdateRequest & Signed, signal: AbortSignal): Promise<UpdateResult> {
     return this.#lead(controlService.update, request, signal, (bounded) =>
       this.writes.update(request, bounded),
     );
   }
 
-  async remove(request: RemoveRequest, signal: AbortSignal): Promise<void> {
+  async remove(request: RemoveRequest & Signed, signal: AbortSignal): Promise<void> {
     await this.#lead(controlService.remove, request, signal, (bounded) =>
       this.writes.remove(request, bounded),
     );
   }
 
-  actOnService(request: ServiceActionRequest, signal: AbortSignal): Promise<ServiceActionResult> {
+  actOnService(
+    request: ServiceActionRequest & Signed,
+    signal: AbortSignal,
+  ): Promise<ServiceActionResult> {
     return this.#lead(controlService.actOnService, request, signal, (bounded) =>
       this.writes.actOnService(request, bounded),
     );
   }
 
-  actOnCluster(request: ClusterActionRequest, signal: AbortSignal): Promise<ClusterActionResult> {
+  actOnCluster(
+    request: ClusterActionRequest & Signed,
+    signal: AbortSignal,
+  ): Promise<ClusterActionResult> {
     return this.#lead(controlService.actOnCluster, request, signal, (bounded) =>
       this.writes.actOnCluster(request, bounded),
     );

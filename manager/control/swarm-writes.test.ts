@@ -12,6 +12,7 @@ import { updateRequest } from "../api/requests.ts";
 import { newRootFacts } from "../ca/bootstrap.ts";
 import { prepareRotation } from "../ca/next-root.ts";
 import { bareCluster } from "../ca/testing.ts";
+import { asSkepByDefault } from "../gateway/testing/default-caller.ts";
 import { FEATURES } from "../process/features.ts";
 import { storeForTest } from "../store/testing.ts";
 import { Control, type ControlPorts } from "./control-server.ts";
@@ -38,20 +39,22 @@ interface Swarm {
 
 async function swarm(prepare: ControlPorts["prepareRotation"] = prepared): Promise<Swarm> {
   const { store, consensus } = storeForTest();
-  const control = new Control({
-    features: FEATURES,
-    store,
-    consensus,
-    leader: { call: unexpected },
-    rng: seededRng(1),
-    hostNetworks: () => [],
-    freshSecrets: () => ({ workerSecret: "w", managerSecret: "m", unlockKey: new Uint8Array() }),
-    prepareRotation: prepare,
-    usage: unexpected,
-    liveUsage: unexpected,
-    sendTaskStream: unexpected,
-    now: () => NOW,
-  });
+  const control = asSkepByDefault(
+    new Control({
+      features: FEATURES,
+      store,
+      consensus,
+      leader: { call: unexpected },
+      rng: seededRng(1),
+      hostNetworks: () => [],
+      freshSecrets: () => ({ workerSecret: "w", managerSecret: "m", unlockKey: new Uint8Array() }),
+      prepareRotation: prepare,
+      usage: unexpected,
+      liveUsage: unexpected,
+      sendTaskStream: unexpected,
+      now: () => NOW,
+    }),
+  );
   await store.update((tx) => {
     const rootCa: RootCa = { ...root, ...newRootFacts(root.certPem), lastForcedRotation: 0 };
     tx.create("cluster", {

@@ -30,6 +30,7 @@ import {
   type Sender,
   type ServiceActionRequest,
   type ServiceActionResult,
+  type Signed,
   type UpdateRequest,
   type UpdateResult,
 } from "../api/requests.ts";
@@ -94,7 +95,7 @@ export class LeaderWrites {
     this.#labels = labelsOf(ports.features);
   }
 
-  async create(request: CreateRequest, signal: AbortSignal): Promise<CreateResult> {
+  async create(request: CreateRequest & Signed, signal: AbortSignal): Promise<CreateResult> {
     const document = parseDocument(request);
     const fresh = newId<string>(this.#ports.rng);
     const id = request.kind === "network" && isNodeLocalSpec(document) ? nodeLocalId(fresh) : fresh;
@@ -109,7 +110,12 @@ export class LeaderWrites {
   }
 
   /** Returns the write's warnings, and for a service those of the features' `checkWritten`. */
-  async #write(sender: Sender, what: Asked, plan: Write, signal: AbortSignal): Promise<string[]> {
+  async #write(
+    sender: Sender & Signed,
+    what: Asked,
+    plan: Write,
+    signal: AbortSignal,
+  ): Promise<string[]> {
     const { store, features, views = NO_VIEWS } = this.#ports;
     const specNow = () => store.view((tx) => tx.get("service", what.subject as ServiceId)?.spec);
     const before = specNow();
@@ -154,7 +160,7 @@ export class LeaderWrites {
     }
   }
 
-  async update(request: UpdateRequest, signal: AbortSignal): Promise<UpdateResult> {
+  async update(request: UpdateRequest & Signed, signal: AbortSignal): Promise<UpdateResult> {
     const { kind, id: subject, specJson } = request;
     const asked = { call: "update", name: kind, subject, specJson } as const;
     return { warnings: await this.#write(request, asked, await this.#planUpdate(request), signal) };
@@ -206,7 +212,7 @@ export class LeaderWrites {
     }
   }
 
-  async remove(request: RemoveRequest, signal: AbortSignal): Promise<object> {
+  async remove(request: RemoveRequest & Signed, signal: AbortSignal): Promise<object> {
     const asked = { call: "remove", name: request.kind, subject: request.id } as const;
     await this.#store(request, asked, (tx) => this.#remove(tx, request), signal);
     return {};
@@ -238,7 +244,7 @@ export class LeaderWrites {
   }
 
   async actOnService(
-    request: ServiceActionRequest,
+    request: ServiceActionRequest & Signed,
     signal: AbortSignal,
   ): Promise<ServiceActionResult> {
     const ofFeatures = this.#ports.features.map(({ serviceActions = {} }) => serviceActions);
@@ -255,7 +261,7 @@ export class LeaderWrites {
   }
 
   async actOnCluster(
-    request: ClusterActionRequest,
+    request: ClusterActionRequest & Signed,
     signal: AbortSignal,
   ): Promise<ClusterActionResult> {
     const ofFeatures = this.#ports.features.map(({ clusterActions = {} }) => clusterActions);
@@ -291,14 +297,14 @@ export class LeaderWrites {
 
   /** Every write of a client passes the features' `aroundWrite`. */
   #store<R>(
-    sender: Sender,
+    sender: Sender & Signed,
     what: Asked,
     write: (tx: WriteTx, context: WriteContext) => R,
     signal: AbortSignal,
     overtakes?: boolean,
   ): Promise<R> {
     const { store, features, rng, views: all = NO_VIEWS } = this.#ports;
-    const [caller, guard] = [parseApiCaller(sender.caller ?? ""), guardOf(sender)];
+    const [caller, guard] = [parseApiCaller(sender.caller), guardOf(sender)];
     return withFreshLists(all, signal, (views) => {
       const now = this.#ports.now();
       const asked = { caller, ...what, now, newId: () => newId<string>(rng) };

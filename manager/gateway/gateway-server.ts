@@ -4,7 +4,7 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
-import type { GatewayPorts } from "../api/ports.ts";
+import type { RouterPorts } from "../api/ports.ts";
 import type { ApiAnswer } from "../api/route.ts";
 import {
   DISCONNECTED,
@@ -21,7 +21,7 @@ export const MAX_BODY_BYTES: number = 4 * 1024 * 1024;
 const BODY_TIMEOUT_MS = 30_000;
 
 export function createGateway(
-  ports: GatewayPorts,
+  ports: RouterPorts,
   find: Router = createRouter(ports),
 ): RequestListener {
   return (request, response) => {
@@ -38,7 +38,7 @@ export function createGateway(
 
 async function serve(
   find: Router,
-  ports: GatewayPorts,
+  ports: RouterPorts,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {

@@ -13,23 +13,24 @@ function plansOf({ plans }: GatewayPorts): Plans {
   return plans;
 }
 
-const openPlan: Handler = async ({ signal }, ports) =>
-  json({ ID: await plansOf(ports).open(signal) }, 201);
+const openPlan: Handler = async ({ signal, caller }, ports) =>
+  json({ ID: await plansOf(ports).open(signal, caller) }, 201);
 
 const reportPlan: Handler = (request, ports) =>
-  plansOf(ports).ask(idOf(request), { kind: "report" });
+  plansOf(ports).ask(idOf(request), { kind: "report", caller: request.caller });
 
 const closePlan: Handler = async (request, ports) => {
-  await plansOf(ports).close(idOf(request));
+  await plansOf(ports).close(idOf(request), request.caller);
   return empty(204);
 };
 
 const askPlan =
   (method: string): Handler =>
   (request, ports) => {
-    const { url, body } = request;
+    const { url, body, caller } = request;
     return plansOf(ports).ask(idOf(request), {
       kind: "request",
+      caller,
       method,
       url: url.slice(url.indexOf(`${DOCKER}/`) + DOCKER.length),
       registryAuth: request.header("x-registry-auth"),
@@ -37,11 +38,11 @@ const askPlan =
     });
   };
 
-const why: Handler = async ({ params, signal }, ports) => {
+const why: Handler = async ({ params, signal, caller }, ports) => {
   const plans = plansOf(ports);
-  const id = await plans.open(signal);
+  const id = await plans.open(signal, caller);
   try {
-    const answer = await plans.ask(id, { kind: "why", name: params["name"] ?? "" });
+    const answer = await plans.ask(id, { kind: "why", caller, name: params["name"] ?? "" });
     if (answer.kind !== "json" || answer.status !== 200) return answer;
     let report = answer.value as WhyReport;
     for (const { explain } of ports.features) {
@@ -49,7 +50,7 @@ const why: Handler = async ({ params, signal }, ports) => {
     }
     return json(report);
   } finally {
-    await plans.close(id);
+    await plans.close(id, caller);
   }
 };
 

@@ -11,7 +11,7 @@ import {
 import { GUARD_PARAMETER } from "../../shared/domain/api/guard.ts";
 import { noRoute } from "../../shared/domain/api/refusals.ts";
 import type { ManagerFeature } from "../api/feature.ts";
-import type { GatewayPorts } from "../api/ports.ts";
+import type { RouterPorts } from "../api/ports.ts";
 import { sentBy } from "../api/requests.ts";
 import type { ApiAnswer, ApiRequest, Handler, Route } from "../api/route.ts";
 import { FILE_ROUTES } from "./file-routes.ts";
@@ -47,8 +47,8 @@ type Answerer = (call: Pick<ApiRequest, "header" | "body" | "signal">) => Promis
 /** Throws for an unknown page, before the request's body is read. */
 export type Router = (method: string, url: string) => Answerer;
 
-/** @param requiresCaller true for requests that come from skepd: each must name its caller */
-export function createRouter(ports: GatewayPorts, requiresCaller = false): Router {
+/** @param isOldSkepd true if skepd runs 0.4.0, whose callers have no kind */
+export function createRouter(ports: RouterPorts, isOldSkepd = false): Router {
   const router = findMyWay({ ignoreTrailingSlash: true, maxParamLength: 512 });
   const handlers = new Map<unknown, Handler>();
   for (const route of routesOf(ports.features)) {
@@ -70,9 +70,9 @@ export function createRouter(ports: GatewayPorts, requiresCaller = false): Route
     const version = target.version ?? MAX_API_VERSION;
     return async ({ header, body, signal }) => {
       const [client = "", text = ""] = [header(CLIENT_HEADER), header(CALLER_HEADER)];
-      const caller = parseApiCaller(text, requiresCaller);
+      const caller = parseApiCaller(text, isOldSkepd);
       const guard = query.get(GUARD_PARAMETER);
-      const control = sentBy(ports.control, { client, caller: text, ...(guard && { guard }) });
+      const control = sentBy(ports.control, caller, { client, ...(guard && { guard }) });
       const request = {
         header,
         body,

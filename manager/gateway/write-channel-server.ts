@@ -7,11 +7,11 @@ import {
   type WriteRequest,
 } from "../../shared/node/write-channel.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
-import type { GatewayPorts } from "../api/ports.ts";
+import type { RouterPorts } from "../api/ports.ts";
 import { DISCONNECTED, headerIn, type Reply, refusalFor, replyOf, requireJsonIn } from "./reply.ts";
 import type { Router } from "./router.ts";
 
-export function serveWrites(find: Router, ports: GatewayPorts, socket: Socket): void {
+export function serveWrites(find: Router, ports: RouterPorts, socket: Socket): void {
   const running = new Map<number, AbortController>();
   const end = (id: number): void => {
     running.get(id)?.abort(DISCONNECTED);
@@ -38,7 +38,7 @@ export function serveWrites(find: Router, ports: GatewayPorts, socket: Socket): 
 
 async function replyTo(
   find: Router,
-  ports: GatewayPorts,
+  ports: RouterPorts,
   { method, url, headers, body: base64 }: WriteRequest,
   signal: AbortSignal,
 ): Promise<Reply> {

@@ -12,7 +12,7 @@ import { issuerFacts } from "../../shared/node/pki.ts";
 import { listenOnSocket } from "../../shared/node/unix-socket.ts";
 import { writeSocketOf } from "../../shared/node/write-channel.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
-import type { GatewayPorts, IssuerInfo } from "../api/ports.ts";
+import type { IssuerInfo, RouterPorts } from "../api/ports.ts";
 import { accessRules } from "../ca/authorization.ts";
 import { authorizationFacts, registerNodeCa } from "../ca/ca-server.ts";
 import { serveConsistency } from "../consistency/consistency-server.ts";
@@ -36,7 +36,7 @@ export async function serveApis(
   firstStart: FirstStart,
 ): Promise<void> {
   const { common, control, plans, consistency, logs, telemetry, metrics } = services;
-  const ports: GatewayPorts = {
+  const ports: RouterPorts = {
     ...common,
     control,
     plans,
@@ -51,7 +51,7 @@ export async function serveApis(
     now: () => base.clock.now(),
   };
   port.serve(createGrpcServer(base, services, ports, firstStart));
-  const router = createRouter(ports, base.start.requiresCaller);
+  const router = createRouter(ports, base.start.tagsCallers !== true);
   await serveHttp(base, services, ports, router);
   await serveWriteChannel(base, ports, router);
 }
@@ -59,7 +59,7 @@ export async function serveApis(
 function createGrpcServer(
   { identity, store, consensus, clock, logger, signal }: ManagerBase,
   services: ManagerServices,
-  ports: GatewayPorts,
+  ports: RouterPorts,
   firstStart: FirstStart,
 ): GrpcServer {
   const { common, metrics, dispatcher } = services;
@@ -107,7 +107,7 @@ function createGrpcServer(
 async function serveHttp(
   { start: { apiSocket }, onStop }: ManagerBase,
   { common, taskStreams }: ManagerServices,
-  ports: GatewayPorts,
+  ports: RouterPorts,
   router: Router,
 ): Promise<void> {
   await rm(apiSocket, { force: true });
@@ -125,7 +125,7 @@ async function serveHttp(
 
 async function serveWriteChannel(
   { start, onStop }: ManagerBase,
-  ports: GatewayPorts,
+  ports: RouterPorts,
   router: Router,
 ): Promise<void> {
   const path = writeSocketOf(start.apiSocket);

@@ -186,7 +186,7 @@ class Manager implements RunningManager {
       stateDir: start.stateDir,
       socket: liveSocketOf(start.apiSocket),
       historyBytes: start.historyBytes ?? 0,
-      requiresCaller: start.requiresCaller === true,
+      isOldSkepd: start.tagsCallers !== true,
     });
     this.#live = live;
     this.#closers.push(() => live.close());
@@ -251,7 +251,7 @@ class Manager implements RunningManager {
     const firstStart = new FirstStart(base);
     await serveApis(base, services, port, firstStart);
     await this.#beginWhenAllowed(firstStart, () => runDutiesWhileLeading(base, services));
-    const { common, control, problems } = services;
+    const { common, ownControl: control, problems } = services;
     const standing = { ...common, control, problems, stateDir: start.stateDir };
     for (const { standingDuty } of standing.features) standingDuty?.(standing, signal);
     const changeKeys = async (change: KeyChange): Promise<void> => {

@@ -1,5 +1,6 @@
 /** Builds the parts of a manager that stand on its store: control, dispatcher, telemetry and so on. */
 
+import { SKEPD } from "../../shared/domain/api/api-caller.ts";
 import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import type { ManagerStart } from "../../shared/domain/nodes/manager-ipc.ts";
 import { hostNetworks } from "../../shared/node/host-networks.ts";
@@ -13,6 +14,7 @@ import type { Logger } from "../../shared/util/logger.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import type { ManagerFeature } from "../api/feature.ts";
 import { PROBLEM_SOURCE } from "../api/problem-source.ts";
+import { type LeaderRequests, sentBy } from "../api/requests.ts";
 import { newTokenSecret, newUnlockKey } from "../ca/bootstrap.ts";
 import { prepareRotation } from "../ca/next-root.ts";
 import { mustRenew } from "../ca/root-rotation.ts";
@@ -83,6 +85,8 @@ export interface ManagerServices {
   readonly telemetry: Telemetry;
   readonly metrics: ManagerMetrics;
   readonly control: Control;
+  /** Writes in the name of Skep itself. */
+  readonly ownControl: LeaderRequests;
   readonly dispatcher: Dispatcher;
   readonly logs: LogBroker;
   readonly taskStreams: TaskStreams;
@@ -151,19 +155,21 @@ export async function openServices(base: ManagerBase): Promise<ManagerServices> 
   });
   const withImage = { ...common, image: () => store.image() };
   const consistency = new Consistency({ ...withImage, managers: managersOverGrpc(tls) }, signal);
-  const plans = new PlanThreads({ ...withImage, nodeId, control });
+  const ownControl = sentBy(control, SKEPD);
+  const plans = new PlanThreads({ ...withImage, nodeId, control: ownControl });
   onStop(() => plans.closeAll());
   const services: ManagerServices = {
     common,
     telemetry,
     metrics,
     control,
+    ownControl,
     dispatcher,
     logs,
     taskStreams,
     consistency,
     plans,
-    problems: openProblems(common, { control, logs, telemetry }, signal),
+    problems: openProblems(common, { ownControl, logs, telemetry }, signal),
     succession,
     scheduler: undefined,
   };
@@ -172,12 +178,12 @@ export async function openServices(base: ManagerBase): Promise<ManagerServices> 
 
 function openProblems(
   common: CommonPorts,
-  { control, logs, telemetry }: Pick<ManagerServices, "control" | "logs" | "telemetry">,
+  { ownControl, logs, telemetry }: Pick<ManagerServices, "ownControl" | "logs" | "telemetry">,
   life: AbortSignal,
 ): ProblemsLoop {
   const askLeader = async (Known: string, signal: AbortSignal): Promise<LedgerCopy> => {
     const request = { action: COPY_PROBLEMS, argumentsJson: jsonBytes({ Known }) };
-    return parseJson((await control.actOnCluster(request, signal)).answerJson) as LedgerCopy;
+    return parseJson((await ownControl.actOnCluster(request, signal)).answerJson) as LedgerCopy;
   };
   const loop = new ProblemsLoop({ ...common, logs, telemetry: telemetry.store, askLeader }, life);
   common.views.publish(PROBLEMS_VIEW, loop, life);

@@ -1,6 +1,7 @@
 /** Sends requests to a plan, which runs the managers' own gateway, control and duties. */
 
 import { expect, onTestFinished, test } from "vitest";
+import { SKEPD } from "../../shared/domain/api/api-caller.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { node } from "../../test/lib/objects.ts";
@@ -29,7 +30,14 @@ async function clusterOf(stored: Stored) {
   onTestFinished(() => plan.close());
   const call = async (method: string, url: string, document?: object): Promise<Answer> => {
     const body = new TextEncoder().encode(JSON.stringify(document) ?? "");
-    return (await plan.ask({ kind: "request", method, url, body, registryAuth: "" })) as Answer;
+    return (await plan.ask({
+      kind: "request",
+      caller: SKEPD,
+      method,
+      url,
+      body,
+      registryAuth: "",
+    })) as Answer;
   };
   const specOf = (Name: string, spec: ServiceSpec): ServiceSpec => ({
     Name,
@@ -66,7 +74,9 @@ test("refuses a million replicas with the limit and the ways out, and changes no
         "for fewer tasks, give the managers more memory, or raise the limit with `skep settings set task-limit",
     ),
   );
-  expect(await plan.ask({ kind: "report" })).toMatchObject({ value: { Objects: [] } });
+  expect(await plan.ask({ kind: "report", caller: SKEPD })).toMatchObject({
+    value: { Objects: [] },
+  });
 });
 
 test.each<[string, NonNullable<ServiceSpec["Mode"]>]>([

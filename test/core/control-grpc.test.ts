@@ -7,6 +7,7 @@ import { updateRequest } from "../../manager/api/requests.ts";
 import { createLeaderControl } from "../../manager/control/adapters/leader-control.ts";
 import { serveControl } from "../../manager/control/adapters/remote-control-server.ts";
 import { Control, type ControlPorts } from "../../manager/control/control-server.ts";
+import { asSkepByDefault } from "../../manager/gateway/testing/default-caller.ts";
 import { gatewayForTest } from "../../manager/gateway/testing/gateway.ts";
 import { FEATURES } from "../../manager/process/features.ts";
 import type { Consensus } from "../../manager/raft/consensus.ts";
@@ -77,7 +78,7 @@ async function startPair(through = async (port: number) => port) {
     sendTaskStream: () => false,
     now: () => 0,
   };
-  return { leader, status, follower: new Control(ports), asked: () => asked };
+  return { leader, status, follower: asSkepByDefault(new Control(ports)), asked: () => asked };
 }
 
 const signal = new AbortController().signal;

@@ -30,7 +30,7 @@ async function start(handler = async () => json({})) {
   });
   proxy.status = MANAGER;
   const features = [{ routes: [{ method: "POST", path: "/skep/v1/trial", handler }] }];
-  const router = createRouter({ ...gateway.ports, features }, true);
+  const router = createRouter({ ...gateway.ports, features });
   const sockets = [];
   const listen = () =>
     proxy.startWrites((socket) => {

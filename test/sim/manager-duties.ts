@@ -7,6 +7,7 @@ import { Dispatcher } from "../../manager/dispatcher/dispatcher-server.ts";
 import { startDeciding } from "../../manager/duties/deciding-duties.ts";
 import { ProblemsLoop, type ProblemsPorts } from "../../manager/features/problems/problems-loop.ts";
 import { PROBLEMS_VIEW } from "../../manager/features/problems/source.ts";
+import { asSkepByDefault } from "../../manager/gateway/testing/default-caller.ts";
 import { FEATURES } from "../../manager/process/features.ts";
 import { followLeadership } from "../../manager/process/leader-loop.ts";
 import type { RaftMember } from "../../manager/raft/consensus.ts";
@@ -44,17 +45,19 @@ export function takeUpDuties(options: DutyOptions): Duties {
   const usage = new RecentUsage((id) => store.view((tx) => tx.get("task", id))?.serviceId);
   const telemetry = { recordUsage: usage.record.bind(usage), recordHealth: () => {} };
   const dispatcher = new Dispatcher({ ...common, telemetry });
-  const control = new Control({
-    ...common,
-    leader: elsewhere,
-    hostNetworks: () => [],
-    freshSecrets: () => ({ workerSecret: "w", managerSecret: "m", unlockKey: NO_BYTES }),
-    prepareRotation: () => Promise.reject(new Error("no root is replaced here")),
-    usage: async () => NO_BYTES,
-    liveUsage: async () => NO_BYTES,
-    sendTaskStream: () => false,
-    now: () => clock.now(),
-  });
+  const control = asSkepByDefault(
+    new Control({
+      ...common,
+      leader: elsewhere,
+      hostNetworks: () => [],
+      freshSecrets: () => ({ workerSecret: "w", managerSecret: "m", unlockKey: NO_BYTES }),
+      prepareRotation: () => Promise.reject(new Error("no root is replaced here")),
+      usage: async () => NO_BYTES,
+      liveUsage: async () => NO_BYTES,
+      sendTaskStream: () => false,
+      now: () => clock.now(),
+    }),
+  );
   const problems = startProblems(options, common.views);
   followLeadership({
     consensus,

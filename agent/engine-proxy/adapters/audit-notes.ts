@@ -7,7 +7,7 @@ import { type AgentNote, AUDIT_NOTE_PATH } from "../../../shared/features/audit/
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import { containerCallOf } from "../../engine/container-calls.ts";
 import { readDocument } from "../../http/messages-driver.ts";
-import { callerOf, type ProxyParts } from "./exchange.ts";
+import { type ProxyParts } from "./exchange.ts";
 import { callManager } from "./manager-call.ts";
 
 const NOTE_TIMEOUT_MS = 10_000;
@@ -27,7 +27,7 @@ export async function auditCall(
 ): Promise<void> {
   if (!parts.reachesTasks || !parts.life.status().controlAvailable) return;
   const note = await noteOfCall(incoming, path);
-  if (note !== undefined) auditNote(parts, incoming, note);
+  if (note !== undefined) auditNote(parts, note);
 }
 
 async function noteOfCall(incoming: IncomingMessage, path: string): Promise<AgentNote | undefined> {
@@ -44,21 +44,17 @@ async function noteOfCall(incoming: IncomingMessage, path: string): Promise<Agen
 }
 
 /** Returns a handler for a failure that notes a refusal of the caller, and throws on. */
-export function notingRefusal(
-  parts: ProxyParts,
-  incoming: IncomingMessage,
-  Action: string,
-): (error: unknown) => never {
+export function notingRefusal(parts: ProxyParts, Action: string): (error: unknown) => never {
   return (error) => {
     const isRefusal = error instanceof ClusterError && error.code === "PERMISSION_DENIED";
-    if (isRefusal) auditNote(parts, incoming, { Action, Refusal: error.message });
+    if (isRefusal) auditNote(parts, { Action, Refusal: error.message });
     throw error;
   };
 }
 
 /** Nobody waits for the note, and the log has it if the manager does not. */
-export function auditNote(parts: ProxyParts, incoming: IncomingMessage, note: AgentNote): void {
-  const caller = callerOf(parts, incoming);
+export function auditNote(parts: ProxyParts, note: AgentNote): void {
+  const { caller } = parts;
   callManager(parts, {
     path: AUDIT_NOTE_PATH,
     headers: { ...callerHeaders(caller), [AGENT_HEADER]: "1" },

@@ -102,8 +102,8 @@ export interface ProxyParts extends EngineProxyOptions {
   readonly live: () => Upstream;
   readonly closed: AbortSignal;
   readonly refusePages: PageGuard;
-  /** Who makes this request, if a login or this node's web page says so. */
-  readonly caller?: ApiCaller | undefined;
+  /** Who makes this request. It is nobody until the server's `ChooseApi` has named one. */
+  readonly caller: ApiCaller;
   /** True if the caller has a login with the role admin. */
   readonly isAdmin?: boolean;
   /** False for calls that came from a manager: their container is on this node. */
@@ -133,12 +133,13 @@ export const NO_ENGINE: string =
   "no container engine on this node: its tasks run as processes of the host " +
   "(start skepd with --engine unix:///var/run/docker.sock to use one)";
 
-/** The name in its certificate, or its address; undefined for a unix socket. */
-export function clientOf({ caller }: ProxyParts, { socket }: IncomingMessage): string | undefined {
-  if (caller !== undefined) return caller.name;
-  const name = (socket as Partial<TLSSocket>).getPeerCertificate?.()?.subject?.CN;
-  return [name].flat()[0] ?? socket.remoteAddress;
-}
+/** For the sockets that only root can open, and the port whose clients `--tlsverify` has checked. */
+export const chooseAdminApi: ChooseApi = ({ socket }, whole) => {
+  const certified = [(socket as Partial<TLSSocket>).getPeerCertificate?.()?.subject?.CN].flat()[0];
+  const name = certified ?? socket.remoteAddress ?? UNIX_SOCKET;
+  const from = socket.remoteAddress ?? whole.parts.host.hostname;
+  return { ...whole, parts: { ...whole.parts, caller: { kind: "admin", name, from } } };
+};
 
 /** Keeps the path, since the manager speaks every API version. */
 export async function toManager(
@@ -148,7 +149,7 @@ export async function toManager(
 ): Promise<void> {
   const { incoming, response } = exchange;
   const manager = parts.manager();
-  const headers = callerHeaders(callerOf(parts, incoming));
+  const headers = callerHeaders(parts.caller);
   if (await parts.writes?.pass(incoming, response, { body, headers })) return;
   await forward(incoming, response, manager, incoming.url ?? "/", {
     ...(body !== undefined && { body }),
@@ -170,16 +171,10 @@ export function askManager(
 ): ReturnType<Upstream["json"]> {
   const headers = {
     ...endToEnd(incoming),
-    ...callerHeaders({ ...callerOf(parts, incoming), ...(images.length > 0 && { images }) }),
+    ...callerHeaders({ ...parts.caller, ...(images.length > 0 && { images }) }),
     "content-length": body.length,
   };
   return manager.json({ method: "POST", target: incoming.url ?? "/", headers, body, signal });
-}
-
-export function callerOf(parts: ProxyParts, incoming: IncomingMessage): ApiCaller {
-  if (parts.caller !== undefined) return parts.caller;
-  const from = incoming.socket.remoteAddress ?? parts.host.hostname;
-  return { name: clientOf(parts, incoming) ?? UNIX_SOCKET, from };
 }
 
 export function engineTarget(

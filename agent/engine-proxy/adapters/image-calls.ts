@@ -19,7 +19,6 @@ import { notingRefusal } from "./audit-notes.ts";
 import {
   announce,
   askManager,
-  callerOf,
   type Exchange,
   engineOf,
   type NodeRoute,
@@ -88,9 +87,8 @@ export const IMAGE_ROUTES: readonly NodeRoute[] = [
 ];
 
 /** Returns `SKEPD` for an admin: skepd looks things up for an admin in its own name. */
-export function limitedCallerOf(parts: ProxyParts, { incoming }: Exchange): ApiCaller {
-  const caller = callerOf(parts, incoming);
-  return caller.accessId === undefined || parts.isAdmin ? SKEPD : caller;
+export function limitedCallerOf({ caller, isAdmin }: ProxyParts): ApiCaller {
+  return caller.kind === "admin" || isAdmin ? SKEPD : caller;
 }
 
 function requireManager({ life }: ProxyParts): void {
@@ -110,8 +108,7 @@ async function listMissing(parts: ProxyParts, exchange: Exchange): Promise<void>
 }
 
 async function listProgress(parts: ProxyParts, exchange: Exchange): Promise<void> {
-  const { accessId } = limitedCallerOf(parts, exchange);
-  sendJson(exchange.response, (await parts.images?.()?.progress(accessId)) ?? []);
+  sendJson(exchange.response, (await parts.images?.()?.progress(limitedCallerOf(parts))) ?? []);
 }
 
 async function shareBuild(parts: ProxyParts, { incoming, response }: Exchange): Promise<void> {
@@ -144,7 +141,7 @@ async function resolve(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const name = decodeURIComponent(path.slice("/distribution/".length, path.lastIndexOf("/json")));
   const images = parts.life.status().controlAvailable ? parts.images?.() : undefined;
   const registry = registryOf(parts, exchange);
-  const caller = limitedCallerOf(parts, exchange);
+  const caller = limitedCallerOf(parts);
   if (caller !== SKEPD && images === undefined) {
     throw new ClusterError("UNAVAILABLE", "this node's manager does not run");
   }
@@ -185,11 +182,11 @@ export async function writeService(parts: ProxyParts, exchange: Exchange): Promi
   const servicePath = /^(.*\/services\/[^/]+)\/update\/*$/.exec(target.path)?.[1];
   const userAgent = incoming.headers["user-agent"] ?? "";
   const registry = registryOf(parts, exchange);
-  const caller = limitedCallerOf(parts, exchange);
+  const caller = limitedCallerOf(parts);
   const write = { document, query, userAgent, servicePath, registry, caller };
   const settled = await images.names
     .settle(write)
-    .catch(notingRefusal(parts, incoming, `POST ${target.path}`));
+    .catch(notingRefusal(parts, `POST ${target.path}`));
   const allowed = settled.allowed === undefined ? [] : [settled.allowed];
   const body = settled.document ? Buffer.from(JSON.stringify(settled.document)) : bytes;
   // A rollback ignores the spec that its request has.

@@ -23,7 +23,6 @@ import { isNamed } from "../network-name.ts";
 import { needsRaising, raisedEvent } from "../raising.ts";
 import {
   announce,
-  callerOf,
   type Exchange,
   engineOf,
   engineTarget,
@@ -35,7 +34,7 @@ import { headersOfRead, sendLines } from "./raised-answers.ts";
 /** Leaves out the local bridges of overlays, since the manager lists the overlays. */
 export async function mergeNetworks(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { incoming, response, signal } = exchange;
-  const caller = callerHeaders(callerOf(parts, incoming));
+  const caller = callerHeaders(parts.caller);
   const swarm = parts.life.status().controlAvailable
     ? await listOf(parts.manager(), incoming.url ?? "/", signal, caller)
     : [];
@@ -104,7 +103,7 @@ export async function mergeEvents(parts: ProxyParts, exchange: Exchange): Promis
   }
   const { engine, ping } = await engineOf(parts);
   announce(response, parts, ping);
-  const headers = { ...headersOfRead(incoming), ...callerHeaders(callerOf(parts, incoming)) };
+  const headers = { ...headersOfRead(incoming), ...callerHeaders(parts.caller) };
   const asked = [
     // The manager comes first, because it explains what is wrong with a filter.
     ...(manager === undefined ? [] : [{ upstream: manager, to: incoming.url ?? "/" }]),

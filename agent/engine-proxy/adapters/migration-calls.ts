@@ -6,7 +6,7 @@ import { forward } from "../../http/forward-driver.ts";
 import { openNodeStream } from "../../http/node-stream-driver.ts";
 import { Upstream } from "../../http/upstream-driver.ts";
 import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
-import { clientOf, type Exchange, type NodeRoute, type ProxyParts } from "./exchange.ts";
+import { type Exchange, type NodeRoute, type ProxyParts } from "./exchange.ts";
 
 export const MIGRATION_ROUTE: NodeRoute = {
   method: "*",
@@ -27,7 +27,7 @@ async function callNode(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { socket } = found;
   response.once("close", () => socket.destroy());
   if (response.destroyed) socket.destroy();
-  const client = clientOf(parts, incoming) ?? "the unix socket";
+  const client = parts.caller.name;
   const fields = { client, node, call: `${incoming.method} /${call.join("/")}` };
   parts.logger[incoming.method === "GET" ? "debug" : "info"](fields, "a migration calls a node");
   const atNode = `${NODES_PATH}/${call.join("/")}${query.size > 0 ? `?${query}` : ""}`;

@@ -7,7 +7,7 @@ import type { Upstream } from "../../http/upstream-driver.ts";
 import { PREDEFINED } from "../attachable.ts";
 import { loweredTarget } from "../lowering.ts";
 import { decodedName, isNamed } from "../network-name.ts";
-import { callerOf, type Exchange, engineOf, type ProxyParts } from "./exchange.ts";
+import { type Exchange, engineOf, type ProxyParts } from "./exchange.ts";
 import { idOf, isOfDockerSwarm, isOurs } from "./joint-calls.ts";
 
 export type Owner = "engine" | "swarm";
@@ -80,10 +80,10 @@ async function askOther(
   parts: ProxyParts,
   other: () => Promise<Upstream>,
   target: string,
-  { incoming, signal }: Exchange,
+  { signal }: Exchange,
 ): Promise<unknown> {
   try {
-    const headers = callerHeaders(callerOf(parts, incoming));
+    const headers = callerHeaders(parts.caller);
     const asked = { method: "GET", target, headers, signal: withTimeout(signal, OTHER_TIMEOUT_MS) };
     const { status, value } = await (await other()).json(asked);
     return status === 200 ? value : undefined;

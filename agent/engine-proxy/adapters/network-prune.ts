@@ -13,7 +13,6 @@ import { type ListedNetwork, networksToPrune } from "../network-prune.ts";
 import {
   announce,
   attachmentsSettled,
-  callerOf,
   type Exchange,
   engineOf,
   type ProxyParts,
@@ -32,7 +31,7 @@ export async function pruneNetworks(parts: ProxyParts, exchange: Exchange): Prom
   const removed = parts.engineUpstream ? [...(await pruneEngine(parts, exchange, filters))] : [];
   if (parts.life.status().controlAvailable) {
     await attachmentsSettled(parts.networks?.()?.attachments, signal);
-    const caller = callerHeaders(callerOf(parts, incoming));
+    const caller = callerHeaders(parts.caller);
     removed.push(...(await askToPrune(parts.manager(), incoming.url ?? "/", signal, caller)));
   }
   sendJson(response, { NetworksDeleted: removed });

@@ -99,7 +99,7 @@ export async function answerNodeRoute(parts: ProxyParts, exchange: Exchange): Pr
   // These calls change something or give a backup away, and no write of the manager tells of it.
   const isNoted = route.access === "admin" && method !== "GET" && method !== "HEAD";
   if (isNoted && parts.life.status().controlAvailable) {
-    auditNote(parts, incoming, { Action: method, Subject: target.path });
+    auditNote(parts, { Action: method, Subject: target.path });
   }
   return route.handler(parts, exchange);
 }

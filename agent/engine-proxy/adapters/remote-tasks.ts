@@ -3,9 +3,8 @@
  * this node's engine comes first.
  */
 
-import type { IncomingMessage, ServerResponse } from "node:http";
+import type { ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { UNIX_SOCKET } from "../../../shared/domain/api/api-caller.ts";
 import type { ApiVersion } from "../../../shared/domain/api/docker-api.ts";
 import {
   type ContainerCall,
@@ -22,7 +21,7 @@ import { Upstream } from "../../http/upstream-driver.ts";
 import { loweredTarget } from "../lowering.ts";
 import { raisingOf } from "../raising.ts";
 import { requireUncutExec, watchExec } from "./cut-execs.ts";
-import { clientOf, type Exchange, engineOf, type ProxyParts } from "./exchange.ts";
+import { type Exchange, engineOf, type ProxyParts } from "./exchange.ts";
 import { answerRaised } from "./raised-answers.ts";
 
 /** The task's node may run the previous release, which refuses a newer version. */
@@ -50,7 +49,7 @@ export async function answerRemoteCall(parts: ProxyParts, exchange: Exchange): P
   const { call, taskId, upstream, target } = task;
   endWith(response, task);
   if (call.action !== "exec") {
-    logCall(parts, incoming, task);
+    logCall(parts, task);
     const { version, path } = exchange.target;
     const raising = raisingOf(version, NODE_API_VERSION, path, exchange.query);
     if (incoming.method === "GET" && raising)
@@ -60,7 +59,7 @@ export async function answerRemoteCall(parts: ProxyParts, exchange: Exchange): P
   }
   const { bytes: body, document } = await readDocument(incoming);
   const { Cmd: command } = Object(document) as { readonly Cmd?: unknown };
-  logCall(parts, incoming, task, Array.isArray(command) ? command.join(" ") : undefined);
+  logCall(parts, task, Array.isArray(command) ? command.join(" ") : undefined);
   const headers = { ...endToEnd(incoming), "content-length": body.length };
   const { status, value } = await upstream.json({ method: "POST", target, headers, body, signal });
   const { Id: id } = Object(value) as { readonly Id?: unknown };
@@ -90,7 +89,7 @@ export async function upgradeRemoteCall(
   if (task === undefined) return false;
   endWith(socket, task);
   if (task.call.kind === "exec") watchExec(task.call.id, socket, task.socket);
-  logCall(parts, asked.incoming, task);
+  logCall(parts, task);
   await forwardUpgrade(asked.incoming, socket, head, task.upstream, task.target);
   return true;
 }
@@ -136,11 +135,10 @@ const FREQUENT: ReadonlySet<string> = new Set(["json", "resize", "start", "stats
 
 function logCall(
   parts: ProxyParts,
-  incoming: IncomingMessage,
   { call: { action }, name: container, taskId }: RemoteTask,
   command?: string,
 ): void {
-  const client = clientOf(parts, incoming) ?? UNIX_SOCKET;
+  const client = parts.caller.name;
   const level = FREQUENT.has(action) ? "debug" : "info";
   const fields = { client, action, container, task: taskId, ...(command && { command }) };
   parts.logger[level](fields, "a client connects to a task on another node");

@@ -76,7 +76,7 @@ export async function writeStack(parts: ProxyParts, exchange: Exchange): Promise
   const { incoming, response, target } = exchange;
   const manager = parts.manager();
   const [, root = "", stack = ""] = /^(.*)\/skep\/v1\/stacks\/([^/]+)\//.exec(target.path) ?? [];
-  const caller = limitedCallerOf(parts, exchange);
+  const caller = limitedCallerOf(parts);
   const call = { ...exchange, parts, root, caller };
   const {
     SeenVolumes,
@@ -94,7 +94,7 @@ export async function writeStack(parts: ProxyParts, exchange: Exchange): Promise
   const settled = isCheck
     ? []
     : await settleServices(call, given, root === "" ? [] : Unbuilt).catch(
-        notingRefusal(parts, incoming, `POST ${target.path}`),
+        notingRefusal(parts, `POST ${target.path}`),
       );
   const deploy = isCheck ? { ...given, Check: true } : withSettled(given, settled);
   const body = Buffer.from(JSON.stringify(deploy));

@@ -6,7 +6,7 @@ import type { Uploads } from "../../images/teams/uploads-driver.ts";
 import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
 import { decodedName } from "../network-name.ts";
 import { notingRefusal } from "./audit-notes.ts";
-import { callerOf, type Exchange, type NodeRoute, type ProxyParts } from "./exchange.ts";
+import { type Exchange, type NodeRoute, type ProxyParts } from "./exchange.ts";
 
 export const UPLOAD_ROUTES: readonly NodeRoute[] = [
   {
@@ -36,8 +36,8 @@ async function addImage(parts: ProxyParts, exchange: Exchange): Promise<void> {
   sendJson(
     response,
     await uploadsOf(parts)
-      .addImage(callerOf(parts, incoming), stack, document)
-      .catch(notingRefusal(parts, incoming, "upload")),
+      .addImage(parts.caller, stack, document)
+      .catch(notingRefusal(parts, "upload")),
   );
 }
 
@@ -45,8 +45,8 @@ async function addLayer(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { incoming, response } = exchange;
   const [stack = "", , digest = ""] = namesIn(exchange);
   await uploadsOf(parts)
-    .addLayer(callerOf(parts, incoming), stack, digest, incoming)
-    .catch(notingRefusal(parts, incoming, "upload"));
+    .addLayer(parts.caller, stack, digest, incoming)
+    .catch(notingRefusal(parts, "upload"));
   sendJson(response, {});
 }
 

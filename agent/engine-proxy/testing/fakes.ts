@@ -12,7 +12,12 @@ import type { NodeId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
 import type { InitRequest, LocalNodeStatus, NodeLife } from "../../membership/lifecycle.ts";
-import type { ChooseApi, ContainerAttachments, NetworkAccess } from "../adapters/exchange.ts";
+import {
+  type ChooseApi,
+  type ContainerAttachments,
+  chooseAdminApi,
+  type NetworkAccess,
+} from "../adapters/exchange.ts";
 import { createEngineProxy, type EngineProxy } from "../engine-proxy-server.ts";
 
 export interface ProxyForTest {
@@ -133,7 +138,7 @@ export async function proxyForTest(options: ProxyForTestOptions): Promise<ProxyF
     now: () => 0,
     logger: silentLogger,
   });
-  const socket = await listen("skepd", proxy.createServer(options.choose));
+  const socket = await listen("skepd", proxy.createServer(options.choose ?? chooseAdminApi));
   return {
     socket,
     inits,

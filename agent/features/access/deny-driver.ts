@@ -1,5 +1,4 @@
 /** Refuses a request that never reaches the manager, and has the audit record that. */
-import type { IncomingMessage } from "node:http";
 import { refuse } from "../../../shared/util/document.ts";
 import type { ErrorCode } from "../../../shared/util/errors.ts";
 import { auditNote } from "../../engine-proxy/adapters/audit-notes.ts";
@@ -7,11 +6,10 @@ import type { ProxyParts } from "../../engine-proxy/adapters/exchange.ts";
 
 export function deny(
   parts: ProxyParts,
-  incoming: IncomingMessage,
   action: string,
   refusal: string,
   code: ErrorCode = "PERMISSION_DENIED",
 ): never {
-  auditNote(parts, incoming, { Action: action, Refusal: refusal });
+  auditNote(parts, { Action: action, Refusal: refusal });
   return refuse(action, refusal, code);
 }

@@ -81,7 +81,7 @@ async function answer(parts: ProxyParts, exchange: Exchange, login: SelfReport):
   if (answerer === undefined || !hasRole(login.Role, least)) {
     const engine = destination === "engine" ? ", since this call goes to a node's engine" : "";
     const why = `${login.Name} has the role ${login.Role}, expected ${least}${engine}`;
-    return deny(parts, incoming, `${method} ${path.slice(0, 100)}`, why);
+    return deny(parts, `${method} ${path.slice(0, 100)}`, why);
   }
   const trimmed = DAEMON_ANSWERS.get(path);
   return trimmed === undefined ? answerer(parts, exchange) : trimmed(parts, exchange, login);
@@ -92,5 +92,5 @@ async function createNetwork(parts: ProxyParts, exchange: Exchange): Promise<voi
   const { bytes, document } = await readDocument(incoming);
   if (isSwarmNetwork(document)) return toManager(parts, exchange, bytes);
   const why = "Driver: a network of one engine needs the role admin, expected overlay";
-  deny(parts, incoming, "POST /networks/create", why);
+  deny(parts, "POST /networks/create", why);
 }

@@ -69,7 +69,7 @@ test("asks only the manager, in the login's name, whatever the client claims", a
   for (const line of [...lines, "GET /containers/local/logs", "GET /info", "GET /version"]) {
     await send(line, claim);
   }
-  const caller = { name: "jane", from: "192.0.2.7", accessId: "id" };
+  const caller = { kind: "login", name: "jane", from: "192.0.2.7", accessId: "id" };
   const lookup = "GET /skep/v1/access/tasks/local?use=read&task-ids=1&program=";
   expect(atManager).toEqual([...lines, lookup].map((line) => ({ line, caller })));
   expect(atEngine).toEqual([]);

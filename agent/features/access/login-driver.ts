@@ -36,15 +36,16 @@ export async function lookUpLogin(
 
 /** Every request to the manager then names the login, whatever headers the client has sent. */
 export function apiOf(whole: Api, login: CheckedLogin, from: string): Api {
-  const caller: ApiCaller = { name: login.Name, from, accessId: login.ID };
+  const caller: ApiCaller = { kind: "login", name: login.Name, from, accessId: login.ID };
   const parts = { ...whole.parts, caller, isAdmin: login.Role === "admin" };
   return parts.isAdmin ? { ...whole, parts } : limitedApi(parts, login);
 }
 
 /** For the socket of this node's web page, whose thread must say who uses it. */
 export const choosePageApi: ChooseApi = async ({ headers }, whole) => {
-  const caller = parseApiCaller([headers[CALLER_HEADER]].flat()[0] ?? "", true);
-  if (caller?.accessId === undefined) return { ...whole, parts: { ...whole.parts, caller } };
+  const caller = parseApiCaller([headers[CALLER_HEADER]].flat()[0] ?? "");
+  if (caller.kind === "nobody") throw new ClusterError("UNAUTHENTICATED", "this needs a login");
+  if (caller.kind !== "login") return { ...whole, parts: { ...whole.parts, caller } };
   const login = await lookUpLogin(whole.parts, caller.accessId);
   if (login === undefined || Date.parse(login.ExpiresAt) <= whole.parts.now()) {
     throw new ClusterError("UNAUTHENTICATED", "this login has expired or was removed");

@@ -81,14 +81,12 @@ export class LoginsServer {
     const refusal = login === undefined ? REMOVED : refusalOf(login, keyDigest, now);
     if (login !== undefined && refusal === undefined) return apiOf(whole, login, from);
     // The manager would refuse a note in the name of a login that has ended.
-    const caller = { name: login?.Name ?? `the removed login ${accessId}`, from };
-    return deny(
-      { ...whole.parts, caller },
-      incoming,
-      "login",
-      refusal ?? REMOVED,
-      "UNAUTHENTICATED",
-    );
+    const caller = {
+      kind: "nobody",
+      name: login?.Name ?? `the removed login ${accessId}`,
+      from,
+    } as const;
+    return deny({ ...whole.parts, caller }, "login", refusal ?? REMOVED, "UNAUTHENTICATED");
   }
 
   /** Asks once for all connections of the login, until it has none. */

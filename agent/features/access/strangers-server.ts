@@ -76,10 +76,9 @@ export class StrangersServer {
       refuse("Content-Length", `expected at most ${MAX_BYTES} bytes`);
     }
     const { Token, CSR, Name } = Object((await readDocument(incoming)).document);
-    // The manager gets a request of skepd's own making, since a caller without a login is an admin.
     const answer = await callManager(this.#parts, {
       path: OIDC_PATH,
-      headers: callerHeaders({ name: "a CI job", from: from.host }),
+      headers: callerHeaders({ kind: "nobody", name: "a CI job", from: from.host }),
       document: { Token, CSR, Name },
       signal: this.#parts.closed,
     });

@@ -12,7 +12,6 @@ import { TASKS_PATH } from "../../../shared/features/access/api.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { execIdOf } from "../../engine/container-calls.ts";
 import {
-  callerOf,
   type Exchange,
   type ProxyParts,
   type Upgrade,
@@ -53,7 +52,7 @@ export async function upgradeTaskCall(
   call: TaskCall,
 ): Promise<void> {
   const { closed: signal } = parts;
-  const target = await targetAtTask(parts, { incoming, target: asked, signal }, call);
+  const target = await targetAtTask(parts, { target: asked, signal }, call);
   const atTask = { incoming, target, signal };
   if (!(await upgradeRemoteCall(withoutEngine(parts), atTask, socket, head))) refuseGone(call);
 }
@@ -61,7 +60,7 @@ export async function upgradeTaskCall(
 /** Replaces the request's body with what was checked, and returns the exec's program. */
 async function rewriteExec(parts: ProxyParts, incoming: IncomingMessage): Promise<string> {
   const exec = unprivilegedExec((await readDocument(incoming)).document);
-  if (exec === undefined) deny(parts, incoming, "exec", "Privileged: true needs the role admin");
+  if (exec === undefined) deny(parts, "exec", "Privileged: true needs the role admin");
   keepBody(incoming, jsonBytes(exec));
   return exec.Cmd?.[0]?.slice(0, MAX_PROGRAM) ?? "";
 }
@@ -69,7 +68,7 @@ async function rewriteExec(parts: ProxyParts, incoming: IncomingMessage): Promis
 /** Returns the target with the task's whole name, which ends in its id and can mean no other. */
 async function targetAtTask(
   parts: ProxyParts,
-  { incoming, target, signal }: Pick<Exchange, "incoming" | "target" | "signal">,
+  { target, signal }: Pick<Exchange, "target" | "signal">,
   call: TaskCall,
   program = "",
 ): Promise<VersionedPath> {
@@ -82,7 +81,7 @@ async function targetAtTask(
   });
   const { Name: task } = await callManager<{ readonly Name: string }>(parts, {
     path: `${TASKS_PATH}/${encodeURIComponent(name)}?${query}`,
-    headers: callerHeaders(callerOf(parts, incoming)),
+    headers: callerHeaders(parts.caller),
     signal,
   });
   const stem = call.kind === "exec" ? `/exec/${execIdOf(call.id, task)}` : `/containers/${task}`;

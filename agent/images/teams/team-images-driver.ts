@@ -2,7 +2,7 @@
  * Gives the services of a team's stack their images, and decides which images a limited caller may
  * run. All else goes to service-images-driver.ts.
  */
-import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
+import { type ApiCaller, accessIdOf, SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { isHostImage } from "../../../shared/domain/images/host-image.ts";
 import { parseDigest } from "../../../shared/domain/images/image-manifest.ts";
 import { taggedImage } from "../../../shared/domain/images/image-name.ts";
@@ -105,7 +105,7 @@ export class TeamImages {
     const word = wordOf(answer);
     if (word.kind === "image" && isResolvable(image)) {
       const pinned = `${taggedImage(image)}@${word.digest}`;
-      const told = { accessId: caller.accessId, image: pinned, ofRegistry, atMs: clock.now() };
+      const told = { accessId: accessIdOf(caller), image: pinned, ofRegistry, atMs: clock.now() };
       this.#told = [...this.#told, told].slice(-MOST_ANSWERS);
     }
     return answer;
@@ -256,7 +256,7 @@ export class TeamImages {
     const oldestMs = this.#options.clock.now() - ANSWER_LIFE_MS;
     const recent = this.#told.filter(({ atMs }) => atMs >= oldestMs);
     const taken = recent.findLast(
-      (one) => one.accessId === caller.accessId && one.image === taggedImage(image),
+      (one) => one.accessId === accessIdOf(caller) && one.image === taggedImage(image),
     );
     this.#told = recent.filter((one) => sharesAnswer || one !== taken);
     return taken;

@@ -7,7 +7,6 @@ import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { onTestFinished } from "vitest";
 import { createGateway } from "../../../manager/gateway/gateway-server.ts";
-import { createRouter } from "../../../manager/gateway/router.ts";
 import { gatewayForTest, NODE_ID } from "../../../manager/gateway/testing/gateway.ts";
 import { newMeta } from "../../../manager/store/new-meta.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
@@ -23,7 +22,7 @@ import { imageOfSpec } from "../service-image.ts";
 export const digestOf = (bytes) => `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
 export const gzipped = (text) => Readable.from([gzipSync(text)]);
 
-const login = (name) => ({ name, from: "192.0.2.7", accessId: name });
+const login = (name) => ({ kind: "login", name, from: "192.0.2.7", accessId: name });
 /** Jane has shop, Max has blog, and Kim has both. */
 export const [JANE, MAX, KIM] = ["jane", "max", "kim"].map(login);
 
@@ -45,7 +44,7 @@ export async function teamsForTest() {
     }
   });
   const dataRoot = tempFolder();
-  const server = createServer(createGateway(gateway.ports, createRouter(gateway.ports, true)));
+  const server = createServer(createGateway(gateway.ports));
   const life = { apiSocket: join(dataRoot, "api"), status: () => ({ nodeId: NODE_ID }) };
   await listenOnSocket(server, life.apiSocket);
   onTestFinished(() => void server.close());

@@ -127,7 +127,7 @@ export class Uploads {
   async #stackOf(caller: ApiCaller, name: string): Promise<StackUploads> {
     const [stack] = await teamStacks(this.#options.nodes, caller, name);
     if (stack !== undefined) return stack;
-    if (caller.accessId === undefined) refuse("", notTeamsText(name), "NOT_FOUND");
+    if (caller.kind !== "login") refuse("", notTeamsText(name), "NOT_FOUND");
     const remedy = `An admin gives it with skep access update ${caller.name} --stack ${name}, and skep access hand-over ${name} if it exists`;
     return refuse(
       "",

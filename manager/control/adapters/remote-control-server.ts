@@ -1,6 +1,9 @@
 /** Control for other managers. Only the leader answers, so that no request is forwarded twice. */
+
 import { controlService } from "../../../proto/gen/services.ts";
 import type { Method } from "../../../proto/method.ts";
+import { formatApiCaller, parseApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
+import { levelOfVersion } from "../../../shared/domain/feature-level.ts";
 import type { CallContext, GrpcServer } from "../../../shared/node/grpc/server.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
@@ -11,6 +14,7 @@ import {
   checkRemove,
   checkUpdate,
   type DecodedRequest,
+  type Signed,
 } from "../../api/requests.ts";
 import { REQUEST_TIMEOUT_MS } from "../../api/timeout.ts";
 import type { Consensus } from "../../raft/consensus.ts";
@@ -36,20 +40,21 @@ export function serveControl(
       const signal = withTimeout(context.signal, REQUEST_TIMEOUT_MS);
       return answer(request as DecodedRequest<Request>, signal, context);
     });
-  serve(controlService.create, (request, signal) =>
-    control.writes.create(checkCreate(request), signal),
+  const { writes } = control;
+  serve(controlService.create, (request, signal, from) =>
+    writes.create(checkCreate(signed(request, from)), signal),
   );
-  serve(controlService.update, (request, signal) =>
-    control.writes.update(checkUpdate(request), signal),
+  serve(controlService.update, (request, signal, from) =>
+    writes.update(checkUpdate(signed(request, from)), signal),
   );
-  serve(controlService.remove, (request, signal) =>
-    control.writes.remove(checkRemove(request), signal),
+  serve(controlService.remove, (request, signal, from) =>
+    writes.remove(checkRemove(signed(request, from)), signal),
   );
-  serve(controlService.actOnService, (request, signal) =>
-    control.writes.actOnService(request, signal),
+  serve(controlService.actOnService, (request, signal, from) =>
+    writes.actOnService(signed(request, from), signal),
   );
-  serve(controlService.actOnCluster, (request, signal) =>
-    control.writes.actOnCluster(request, signal),
+  serve(controlService.actOnCluster, (request, signal, from) =>
+    writes.actOnCluster(signed(request, from), signal),
   );
   serve(controlService.queryUsage, (request, signal) => control.usageHere(request, signal));
   serve(controlService.queryLiveUsage, (request, signal) =>
@@ -59,8 +64,15 @@ export function serveControl(
     control.reachTaskHere(request, nodeOf({}, from)),
   );
   serve(controlService.leave, (request, signal, from) =>
-    control.writes.leave(nodeOf(request, from), signal),
+    writes.leave(nodeOf(request, from), signal),
   );
+}
+
+/** A follower of 0.4.0 names no caller in its own writes, and no kind in its clients'. */
+function signed<Request extends Signed>(request: Request, { skepVersion }: CallContext): Request {
+  if (levelOfVersion(skepVersion) >= 5) return request;
+  const caller = request.caller === "" ? SKEPD : parseApiCaller(request.caller, true);
+  return { ...request, caller: formatApiCaller(caller) };
 }
 
 /** A worker speaks for itself; a manager may forward a worker's request. */

@@ -25,15 +25,16 @@ export interface Rights {
 }
 
 /**
- * Returns undefined for an admin.
- * @throws UNAUTHENTICATED if the caller's record has expired or is gone
+ * Returns undefined for an admin, and for Skep itself.
+ * @throws UNAUTHENTICATED if the caller has no record, or it has expired
  */
 export function rightsOf(
   tx: Pick<ReadTx, "get">,
-  caller: ApiCaller | undefined,
+  caller: ApiCaller,
   now: Instant,
 ): Rights | undefined {
-  if (caller?.accessId === undefined) return undefined;
+  if (caller.kind === "skep" || caller.kind === "admin") return undefined;
+  if (caller.kind !== "login") throw new ClusterError("UNAUTHENTICATED", "this needs a login");
   const access = tx.get("access", caller.accessId);
   if (access === undefined || access.expiresMs <= now) {
     const why = access === undefined ? "was removed" : "has expired";

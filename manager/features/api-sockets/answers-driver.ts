@@ -1,7 +1,8 @@
 /** Answers an allowed request with the gateway's handlers, and keeps only the allowed fields. */
+import { AS_SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { SwarmEvent } from "../../api/event.ts";
-import type { EventSource, GatewayPorts } from "../../api/ports.ts";
+import type { EventSource, RouterPorts } from "../../api/ports.ts";
 import { createRouter } from "../../gateway/router.ts";
 import { EVENT_FIELDS, type Fields, keepFields } from "./allowed-fields.ts";
 import type { AllowedRequest } from "./allowed-requests.ts";
@@ -14,14 +15,14 @@ export type ReadAnswer =
 export type Answerer = (request: AllowedRequest, signal: AbortSignal) => Promise<ReadAnswer>;
 
 /** The caller must pass the read barrier before each request. The handlers then wait for nothing. */
-export function createAnswerer(ports: GatewayPorts): Answerer {
+export function createAnswerer(ports: RouterPorts): Answerer {
   const find = createRouter({
     ...ports,
     passesBarrier: true,
     events: allowedEvents(ports.events),
   });
   return async ({ url, fields }, signal) => {
-    const call = { header: () => undefined, body: new Uint8Array(), signal };
+    const call = { header: (name: string) => AS_SKEPD[name], body: new Uint8Array(), signal };
     const answer = await find("GET", url)(call);
     if (answer.kind === "stream" && fields === undefined) {
       return { kind: "events", chunks: answer.chunks };

@@ -12,7 +12,7 @@ import { cached } from "../../../shared/util/cached.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import type { GatewayPorts } from "../../api/ports.ts";
+import type { RouterPorts } from "../../api/ports.ts";
 import { onChange } from "../../store/on-change.ts";
 import type { Subscription } from "../../store/types.ts";
 import { parseReadRequest } from "./allowed-requests.ts";
@@ -48,13 +48,13 @@ interface Reader {
 }
 
 export class ReadApi {
-  readonly #ports: GatewayPorts;
+  readonly #ports: RouterPorts;
   readonly #clock: Clock;
   readonly #answer: Answerer;
   readonly #readers = new Map<NodeId, Reader>();
   readonly #allowances = new Allowances<NodeId>(BURST_MS, MS_A_SECOND);
 
-  constructor(ports: GatewayPorts, clock: Clock) {
+  constructor(ports: RouterPorts, clock: Clock) {
     this.#ports = ports;
     this.#clock = clock;
     this.#answer = createAnswerer(ports);

@@ -15,8 +15,8 @@ import { expireRecords } from "./expiry-loop.ts";
 import { NOTES, NOTES_PER_WINDOW, Notes, WINDOW_MS } from "./notes-loop.ts";
 
 const DAY_MS = 86_400_000;
-const ROOT = { name: "ops", from: "192.0.2.9" };
-const JANE = { name: "jane", from: "198.51.100.7", accessId: "jane-id" };
+const ROOT = { kind: "admin", name: "ops", from: "192.0.2.9" };
+const JANE = { kind: "login", name: "jane", from: "198.51.100.7", accessId: "jane-id" };
 const IN_SHOP = { "com.docker.stack.namespace": "shop" };
 
 let gateway: GatewayForTest;

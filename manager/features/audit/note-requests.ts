@@ -1,6 +1,6 @@
 /** Records a request's refusal, and lets its handler record what is no write. */
 
-import type { ApiCaller } from "../../../shared/domain/api/api-caller.ts";
+import { type ApiCaller, accessIdOf } from "../../../shared/domain/api/api-caller.ts";
 import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
 import { withoutRpcPrefix } from "../../../shared/domain/old-texts/rpc-prefix.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
@@ -49,21 +49,17 @@ export const noteRequest: NonNullable<ManagerFeature["aroundRequest"]> = async (
   }
 };
 
-function record(
-  { store, views, now }: GatewayPorts,
-  caller: ApiCaller | undefined,
-  note: AuditNote,
-): void {
+function record({ store, views, now }: GatewayPorts, caller: ApiCaller, note: AuditNote): void {
   const notes = views?.read(NOTES);
-  if (notes === undefined || caller === undefined || store.view(keepMsOf) === undefined) return;
+  if (notes === undefined || caller.kind === "skep" || store.view(keepMsOf) === undefined) return;
   const { refusal, serviceId } = note;
   const concerned = store.view((tx) =>
     serviceId === undefined || refusal !== undefined
-      ? concernedByLogin(tx, caller.accessId)
+      ? concernedByLogin(tx, accessIdOf(caller))
       : concernedByService(tx, tx.get("service", serviceId as ServiceId)),
   );
   // Strangers choose their own names, so their refusals share one limit.
-  const sender = caller.accessId ?? (refusal === undefined ? caller.name : "");
+  const sender = accessIdOf(caller) ?? (refusal === undefined ? caller.name : "");
   notes.add(`${refusal === undefined ? "call" : "refusal"} ${sender}`, {
     ...headOf(caller, note, now(), newId(notes.ports.rng)),
     ...concerned,

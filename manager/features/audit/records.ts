@@ -43,7 +43,7 @@ export function headOf(
 export function recordWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: WriteTx) => R): R {
   const result = write(tx);
   const { call, name, caller, now } = asked;
-  if (caller === undefined || keepMsOf(tx) === undefined) return result;
+  if (caller.kind === "skep" || keepMsOf(tx) === undefined) return result;
   // A deploy that changes nothing still takes its place in the order of deploys.
   const changes = tx.changes().filter(({ table }) => table !== "stackCommand");
   if (changes.length === 0) return result;

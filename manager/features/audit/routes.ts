@@ -102,5 +102,5 @@ export const AUDIT_ROUTES: readonly Route[] = [
     about:
       'Turns the audit on, and keeps its records for `{"KeepSeconds": N}` (`skep audit --keep`).',
   },
-  { method: "POST", path: AUDIT_NOTE_PATH, access: "read", handler: takeNote },
+  { method: "POST", path: AUDIT_NOTE_PATH, access: "read", isPublic: true, handler: takeNote },
 ];

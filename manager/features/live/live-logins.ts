@@ -26,9 +26,9 @@ export class LiveLogins {
   }
 
   /** Returns undefined for a reader that sees everything. Throws for one that may see nothing. */
-  limitsOf(caller: ApiCaller | undefined, now: Instant): Rights | undefined {
+  limitsOf(caller: ApiCaller, now: Instant): Rights | undefined {
     // skepd has refused a removed login already, so this thread may just be behind.
-    if (caller?.accessId !== undefined && this.#tx.get("access", caller.accessId) === undefined) {
+    if (caller.kind === "login" && this.#tx.get("access", caller.accessId) === undefined) {
       throw new ClusterError("UNAVAILABLE", `this manager does not know the login ${caller.name}`);
     }
     const rights = rightsOf(this.#tx, caller, now);
@@ -36,7 +36,7 @@ export class LiveLogins {
   }
 
   /** True if the login was written after this Raft index. */
-  hasChangedSince({ accessId = "" }: ApiCaller, index: number): boolean {
+  hasChangedSince(accessId: string, index: number): boolean {
     return (this.#tx.get("access", accessId)?.meta.versionIndex ?? 0) > index;
   }
 

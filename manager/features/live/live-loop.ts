@@ -318,13 +318,13 @@ export class LiveLoop {
   }
 
   /** Returns undefined for a reader that sees everything. Throws for one that may see nothing. */
-  limitsOf(caller: ApiCaller | undefined): Rights | undefined {
+  limitsOf(caller: ApiCaller): Rights | undefined {
     return this.#logins.limitsOf(caller, this.#options.clock.now());
   }
 
   /** What a login has got before a change of its rights is no base for later lines. */
-  mayResume(caller: ApiCaller | undefined, index: number): boolean {
-    return caller === undefined || !this.#logins.hasChangedSince(caller, index);
+  mayResume(caller: ApiCaller, index: number): boolean {
+    return caller.kind !== "login" || !this.#logins.hasChangedSince(caller.accessId, index);
   }
 
   /** Returns the ids of a limited reader's services, also of the removed ones. */

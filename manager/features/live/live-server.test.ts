@@ -3,6 +3,7 @@ import { type IncomingMessage, request, type Server } from "node:http";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { AS_SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import type { LiveLine, LiveTask } from "../../../shared/features/live/protocol.ts";
 import { PageFiles } from "../../../shared/node/page-server/page-files.ts";
 import { Slots } from "../../../shared/node/slots.ts";
@@ -54,7 +55,10 @@ afterEach(() => {
 
 function ask(path: string, headers = {}, method = "GET"): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    const asking = request({ socketPath: join(folder, "s"), path, headers, method }, resolve);
+    const asking = request(
+      { socketPath: join(folder, "s"), path, headers: { ...AS_SKEPD, ...headers }, method },
+      resolve,
+    );
     asking.once("error", reject).end();
   });
 }

@@ -29,8 +29,8 @@ export interface LivePorts {
   readonly slots: Slots;
   readonly loop: LiveLoop;
   readonly pageFiles: PageFiles;
-  /** True if a request that names no caller is refused. */
-  readonly requiresCaller: boolean;
+  /** True if skepd runs 0.4.0, whose callers have no kind. */
+  readonly isOldSkepd: boolean;
 }
 
 const MAX_BUCKETS = 2_000;
@@ -44,7 +44,7 @@ interface LiveRequest {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly query: URLSearchParams;
-  readonly caller: ApiCaller | undefined;
+  readonly caller: ApiCaller;
   readonly ports: LivePorts;
 }
 
@@ -137,7 +137,7 @@ async function answer(
   const isRead = request.method === "GET" || request.method === "HEAD";
   if (handler === undefined || !isRead) throw noRoute();
   request.resume();
-  const caller = parseApiCaller(String(request.headers[CALLER_HEADER] ?? ""), ports.requiresCaller);
+  const caller = parseApiCaller(String(request.headers[CALLER_HEADER] ?? ""), ports.isOldSkepd);
   // Refuses an unknown login before it waits for a turn.
   ports.loop.limitsOf(caller);
   const asked = { request, response, query: new URLSearchParams(query), caller, ports };

@@ -14,7 +14,7 @@ import { ClusterError, refusalOf } from "../../../shared/util/errors.ts";
 import type { LogIndex, NodeId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import { labelsOf, type ManagerFeature } from "../../api/feature.ts";
-import type { GatewayPorts, PlanQuestion } from "../../api/ports.ts";
+import type { PlanQuestion, RouterPorts } from "../../api/ports.ts";
 import { type ApiAnswer, json } from "../../api/route.ts";
 import { Control } from "../../control/control-server.ts";
 import { startDeciding } from "../../duties/deciding-duties.ts";
@@ -105,7 +105,7 @@ export class PlannedCluster {
     this.#answer = async ({ method, url, registryAuth, body, caller }) => {
       const headers = new Map([
         ["x-registry-auth", registryAuth],
-        [CALLER_HEADER, caller && formatApiCaller(caller)],
+        [CALLER_HEADER, formatApiCaller(caller)],
       ]);
       const header = (name: string): string | undefined => headers.get(name);
       return await find(method, url)({ header, body, signal: this.#life.signal });
@@ -270,7 +270,7 @@ function portsOf(
   consensus: LoopbackConsensus,
   features: readonly ManagerFeature[],
   views: DutyViews,
-): GatewayPorts {
+): RouterPorts {
   const now = (): Instant => clock.now();
   const unable = (what: string) => (): never => {
     throw new ClusterError("UNIMPLEMENTED", `a plan ${what}`);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import type {
   PlannedService,
   PlanReport,
@@ -51,7 +52,7 @@ function openPlan(store: RaftStore): Promise<PlannedCluster> {
 }
 
 const call = (method: string, url: string, body?: object): PlanQuestion => ({
-  ...{ kind: "request", method, url, registryAuth: undefined },
+  ...{ kind: "request", caller: SKEPD, method, url, registryAuth: undefined },
   body: new TextEncoder().encode(body === undefined ? "" : JSON.stringify(body)),
 });
 
@@ -64,7 +65,7 @@ function bodyOf(answer: ApiAnswer): any {
 }
 
 async function reportOf(plan: PlannedCluster): Promise<PlanReport> {
-  return bodyOf(await plan.ask({ kind: "report" })) as PlanReport;
+  return bodyOf(await plan.ask({ kind: "report", caller: SKEPD })) as PlanReport;
 }
 
 const web = (change: ServiceSpec = {}): ServiceSpec => ({
@@ -302,7 +303,7 @@ test("why names each node's reason, and the slot's earlier tasks", async () => {
     ],
   });
   const plan = await openPlan(store);
-  const why = bodyOf(await plan.ask({ kind: "why", name: "web.1" })) as WhyReport;
+  const why = bodyOf(await plan.ask({ kind: "why", caller: SKEPD, name: "web.1" })) as WhyReport;
   expect(why).toMatchObject({ Name: "web.1", Kind: "task", Running: 1, Waiting: [] });
   expect(why.Nodes?.map(({ Node, Refusal }) => [Node, Refusal])).toEqual([
     ["host-a", undefined],
@@ -313,7 +314,7 @@ test("why names each node's reason, and the slot's earlier tasks", async () => {
     ["failed", "exit 1"],
     ["running", undefined],
   ]);
-  const unknown = await plan.ask({ kind: "why", name: "nobody" });
+  const unknown = await plan.ask({ kind: "why", caller: SKEPD, name: "nobody" });
   expect(unknown).toMatchObject({ status: 404 });
   plan.close();
 });
@@ -330,7 +331,7 @@ test("why ignores how a job's earlier runs ended", async () => {
     tasks: [ended("t1", "failed", 0), ended("t2", "complete", 1)],
   });
   const plan = await openPlan(store);
-  const why = bodyOf(await plan.ask({ kind: "why", name: "backup" }));
+  const why = bodyOf(await plan.ask({ kind: "why", caller: SKEPD, name: "backup" }));
   expect(why).toMatchObject({ Running: 1, Wanted: 1, Waiting: [] });
   plan.close();
 });
@@ -344,7 +345,7 @@ test.each(["agent.host-a", "agent.a", "agent.a.t1"])(
       tasks: [task("t1", "agent", { slot: 0, nodeId: "a", state: "running" })],
     });
     const plan = await openPlan(store);
-    const why = bodyOf(await plan.ask({ kind: "why", name }));
+    const why = bodyOf(await plan.ask({ kind: "why", caller: SKEPD, name }));
     expect(why).toMatchObject({ Name: "agent.host-a", Kind: "task", Running: 1 });
     plan.close();
   },

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import type { PlannedService, PlanReport } from "../../../shared/domain/api/plan-report.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { on, withDb } from "../../../test/lib/volume-cases.ts";
@@ -25,9 +26,16 @@ async function plan(
   for (const spec of specs) {
     const body = new TextEncoder().encode(JSON.stringify(spec));
     const url = "/services/create";
-    await copy.ask({ kind: "request", method: "POST", url, registryAuth: undefined, body });
+    await copy.ask({
+      kind: "request",
+      caller: SKEPD,
+      method: "POST",
+      url,
+      registryAuth: undefined,
+      body,
+    });
   }
-  const answer = await copy.ask({ kind: "report" });
+  const answer = await copy.ask({ kind: "report", caller: SKEPD });
   copy.close();
   if (answer.kind !== "json") throw new Error(`an answer of the kind ${answer.kind}`);
   return (answer.value as PlanReport).Objects as readonly PlannedService[];

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
 import { HandClock, settle } from "../../../test/lib/hand-clock.ts";
@@ -15,16 +16,16 @@ test("a manager limits its open plans, and closes idle ones", async () => {
     image: () => store.image(),
   });
   const { signal } = new AbortController();
-  const ids = await Promise.all([1, 2, 3, 4].map(() => plans.open(signal)));
-  await expect(plans.open(signal)).rejects.toThrow("this manager has 4 open plans already");
+  const ids = await Promise.all([1, 2, 3, 4].map(() => plans.open(signal, SKEPD)));
+  await expect(plans.open(signal, SKEPD)).rejects.toThrow("this manager has 4 open plans already");
   await clock.advance(200_000);
   const [asked = ""] = ids;
-  expect(await plans.ask(asked, { kind: "report" })).toMatchObject({ status: 200 });
+  expect(await plans.ask(asked, { kind: "report", caller: SKEPD })).toMatchObject({ status: 200 });
   await clock.advance(200_000);
   await settle();
   expect(plans.count).toBe(1);
-  await plans.close(asked);
-  await expect(plans.ask(asked, { kind: "report" })).rejects.toThrow("not found");
+  await plans.close(asked, SKEPD);
+  await expect(plans.ask(asked, { kind: "report", caller: SKEPD })).rejects.toThrow("not found");
 });
 
 test("a plan is closed if its client is gone before it has the ID", async () => {
@@ -38,6 +39,6 @@ test("a plan is closed if its client is gone before it has the ID", async () => 
       return store.image();
     },
   });
-  await expect(plans.open(client.signal)).rejects.toThrow("aborted");
+  await expect(plans.open(client.signal, SKEPD)).rejects.toThrow("aborted");
   expect(plans.count).toBe(0);
 });

@@ -4,7 +4,7 @@
  */
 
 import { Worker } from "node:worker_threads";
-import type { ApiCaller } from "../../../shared/domain/api/api-caller.ts";
+import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { hostNetworks } from "../../../shared/node/host-networks.ts";
 import { IS_BUILT, packageFile } from "../../../shared/node/package-file.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
@@ -19,11 +19,13 @@ import { type LeaderRequests, NO_BYTES } from "../../api/requests.ts";
 import type { ApiAnswer } from "../../api/route.ts";
 import { REQUEST_TIMEOUT_MS } from "../../api/timeout.ts";
 import type { Consensus, StateImage } from "../../raft/consensus.ts";
+import { type Store } from "../../store/types.ts";
 import type { MemoryOption } from "../../task-limit/limit.ts";
 import type { CopiedLists } from "../../volumes/mounts/lists.ts";
 import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";
 
 export interface PlansOptions extends MemoryOption {
+  readonly store: Store;
   readonly image: () => StateImage;
   readonly consensus: Consensus;
   readonly nodeId: NodeId;
@@ -77,21 +79,22 @@ export class PlanThreads implements Plans {
     return this.#open.size;
   }
 
-  async open(signal: AbortSignal, holder?: ApiCaller): Promise<string> {
+  async open(signal: AbortSignal, caller: ApiCaller): Promise<string> {
     const { consensus, image, rng, features } = this.#options;
     await consensus.readBarrier(withTimeout(signal, REQUEST_TIMEOUT_MS));
-    this.#checkRoom(holder);
+    const accessId = this.#limitedIdOf(caller);
+    this.#checkRoom(caller.name, accessId);
     const state = image();
     const origin = this.#originAt(state.index);
     const plan = IS_BUILT ? openThread(origin, state) : openHere(origin, state, features);
     const id = newId<string>(rng);
-    this.#open.set(id, { plan, accessId: holder?.accessId, idle: this.#closeLater(id) });
+    this.#open.set(id, { plan, accessId, idle: this.#closeLater(id) });
     try {
       await plan;
       // No client knows its ID.
       signal.throwIfAborted();
     } catch (error) {
-      await this.close(id);
+      await this.close(id, SKEPD);
       throw error;
     }
     return id;
@@ -112,8 +115,8 @@ export class PlanThreads implements Plans {
     }
   }
 
-  async close(id: string, holder?: ApiCaller): Promise<void> {
-    const entry = this.#entryFor(id, holder);
+  async close(id: string, caller: ApiCaller): Promise<void> {
+    const entry = this.#entryFor(id, caller);
     if (entry === undefined) return;
     this.#open.delete(id);
     entry.idle.cancel();
@@ -124,7 +127,7 @@ export class PlanThreads implements Plans {
   }
 
   async closeAll(): Promise<void> {
-    await Promise.all([...this.#open.keys()].map((id) => this.close(id)));
+    await Promise.all([...this.#open.keys()].map((id) => this.close(id, SKEPD)));
   }
 
   /** An older leader has no such action, and would not look at the lists either. */
@@ -141,12 +144,19 @@ export class PlanThreads implements Plans {
   }
 
   /** For a limited caller, the plans of others are missing. */
-  #entryFor(id: string, caller: ApiCaller | undefined): Entry | undefined {
+  #entryFor(id: string, caller: ApiCaller): Entry | undefined {
     const entry = this.#open.get(id);
-    return caller === undefined || entry?.accessId === caller.accessId ? entry : undefined;
+    const accessId = this.#limitedIdOf(caller);
+    return accessId === undefined || entry?.accessId === accessId ? entry : undefined;
   }
 
-  #checkRoom(holder: ApiCaller | undefined): void {
+  #limitedIdOf(caller: ApiCaller): string | undefined {
+    if (caller.kind !== "login") return undefined;
+    const role = this.#options.store.view((tx) => tx.get("access", caller.accessId)?.role);
+    return role === "admin" ? undefined : caller.accessId;
+  }
+
+  #checkRoom(name: string, limitedId: string | undefined): void {
     const held = [...this.#open.values()].flatMap(({ accessId }) => accessId ?? []);
     const check = (who: string, count: number, most: number): void => {
       if (count < most) return;
@@ -154,13 +164,13 @@ export class PlanThreads implements Plans {
       throw new ClusterError("UNAVAILABLE", message);
     };
     check("this manager has", this.#open.size, MAX_OPEN);
-    if (holder === undefined) return;
-    check(`${holder.name} has`, held.filter((id) => id === holder.accessId).length, MAX_OF_A_LOGIN);
+    if (limitedId === undefined) return;
+    check(`${name} has`, held.filter((id) => id === limitedId).length, MAX_OF_A_LOGIN);
     check("the teams have", held.length, MAX_OF_LIMITED);
   }
 
   #closeLater(id: string): Timer {
-    return this.#options.clock.after(MAX_IDLE_MS, () => void this.close(id));
+    return this.#options.clock.after(MAX_IDLE_MS, () => void this.close(id, SKEPD));
   }
 
   #originAt(index: number): PlanOrigin {

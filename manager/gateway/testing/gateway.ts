@@ -20,6 +20,7 @@ import type { RaftStore } from "../../store/store.ts";
 import { storeForTest } from "../../store/testing.ts";
 import { NO_VIEWS, type ViewReader } from "../../topics/duty-views.ts";
 import { createGateway } from "../gateway-server.ts";
+import { asSkepByDefault, asSkepdByDefault } from "./default-caller.ts";
 
 export const NODE_ID: NodeId = "node0000000000000000000m1" as NodeId;
 export const CLUSTER_ID: ClusterId = "cluster000000000000000001" as ClusterId;
@@ -117,25 +118,27 @@ export async function gatewayForTest(
   });
   const lines: LogLine[] = [];
   const events: SwarmEvent[] = [];
-  const control = new Control({
-    features,
-    store,
-    consensus,
-    views,
-    leader: nowhere,
-    rng: seededRng(1),
-    hostNetworks: () => [],
-    freshSecrets: () => ({
-      workerSecret: "w".repeat(25),
-      managerSecret: "m".repeat(25),
-      unlockKey: new Uint8Array(32).fill(7),
+  const control = asSkepByDefault(
+    new Control({
+      features,
+      store,
+      consensus,
+      views,
+      leader: nowhere,
+      rng: seededRng(1),
+      hostNetworks: () => [],
+      freshSecrets: () => ({
+        workerSecret: "w".repeat(25),
+        managerSecret: "m".repeat(25),
+        unlockKey: new Uint8Array(32).fill(7),
+      }),
+      prepareRotation: async (ca) => ({ basis: rotationBasis(ca), rotation: NEXT_ROOT }),
+      usage: async () => new TextEncoder().encode('{"tasks":[]}'),
+      liveUsage: async () => new Uint8Array(),
+      sendTaskStream: () => false,
+      now,
     }),
-    prepareRotation: async (ca) => ({ basis: rotationBasis(ca), rotation: NEXT_ROOT }),
-    usage: async () => new TextEncoder().encode('{"tasks":[]}'),
-    liveUsage: async () => new Uint8Array(),
-    sendTaskStream: () => false,
-    now,
-  });
+  );
   const ports: GatewayPorts = {
     features,
     store,
@@ -163,5 +166,13 @@ export async function gatewayForTest(
       }),
     );
   });
-  return { listener: createGateway(ports), ports, store, consensus, control, lines, events };
+  return {
+    listener: asSkepdByDefault(createGateway(ports)),
+    ports,
+    store,
+    consensus,
+    control,
+    lines,
+    events,
+  };
 }

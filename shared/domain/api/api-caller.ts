@@ -2,32 +2,52 @@
  * Says who makes a request of the Docker API. skepd knows the client's connection, and tells its
  * manager in a header, which a follower passes on to the leader.
  *
- * INVARIANT: no request becomes an admin's by lacking the header. skepd names a caller in each
- * request, `SKEPD` in its own, and the manager refuses a request that names none.
+ * INVARIANT: no request becomes an admin's by lacking the header or a field of it. skepd names a
+ * caller in each request, `SKEPD` in its own, and the manager refuses a request that names none.
  */
-import { conform, list, object, refuse, string } from "../../util/document.ts";
+import { choice, conform, list, object, refuse, string } from "../../util/document.ts";
 import { CLIENT_HEADER } from "./docker-api.ts";
 
 export const CALLER_HEADER = "skep-caller";
 
-export interface ApiCaller {
+export type Identity =
+  /** Skep's own work. It may do everything, and the audit leaves it out. */
+  | { readonly kind: "skep" }
+  /** A client of skepd's socket or of its own TLS port, or a token with one of the page's roles. */
+  | { readonly kind: "admin" }
+  /** The `Access` with this id has its rights, which may be an admin's. */
+  | { readonly kind: "login"; readonly accessId: string }
+  /** It has proved nothing, like a CI job before its login, and reaches only `isPublic` routes. */
+  | { readonly kind: "nobody" };
+
+export type ApiCaller = Identity & {
   readonly name: string;
   /** The client's address, or the name of the node whose unix socket it uses. */
   readonly from: string;
-  /** The `Access` that has the caller's rights. A caller without one is an admin. */
-  readonly accessId?: string;
   /**
    * The images of this request that skepd has found the caller may run. For an admin, they are the
    * uploads of teams that skepd has put in place of the request's names.
    */
   readonly images?: readonly string[];
-}
+};
 
-/** The caller of skepd's own requests. It has an admin's rights, and the audit leaves it out. */
-export const SKEPD: ApiCaller = { name: "skepd", from: "its own work" };
+export const SKEPD: ApiCaller = { kind: "skep", name: "skepd", from: "its own work" };
 export const UNIX_SOCKET = "the unix socket";
 
-const CALLER = object({ name: string, from: string, accessId: string, images: list(string) });
+/** A leader of 0.4.0 knows Skep's own writes by exactly this text. */
+const SKEPD_TEXT = JSON.stringify({ name: SKEPD.name, from: SKEPD.from });
+const KIND = choice("admin", "login", "nobody");
+const CALLER = object({
+  kind: KIND,
+  name: string,
+  from: string,
+  accessId: string,
+  images: list(string),
+});
+
+export function accessIdOf(caller: ApiCaller): string | undefined {
+  return caller.kind === "login" ? caller.accessId : undefined;
+}
 
 /** Node refuses a header with other characters. */
 function ascii(text: string): string {
@@ -35,7 +55,7 @@ function ascii(text: string): string {
 }
 
 export function formatApiCaller(caller: ApiCaller): string {
-  return ascii(JSON.stringify(caller));
+  return caller.kind === "skep" ? SKEPD_TEXT : ascii(JSON.stringify(caller));
 }
 
 export function callerHeaders(caller: ApiCaller): Readonly<Record<string, string>> {
@@ -46,17 +66,25 @@ export function callerHeaders(caller: ApiCaller): Readonly<Record<string, string
 /** The headers of skepd's own requests. */
 export const AS_SKEPD: Readonly<Record<string, string>> = callerHeaders(SKEPD);
 
-/**
- * Returns undefined for skepd's own request.
- * @param isRequired if false, an empty text counts as skepd's own request
- */
-export function parseApiCaller(text: string, isRequired = false): ApiCaller | undefined {
-  if (text === "" && isRequired) {
+/** @param mayLackKind true if the sender runs 0.4.0, whose callers are admins unless they have an id */
+export function parseApiCaller(text: string, mayLackKind = false): ApiCaller {
+  if (text === "")
     refuse(CALLER_HEADER, "missing: expected who makes this request", "UNAUTHENTICATED");
-  }
-  if (text === "" || text === AS_SKEPD[CALLER_HEADER]) return undefined;
-  const { name = "", from = "", ...rest } = conform(documentOf(text), CALLER, CALLER_HEADER);
-  return { name, from, ...rest };
+  if (text === SKEPD_TEXT) return SKEPD;
+  const {
+    name = "",
+    from = "",
+    accessId,
+    images,
+    ...given
+  } = conform(documentOf(text), CALLER, CALLER_HEADER);
+  const implied = accessId === undefined ? "admin" : "login";
+  const kind = given.kind ?? (mayLackKind ? implied : undefined);
+  const named = { name, from, ...(images && { images }) };
+  if (kind === "login" && accessId !== undefined) return { kind, accessId, ...named };
+  if ((kind === "admin" || kind === "nobody") && accessId === undefined) return { kind, ...named };
+  const expected = "expected the kind admin or nobody, or login with an accessId";
+  return refuse(CALLER_HEADER, expected, "UNAUTHENTICATED");
 }
 
 function documentOf(text: string): unknown {

@@ -31,10 +31,10 @@ export interface ManagerStart {
   /** Serves the Docker API's swarm routes to skepd. */
   readonly apiSocket: string;
   /**
-   * True if each request must name its caller (api-caller.ts). A skepd of 0.3.0 names none, has no
-   * logins, and starts a newer manager if its files were upgraded while it ran.
+   * True if each caller has a kind (api-caller.ts). A skepd of 0.4.0 sends none, and starts a newer
+   * manager if its files were upgraded while it ran.
    */
-  readonly requiresCaller?: boolean;
+  readonly tagsCallers?: boolean;
   /** host:port for control traffic. */
   readonly listenAddr: string;
   /** host:port for other nodes. */

@@ -1,5 +1,6 @@
 /** Who uses the page. */
 
+import { type Identity } from "../../domain/api/api-caller.ts";
 import type { UiRole } from "../../domain/objects.ts";
 import type { Instant } from "../../util/clock.ts";
 
@@ -7,8 +8,8 @@ export interface Login {
   /** For the log and for services' histories. */
   readonly name: string;
   readonly role: UiRole;
-  /** The record with its rights in the cluster. Without one, only `role` limits it. */
-  readonly accessId?: string | undefined;
+  /** Only `role` limits an admin. */
+  readonly identity: Identity;
   readonly expiresMs: Instant;
   /** Aborts when the login has expired or was revoked. Everything that it opened ends. */
   readonly over: AbortSignal;

@@ -62,6 +62,7 @@ export class OneTimeLogins implements Logins {
     if (this.#sessions.size >= MAX_SESSIONS) oldest?.end();
     const login: Login = {
       name: "skep ui",
+      identity: { kind: "admin" },
       role: this.#options.role ?? "operator",
       expiresMs: clock.now() + SESSION_MS,
       over: over.signal,

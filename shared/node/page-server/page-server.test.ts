@@ -119,7 +119,7 @@ describe("the API", () => {
       line: "POST /services/web/update?version=7",
       body: '{"Name":"web"}',
       headers: {
-        "skep-caller": '{"name":"a operator","from":"127.0.0.1"}',
+        "skep-caller": '{"kind":"admin","name":"a operator","from":"127.0.0.1"}',
         "content-type": "application/json",
       },
     });

@@ -43,9 +43,9 @@ export class PageUpstream {
   }
 
   /** Tells skepd who asks. Only the socket of a node's own page believes that. */
-  as({ name, accessId }: Login, { remoteAddress = "" }: Socket): PageUpstream {
+  as({ name, identity }: Login, { remoteAddress = "" }: Socket): PageUpstream {
     const { host: from } = peerAddress(remoteAddress, 0);
-    const caller = formatApiCaller({ name, from, ...(accessId !== undefined && { accessId }) });
+    const caller = formatApiCaller({ ...identity, name, from });
     return new PageUpstream(this.#address, { [CALLER_HEADER]: caller });
   }
 

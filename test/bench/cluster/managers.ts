@@ -1,10 +1,12 @@
 /** Runs managers on loopback addresses, port 2377. */
+
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type ManagerExit, ManagerProcess } from "../../../agent/node/adapters/manager-process.ts";
 import { joinCluster } from "../../../agent/node/join-driver.ts";
 import { Supervisor } from "../../../agent/supervisor/supervisor-loop.ts";
 import { ApiClient, targetFrom } from "../../../cli/connection/api-client.ts";
+import { AS_SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { CONTROL_PORT, RAFT_PORT } from "../../../shared/domain/nodes/default-ports.ts";
 import type { FromManager, ManagerStart } from "../../../shared/domain/nodes/manager-ipc.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
@@ -28,6 +30,17 @@ export interface ManagersOptions {
   readonly profileFolder: string | undefined;
   /** This checkout's by default. */
   readonly build?: Build;
+}
+
+/** Names the caller, as skepd does. */
+class ManagerClient extends ApiClient {
+  override call<T>(path: string, options = {}): Promise<T> {
+    return super.call(path, { headers: AS_SKEPD, ...options });
+  }
+
+  override stream(path: string, options = {}): ReturnType<ApiClient["stream"]> {
+    return super.stream(path, { headers: AS_SKEPD, ...options });
+  }
 }
 
 export class BenchManager {
@@ -55,7 +68,7 @@ export class BenchManager {
     this.#start = start;
     this.addr = start.advertiseAddr;
     this.apiSocket = start.apiSocket;
-    this.api = new ApiClient(targetFrom(`unix://${start.apiSocket}`));
+    this.api = new ManagerClient(targetFrom(`unix://${start.apiSocket}`));
     const profile = [
       "--cpu-prof",
       "--cpu-prof-interval=4000",

@@ -1,5 +1,7 @@
 /** Loads a leader with hostile clients and many agents. */
+
 import { request } from "node:http";
+import { AS_SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { captureHello, Siege, says, saysNothing, saysTooMuch } from "../../lib/siege.ts";
 import { Fleet } from "../cluster/fleet-process.ts";
 import { type BenchManager, joinTokens } from "../cluster/managers.ts";
@@ -84,12 +86,15 @@ export class Crowd {
     while (talking.running < TALKERS) await new Promise((resolve) => setTimeout(resolve, 50));
     const path = `/services/${ID}/logs?stdout=1&follow=1`;
     this.#readers = Array.from({ length: READERS }, () => {
-      const reading = request({ socketPath: this.#leader.apiSocket, path }, (response) => {
-        response.on("data", (bytes: Buffer) => {
-          this.readBytes += bytes.length;
-        });
-        response.on("error", () => {}); // it was ended
-      });
+      const reading = request(
+        { socketPath: this.#leader.apiSocket, path, headers: AS_SKEPD },
+        (response) => {
+          response.on("data", (bytes: Buffer) => {
+            this.readBytes += bytes.length;
+          });
+          response.on("error", () => {}); // it was ended
+        },
+      );
       reading.on("error", () => {});
       reading.end();
       return reading;

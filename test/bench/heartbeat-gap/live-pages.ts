@@ -1,5 +1,7 @@
 /** Web pages that follow the live state while tasks come and go. */
+
 import { type ClientRequest, request } from "node:http";
+import { AS_SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { liveSocketOf } from "../../../shared/domain/nodes/live-socket.ts";
 import type { BenchManager } from "../cluster/managers.ts";
 
@@ -16,12 +18,15 @@ export async function openPages(options: {
   let [bytes, tasks] = [0, 0];
   for (let page = 0; page < count; page++) {
     const path = "/skep/v1/live";
-    const reading = request({ socketPath: liveSocketOf(leader.apiSocket), path }, (response) => {
-      response.on("data", (part: Buffer) => {
-        bytes += part.length;
-      });
-      response.on("error", () => {});
-    });
+    const reading = request(
+      { socketPath: liveSocketOf(leader.apiSocket), path, headers: AS_SKEPD },
+      (response) => {
+        response.on("data", (part: Buffer) => {
+          bytes += part.length;
+        });
+        response.on("error", () => {});
+      },
+    );
     reading.on("error", () => {}).end();
     pages.push(reading);
   }

@@ -1,9 +1,11 @@
 /** Clients that subscribe to all events but never read. */
+
 import { connect, type Socket } from "node:net";
+import { AS_SKEPD, CALLER_HEADER } from "../../../shared/domain/api/api-caller.ts";
 import type { BenchManager } from "../cluster/managers.ts";
 
 const SECRETS_AT_ONCE = 8;
-const REQUEST = "GET /events HTTP/1.1\r\nHost: skep\r\n\r\n";
+const REQUEST = `GET /events HTTP/1.1\r\nHost: skep\r\n${CALLER_HEADER}: ${AS_SKEPD[CALLER_HEADER]}\r\n\r\n`;
 
 export async function hangWatchers(options: {
   readonly leader: BenchManager;

@@ -1,9 +1,11 @@
 /** The docker CLI's commands outside Swarm work through the proxy. */
+
 import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { chooseAdminApi } from "../../../agent/engine-proxy/adapters/exchange.ts";
 import {
   createEngineProxy,
   type EngineProxy,
@@ -53,7 +55,7 @@ beforeAll(async () => {
     logger: silentLogger,
   });
   await new Promise<void>((resolve) => {
-    proxy.createServer().listen(join(folder, "skepd.sock"), resolve);
+    proxy.createServer(chooseAdminApi).listen(join(folder, "skepd.sock"), resolve);
   });
   const script = "i=0; while true; do echo line $i; i=$((i+1)); sleep 0.2; done";
   const run = ["run", "-d", "--network", "none", BUSYBOX_IMAGE, "sh", "-c", script];

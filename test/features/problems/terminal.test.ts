@@ -1,4 +1,5 @@
 /** `skep status` and the waits, at a real gateway in front of a cluster on virtual time. */
+
 import { createServer } from "node:http";
 import { expect, onTestFinished, test } from "vitest";
 import { CliError, EXIT } from "../../../cli/base/exit.ts";
@@ -9,6 +10,7 @@ import { awaitStack } from "../../../cli/waiting/await-stack.ts";
 import { waitUntilConverged } from "../../../cli/waiting/converge.ts";
 import { PROBLEMS_VIEW } from "../../../manager/features/problems/source.ts";
 import { createGateway } from "../../../manager/gateway/gateway-server.ts";
+import { asSkepdByDefault } from "../../../manager/gateway/testing/default-caller.ts";
 import { gatewayForTest } from "../../../manager/gateway/testing/gateway.ts";
 import { mounting } from "../../lib/volume-cluster.ts";
 import { on, ProblemCluster } from "./problem-cluster.ts";
@@ -23,7 +25,9 @@ async function terminal(listFailure) {
   cluster.views.publish(PROBLEMS_VIEW, cluster.manager(), signal);
   const { store, views, clock } = cluster;
   const { ports } = await gatewayForTest();
-  const server = createServer(createGateway({ ...ports, store, views, passesBarrier: true }));
+  const server = createServer(
+    asSkepdByDefault(createGateway({ ...ports, store, views, passesBarrier: true })),
+  );
   await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
   onTestFinished(() => void server.close().closeAllConnections());
   const client = new ApiClient(targetFrom(`tcp://127.0.0.1:${server.address().port}`));

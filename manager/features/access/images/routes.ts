@@ -19,7 +19,7 @@ const listUploads: Handler = async ({ query, signal, caller }, ports) => {
   const stacksIn = (tx: ReadTx): readonly OwnedStack[] =>
     [...tx.all("ownedStack")].filter(({ id }) => wanted === null || id === wanted);
   // skepd asks this for each service of a stack, and clusters without teams must not wait for it.
-  if (caller === undefined && ports.store.view(stacksIn).length === 0) return json([]);
+  if (caller.kind === "skep" && ports.store.view(stacksIn).length === 0) return json([]);
   return read(ports, signal, (tx) => json(stacksIn(tx).map((stack) => reportOf(tx, stack))));
 };
 

@@ -67,10 +67,10 @@ async function certified(
 }
 
 const showSelf: Handler = async ({ caller }, { store }) => {
-  const { name = "", accessId: id } = caller ?? {};
+  const { name } = caller;
   const admin: SelfReport = { Name: name, Role: "admin", Stacks: [], Grants: [] };
-  if (id === undefined) return json(admin);
-  return json(selfOf(store.view((tx) => tx.get("access", id)) ?? refuseUnknown(name)));
+  if (caller.kind !== "login") return json(admin);
+  return json(selfOf(store.view((tx) => tx.get("access", caller.accessId)) ?? refuseUnknown(name)));
 };
 
 export const LOGIN_ROUTES: readonly Route[] = [

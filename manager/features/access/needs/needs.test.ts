@@ -170,7 +170,9 @@ async function forWalk() {
   };
   const others = [await login("bob", "read", ["shop"]), await login("eve", "deploy", ["other"])];
   const lacked = (spec) =>
-    store.view((tx) => lackedFor(tx, rightsOf(tx, { accessId: "jane" }, 0), spec, "owner1"));
+    store.view((tx) =>
+      lackedFor(tx, rightsOf(tx, { kind: "login", accessId: "jane" }, 0), spec, "owner1"),
+    );
   const check = (client, spec) => client.deploy({ Services: [spec] }, { Check: true });
   const root = await login("root", "admin", []);
   /** Returns the denials that the role deploy gets. Asserts what the other roles get. */

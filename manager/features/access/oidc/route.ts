@@ -37,7 +37,7 @@ const MAX_SUBJECT = 300;
 const logIn: Handler = async ({ body, caller, signal, now }, ports) => {
   const { Token = "", CSR = "", Name } = conform(parseJson(body), REQUEST, "");
   requestedKey(CSR);
-  const from = caller?.from ?? "";
+  const { from } = caller;
   // Anybody can write any subject into a token, so the audit gets only a verified one.
   let subject = "an unverified token";
   try {
@@ -52,7 +52,7 @@ const logIn: Handler = async ({ body, caller, signal, now }, ports) => {
     const login = chooseLogin(verified, fingerprintOfCa(ca.certPem), Name, now);
     const endMs = Math.min(ports.now() + login.trust.certificateMs, login.expiresMs);
     const Certificate = await certifyLogin(ca, CSR, login.id, endMs);
-    const named = { name: login.name, from, accessId: login.id };
+    const named = { kind: "login", name: login.name, from, accessId: login.id } as const;
     ports.audit?.({ action: "login", subject, caller: named });
     const answer = { Login: selfOf(login), Certificate, CertificateExpiresAt: timestamp(endMs) };
     return json(answer satisfies JobLogin);
@@ -63,7 +63,7 @@ const logIn: Handler = async ({ body, caller, signal, now }, ports) => {
       action: "login",
       subject,
       refusal: message,
-      caller: { name: "a CI job", from },
+      caller: { kind: "nobody", name: "a CI job", from },
     });
     // The audit would record a thrown refusal again, without the job's subject.
     return json({ message }, httpStatus);
@@ -116,6 +116,7 @@ export const OIDC_ROUTE: Route = {
   method: "POST",
   path: OIDC_PATH,
   access: "admin",
+  isPublic: true,
   handler: logIn,
   about:
     "Trades a CI job's `Token` for a certificate (`skep login`). On the port for logins, it is the only route for a client without a certificate.",

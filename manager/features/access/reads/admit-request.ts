@@ -17,7 +17,8 @@ export const admitRequest: NonNullable<ManagerFeature["aroundRequest"]> = (
   ports,
   next,
 ) => {
-  if (caller?.accessId === undefined) return next(ports);
+  const isFree = caller.kind === "nobody" ? route.isPublic : caller.kind !== "login";
+  if (isFree) return next(ports);
   const admit = (tx: ReadTx): Rights | undefined => {
     const rights = rightsOf(tx, caller, ports.now());
     if (rights !== undefined) requireRole(rights, route.access, `${route.method} ${route.path}`);
@@ -28,7 +29,7 @@ export const admitRequest: NonNullable<ManagerFeature["aroundRequest"]> = (
   };
   const answer = (rights: Rights | undefined): ReturnType<typeof next> => {
     if (rights !== undefined) {
-      return next(limitedPorts(ports, { caller, route, rightsIn: (tx) => admit(tx) ?? changed() }));
+      return next(limitedPorts(ports, { route, rightsIn: (tx) => admit(tx) ?? changed() }));
     }
     const check = (): void => void (ports.store.view(admit) && changed());
     return next({ ...ports, consensus: afterBarrier(ports.consensus, check) });

@@ -2,15 +2,14 @@
  * The ports that a route's handler gets for a limited caller. Each is narrowed to the caller's
  * stacks or closed, so a handler can't show more by mistake.
  */
-import type { ApiCaller } from "../../../../shared/domain/api/api-caller.ts";
 import { jsonBytes } from "../../../../shared/domain/api/json-bytes.ts";
 import { LOG_SEARCH_PATH } from "../../../../shared/features/logs/search.ts";
 import { EXTRACT_PATH } from "../../../../shared/features/volume-backups/extract.ts";
 import { parseJson } from "../../../../shared/util/document.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
 import type { ServiceId, TaskId } from "../../../../shared/util/ids.ts";
-import type { EventSource, GatewayPorts, LogReader, Plans } from "../../../api/ports.ts";
-import { type LeaderRequests, sentBy } from "../../../api/requests.ts";
+import type { EventSource, GatewayPorts, LogReader } from "../../../api/ports.ts";
+import { type LeaderRequests } from "../../../api/requests.ts";
 import type { Route } from "../../../api/route.ts";
 import type { Consensus } from "../../../raft/consensus.ts";
 import type { Change, ChangeBatch, ReadTx, Store } from "../../../store/types.ts";
@@ -24,7 +23,6 @@ import { removedServicesOf } from "./removed-services.ts";
 import { frozenFor, shownTo, visibleTo } from "./visible.ts";
 
 interface Admitted {
-  readonly caller: ApiCaller;
   readonly route: Route;
   /** Throws once the caller may no longer call the route. */
   readonly rightsIn: (tx: ReadTx) => Rights;
@@ -38,7 +36,7 @@ function closed(): never {
 }
 
 export function limitedPorts(ports: GatewayPorts, admitted: Admitted): GatewayPorts {
-  const { caller, route, rightsIn } = admitted;
+  const { route, rightsIn } = admitted;
   const rights = (): Rights => ports.store.view(rightsIn);
   const store = limitedStore(ports.store, rightsIn);
   const serviceIds = (): readonly string[] =>
@@ -58,7 +56,7 @@ export function limitedPorts(ports: GatewayPorts, admitted: Admitted): GatewayPo
     logs: limitedLogs(ports.logs, store),
     events: limitedEvents(ports.events, rights),
     views: ports.views && limitedViews(ports.views, store, rights),
-    plans: ports.plans && limitedPlans(ports.plans, caller),
+    plans: ports.plans,
     // The search keeps to `searchedServices`, and an extraction to what the leader has allowed.
     // No other handler knows how to ask a node for less.
     reachNode: [LOG_SEARCH_PATH, EXTRACT_PATH].includes(route.path) ? ports.reachNode : undefined,
@@ -140,7 +138,7 @@ function limitedControl(
   rights: () => Rights,
 ): LeaderRequests {
   return {
-    ...sentBy(control, {}),
+    ...control,
     async usage(request, signal) {
       const bytes = await control.usage(request, signal);
       if (rights().seesAll) return bytes;
@@ -194,13 +192,5 @@ function limitedViews(views: ViewReader, store: Store, rights: () => Rights): Vi
       const keeper = key === PROBLEMS_VIEW ? views.read(PROBLEMS_VIEW) : undefined;
       return keeper && (limited(keeper) as View);
     },
-  };
-}
-
-function limitedPlans(plans: Plans, caller: ApiCaller): Plans {
-  return {
-    open: (signal) => plans.open(signal, caller),
-    ask: (id, question) => plans.ask(id, { ...question, caller }),
-    close: (id) => plans.close(id, caller),
   };
 }

@@ -90,7 +90,7 @@ describe.each([
     const idOf = (name) => `task${named("service", name).id}`;
     const error = taskError(reasonWith(idOf), rest);
     const id = idOf("shop_db");
-    const rights = store.view((tx) => rightsOf(tx, { accessId: "shop" }, START_MS));
+    const rights = store.view((tx) => rightsOf(tx, { kind: "login", accessId: "shop" }, START_MS));
     const lines = new OwnLines(rights);
     const stateLine = () => ({ kind: "state", state: store.view(projectState) });
     lines.of(stateLine());
@@ -166,7 +166,7 @@ test.for([
   expect(JSON.stringify(await read("shop"))).not.toContain("boss");
   expect([message, form].map(mayNameOthers)).toEqual([true, false]);
   store.view((tx) => {
-    const lines = new OwnLines(rightsOf(tx, { accessId: "shop" }, START_MS));
+    const lines = new OwnLines(rightsOf(tx, { kind: "login", accessId: "shop" }, START_MS));
     const { services } = lines.of({ kind: "state", state: projectState(tx) }).state;
     expect(services.find(({ name }) => name === "shop_db").update.message).not.toContain("boss");
     expect(quotesOthers(tx, named("service", "shop_db"), { kind: "update" })).toBe(true);

@@ -112,7 +112,7 @@ describe("the live state", () => {
     const teams = await teamsForTest();
     const response = new PassThrough();
     const lines = collectLines(response);
-    const caller = { name: "shop", from: "", accessId: "shop" };
+    const caller = { kind: "login", name: "shop", from: "", accessId: "shop" };
     teams.loop.stream.add(response, undefined, () => teams.loop.limitsOf(caller));
     const passes = () => teams.clock.advance(6_000).then(settle);
     return { ...teams, response, lines, passes };

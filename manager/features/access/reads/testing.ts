@@ -16,7 +16,6 @@ import { seededRng } from "../../../../shared/util/rng.ts";
 import { HandClock } from "../../../../test/lib/hand-clock.ts";
 import { META, task } from "../../../../test/lib/objects.ts";
 import { tempFolder } from "../../../../test/lib/temp-folder.ts";
-import { sentBy } from "../../../api/requests.ts";
 import { createGateway } from "../../../gateway/gateway-server.ts";
 import { gatewayForTest, NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { listen } from "../../../gateway/testing/http-client.ts";
@@ -71,7 +70,8 @@ export function stackFile(stack, version = 1) {
 
 /** The login of a team has its stack's name, and `boss` is the unix socket. */
 export function headersOf(login) {
-  const caller = { name: login, from: "test", ...(login !== "boss" && { accessId: login }) };
+  const identity = login === "boss" ? { kind: "admin" } : { kind: "login", accessId: login };
+  const caller = { ...identity, name: login, from: "test" };
   return { [CALLER_HEADER]: formatApiCaller(caller) };
 }
 
@@ -226,7 +226,7 @@ export async function teamsForTest() {
     ...{ ...gateway.ports, views, plans, events: telemetry.store },
     reachNode: await nodeWithLogs(kept),
     control: {
-      ...sentBy(gateway.control, {}),
+      ...gateway.control,
       usage: async () => jsonBytes({ tasks: all("task").map(sample), nodes: [] }),
     },
   };

@@ -255,7 +255,7 @@ describe("names", () => {
 
   test("of other stacks lead to no action", async () => {
     const { jane, control, named } = await teamsForTest();
-    const caller = JSON.stringify({ name: "jane", from: "", accessId: "jane" });
+    const caller = JSON.stringify({ kind: "login", name: "jane", from: "", accessId: "jane" });
     const signal = AbortSignal.timeout(5_000);
     const { id } = named("service", "billing_db");
     for (const [kind, name] of [
@@ -380,7 +380,9 @@ describe("a service that has more than the caller's grants", () => {
         serviceName: name,
         specVersion: specVersion ?? newest,
       };
-      store.view((tx) => requireEntry(tx, rightsOf(tx, { accessId: "jane" }, 0), task));
+      store.view((tx) =>
+        requireEntry(tx, rightsOf(tx, { kind: "login", accessId: "jane" }, 0), task),
+      );
     };
 
   test("may be scaled, restarted, stopped, deployed unchanged and removed", async () => {
@@ -501,7 +503,7 @@ test("the role read changes nothing, and deploy nothing of the cluster", async (
   const { control, login } = await teamsForTest();
   await login("bob", "read", ["shop"]);
   const signal = AbortSignal.timeout(5_000);
-  const of = (accessId) => JSON.stringify({ name: accessId, from: "", accessId });
+  const of = (accessId) => JSON.stringify({ kind: "login", name: accessId, from: "", accessId });
   const specJson = Buffer.from(JSON.stringify(app("web")));
   const create = { kind: "service", specJson, registryAuth: new Uint8Array(), caller: of("bob") };
   await expect(control.create(create, signal)).rejects.toThrow("expected deploy");

@@ -41,7 +41,7 @@ const guards: WeakMap<ReadTx, Guard> = new WeakMap();
 
 export function guardWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: WriteTx) => R): R {
   const rights = rightsOf(tx, asked.caller, asked.now);
-  const { images = [] } = asked.caller ?? {};
+  const { images = [] } = asked.caller;
   if (rights === undefined) {
     return write(tx.count("ownedStack") === 0 ? tx : guarded(tx, undefined, images));
   }

@@ -60,6 +60,7 @@ export async function teamsForTest(grants = []) {
   const clock = new HandClock();
   const { features, consensus, image } = gateway.ports;
   const plans = new PlanThreads({
+    store,
     features,
     consensus,
     image,
@@ -73,7 +74,13 @@ export async function teamsForTest(grants = []) {
   const named = (kind, name) => store.view((tx) => tx.by(kind, "name", name)[0]);
 
   function client(name, accessId, images = accessId && IMAGES) {
-    const caller = formatApiCaller({ name, from: "test", accessId, images });
+    const caller = formatApiCaller({
+      kind: accessId ? "login" : "admin",
+      name,
+      from: "test",
+      accessId,
+      images,
+    });
     const send = async (method, path, body, headers = {}) => {
       const answer = await ask(method, path, body, { [CALLER_HEADER]: caller, ...headers });
       const json = answer.text === "" ? undefined : answer.json;

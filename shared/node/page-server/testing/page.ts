@@ -53,7 +53,13 @@ class TestLogins implements Logins {
     const [over, unconfirmed] = [new AbortController(), new AbortController()];
     this.ends.set(role, over).set(`${role} consoles`, unconfirmed);
     const signals = { over: over.signal, unconfirmed: unconfirmed.signal };
-    this.#logins.set(role, { name: `a ${role}`, role, expiresMs: 1, ...signals });
+    this.#logins.set(role, {
+      name: `a ${role}`,
+      role,
+      identity: { kind: "admin" },
+      expiresMs: 1,
+      ...signals,
+    });
   }
 }
 

@@ -1,4 +1,5 @@
 /** A VolumeCluster with the real dispatcher, acting duties and API, whose nodes are Hosts. */
+
 import type { ManagerConnection } from "../../../../agent/session/manager-connection.ts";
 import { type DutyPorts, startActing } from "../../../../manager/api/feature.ts";
 import { PROBLEM_SOURCE } from "../../../../manager/api/problem-source.ts";
@@ -11,6 +12,7 @@ import { PlanThreads } from "../../../../manager/features/plan/plans-driver.ts";
 import { ProblemsLoop } from "../../../../manager/features/problems/problems-loop.ts";
 import { PROBLEMS_VIEW } from "../../../../manager/features/problems/source.ts";
 import { createRouter } from "../../../../manager/gateway/router.ts";
+import { asSkepByDefault } from "../../../../manager/gateway/testing/default-caller.ts";
 import { CLUSTER_ID } from "../../../../manager/gateway/testing/gateway.ts";
 import { FEATURES } from "../../../../manager/process/features.ts";
 import type { Consensus } from "../../../../manager/raft/consensus.ts";
@@ -121,7 +123,7 @@ export class DataCluster extends VolumeCluster {
     const telemetry = { recordUsage: () => {}, recordHealth: () => {} };
     this.#dispatcher = new Dispatcher({ ...common, telemetry });
     startActing(common, this.#dispatcher.start(signal), signal);
-    const control = new Control({ ...common, hostNetworks: () => [] });
+    const control = asSkepByDefault(new Control({ ...common, hostNetworks: () => [] }));
     const image = () => this.store.image();
     // A plan holds the clock, but the leader needs time to ask the nodes for it.
     const actOnCluster = (...request): Promise<unknown> => {

@@ -12,6 +12,7 @@ import {
 import type { CliContext } from "../../../../cli/context/context.ts";
 import { travel } from "../../../../cli/features/migration/move/travel-driver.ts";
 import { programFor } from "../../../../cli/program/program.ts";
+import { AS_SKEPD, CALLER_HEADER } from "../../../../shared/domain/api/api-caller.ts";
 import { jsonBytes } from "../../../../shared/domain/api/json-bytes.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../../shared/features/migration/api.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
@@ -97,7 +98,7 @@ export class Terminal {
     const bytes = body === undefined ? new Uint8Array() : jsonBytes(body);
     try {
       const request = {
-        header: () => undefined,
+        header: (name: string) => (name === CALLER_HEADER ? AS_SKEPD[name] : undefined),
         body: bytes,
         signal: new AbortController().signal,
       };

@@ -1,0 +1,36 @@
+import { expect, test } from "vitest";
+import { formatApiCaller, parseApiCaller, SKEPD } from "./api-caller.ts";
+
+const named = { name: "jane", from: "192.0.2.7" };
+
+test.each([
+  SKEPD,
+  { kind: "admin", ...named },
+  { kind: "login", accessId: "id", ...named, images: ["app:1"] },
+  { kind: "nobody", ...named },
+])("reads the kind $kind as it was written", (caller) => {
+  expect(parseApiCaller(formatApiCaller(caller))).toEqual(caller);
+  expect(parseApiCaller(formatApiCaller(caller), true)).toEqual(caller);
+});
+
+test.each([
+  "",
+  "{}",
+  "null",
+  JSON.stringify(named),
+  JSON.stringify({ ...named, accessId: "id" }),
+  JSON.stringify({ ...named, kind: "" }),
+  JSON.stringify({ ...named, kind: "login" }),
+  JSON.stringify({ ...named, kind: "skep" }),
+  JSON.stringify({ ...named, kind: "admin", accessId: "id" }),
+])("refuses %j", (text) => {
+  expect(() => parseApiCaller(text)).toThrow("skep-caller");
+});
+
+test("reads the callers of 0.4.0, and names Skep itself as that release does", () => {
+  const old = (caller) => parseApiCaller(JSON.stringify(caller), true);
+  expect(old(named)).toEqual({ kind: "admin", ...named });
+  expect(old({ ...named, accessId: "id" })).toEqual({ kind: "login", accessId: "id", ...named });
+  expect(() => parseApiCaller("", true)).toThrow("missing");
+  expect(formatApiCaller(SKEPD)).toBe('{"name":"skepd","from":"its own work"}');
+});
