@@ -31,6 +31,7 @@ interface UiToken {
   /** Only a token with a login's record has these two. */
   readonly Stacks?: readonly string[];
   readonly Grants?: readonly string[];
+  readonly StackGrants?: LoginRights["StackGrants"];
   readonly Digest: string;
   readonly ExpiresAt: string;
 }
@@ -48,8 +49,9 @@ const SHARED_MS = 250;
 /** These roles get the page's buttons. The cluster limits `deploy` to its stacks. */
 const OPERATORS: readonly string[] = ["operator", "deploy", "admin"];
 
-function rightsOf({ Role, Stacks = [], Grants = [] }: UiToken): LoginRights {
-  return { Role: ACCESS_ROLES.find((role) => role === Role) ?? "read", Stacks, Grants };
+function rightsOf({ Role, Stacks = [], Grants = [], StackGrants }: UiToken): LoginRights {
+  const known = ACCESS_ROLES.find((role) => role === Role);
+  return { Role: known ?? "read", Stacks, Grants, StackGrants };
 }
 
 class ClusterLogin implements Login {

@@ -6,6 +6,7 @@ import { timestamp } from "../api/json.ts";
 import { NO_BYTES } from "../api/requests.ts";
 import { empty, type Handler, idOf, json, type Route, read, write } from "../api/route.ts";
 import { onlyCluster } from "../store/the-cluster.ts";
+import { stackGrantsOf } from "../store/owners.ts";
 import type { ReadTx } from "../store/types.ts";
 
 /** skepd asks every few seconds while somebody uses the page. */
@@ -20,7 +21,9 @@ const listTokens: Handler = async (request, ports) => {
   const holds = ({ expiresMs }: Access | UiToken): boolean => expiresMs > now;
   const render = (tx: ReadTx): readonly object[] => [
     ...tokensIn(tx).filter(holds).map(renderToken),
-    ...pageLoginsIn(tx).filter(holds).map(renderLogin),
+    ...pageLoginsIn(tx)
+      .filter(holds)
+      .map((login) => renderLogin(tx, login)),
   ];
   const confirmed = await read(ports, withTimeout(signal, CONFIRM_TIMEOUT_MS), render).catch(
     () => undefined,
@@ -41,7 +44,7 @@ function renderToken({ id, name, role, digest, createdMs, expiresMs }: UiToken):
 }
 
 /** A token with `Stacks` has a login's record, and its `ID` is the record's. */
-function renderLogin(access: Access): object {
+function renderLogin(tx: ReadTx, access: Access): object {
   const { id, meta, name, role, stacks, grants, tokenDigest, expiresMs } = access;
   return {
     ID: id,
@@ -49,6 +52,7 @@ function renderLogin(access: Access): object {
     Role: role,
     Stacks: stacks,
     Grants: grants,
+    StackGrants: stackGrantsOf(tx, access),
     Digest: tokenDigest,
     CreatedAt: timestamp(meta.createdMs),
     ExpiresAt: timestamp(expiresMs),

@@ -1,4 +1,5 @@
 /** Finds the team that has an object, as the `owner` of its OwnedStack. Undefined means none. */
+import type { Access } from "../../shared/domain/objects.ts";
 import { parseFolderName } from "../../shared/domain/volumes/folders.ts";
 import { placesOf } from "../../shared/features/sites/labels.ts";
 import { sitesIn } from "./sites.ts";
@@ -10,6 +11,16 @@ export function ownerOfVolume(tx: Pick<ReadTx, "get" | "by">, name: string): str
   const folder = parseFolderName(name);
   if (folder === undefined) return recordOfVolume(tx, name)?.owner;
   return tx.by("service", "name", folder.service)[0]?.owner;
+}
+
+/** Returns the grants that a login shares with its stacks, by their names, or undefined for none. */
+export function stackGrantsOf(
+  tx: Pick<ReadTx, "get">,
+  { role, stacks }: Access,
+): Readonly<Record<string, readonly string[]>> | undefined {
+  const owned = role === "deploy" ? stacks.flatMap((name) => tx.get("ownedStack", name) ?? []) : [];
+  const shared = owned.flatMap(({ id, grants }) => (grants ? [[id, grants] as const] : []));
+  return shared.length > 0 ? Object.fromEntries(shared) : undefined;
 }
 
 /** A host whose paths belong to several owners has none. */

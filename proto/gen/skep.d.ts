@@ -2514,6 +2514,8 @@ export namespace skep {
 
             ca: string;
 
+            team: string;
+
             static encode(message: skep.v1.BackupSecrets.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupSecrets & skep.v1.BackupSecrets.$Shape;
@@ -2534,6 +2536,8 @@ export namespace skep {
                 knownHosts?: (string|null);
 
                 ca?: (string|null);
+
+                team?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -3138,6 +3142,8 @@ export namespace skep {
 
             savedVolumes: string;
 
+            servesTeams: boolean;
+
             static encode(message: skep.v1.ClusterBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterBackup & skep.v1.ClusterBackup.$Shape;
@@ -3170,6 +3176,8 @@ export namespace skep {
                 triedVolumes?: (string|null);
 
                 savedVolumes?: (string|null);
+
+                servesTeams?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -4800,6 +4808,8 @@ export namespace skep {
 
             removedRuns: string[];
 
+            grants: string[];
+
             static encode(message: skep.v1.OwnedStack.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OwnedStack & skep.v1.OwnedStack.$Shape;
@@ -4818,6 +4828,8 @@ export namespace skep {
                 removedServices?: (string[]|null);
 
                 removedRuns?: (string[]|null);
+
+                grants?: (string[]|null);
 
                 $unknowns?: Uint8Array[];
             }

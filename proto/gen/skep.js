@@ -7659,6 +7659,8 @@ export const skep = $root.skep = (() => {
 
             BackupSecrets.prototype.ca = "";
 
+            BackupSecrets.prototype.team = "";
+
             BackupSecrets.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -7678,6 +7680,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.knownHosts);
                 if (message.ca != null && $Object.hasOwnProperty.call(message, "ca") && message.ca !== "")
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.ca);
+                if (message.team != null && $Object.hasOwnProperty.call(message, "team") && message.team !== "")
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.team);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7763,6 +7767,15 @@ export const skep = $root.skep = (() => {
                                 message.ca = value;
                             else
                                 delete message.ca;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.team = value;
+                            else
+                                delete message.team;
                             continue;
                         }
                     }
@@ -9523,6 +9536,8 @@ export const skep = $root.skep = (() => {
 
             ClusterBackup.prototype.savedVolumes = "";
 
+            ClusterBackup.prototype.servesTeams = false;
+
             ClusterBackup.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -9554,6 +9569,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 11, wireType 2 =*/90).string(message.triedVolumes);
                 if (message.savedVolumes != null && $Object.hasOwnProperty.call(message, "savedVolumes") && message.savedVolumes !== "")
                     writer.uint32(/* id 12, wireType 2 =*/98).string(message.savedVolumes);
+                if (message.servesTeams != null && $Object.hasOwnProperty.call(message, "servesTeams") && message.servesTeams !== false)
+                    writer.uint32(/* id 13, wireType 0 =*/104).bool(message.servesTeams);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9678,6 +9695,15 @@ export const skep = $root.skep = (() => {
                                 message.savedVolumes = value;
                             else
                                 delete message.savedVolumes;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.servesTeams = value;
+                            else
+                                delete message.servesTeams;
                             continue;
                         }
                     }
@@ -14562,6 +14588,7 @@ export const skep = $root.skep = (() => {
             const OwnedStack = function (properties) {
                 this.removedServices = [];
                 this.removedRuns = [];
+                this.grants = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -14577,6 +14604,8 @@ export const skep = $root.skep = (() => {
             OwnedStack.prototype.removedServices = $util.emptyArray;
 
             OwnedStack.prototype.removedRuns = $util.emptyArray;
+
+            OwnedStack.prototype.grants = $util.emptyArray;
 
             OwnedStack.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -14597,6 +14626,9 @@ export const skep = $root.skep = (() => {
                 if (message.removedRuns != null && message.removedRuns.length)
                     for (let i = 0; i < message.removedRuns.length; ++i)
                         writer.uint32(/* id 11, wireType 2 =*/90).string(message.removedRuns[i]);
+                if (message.grants != null && message.grants.length)
+                    for (let i = 0; i < message.grants.length; ++i)
+                        writer.uint32(/* id 12, wireType 2 =*/98).string(message.grants[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14668,6 +14700,14 @@ export const skep = $root.skep = (() => {
                             if (!(message.removedRuns && message.removedRuns.length))
                                 message.removedRuns = [];
                             message.removedRuns.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.grants && message.grants.length))
+                                message.grants = [];
+                            message.grants.push(reader.stringVerify());
                             continue;
                         }
                     }

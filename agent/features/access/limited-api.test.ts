@@ -118,6 +118,7 @@ test.each([
   ["stays with a higher role", JANE, ADMIN, 2_000, false],
   ["ends with a lost stack", JANE, { ...JANE, Stacks: ["blog"] }, 2_000, true],
   ["ends with a lost grant", { ...JANE, Grants: ["port=80"] }, JANE, 2_000, true],
+  ["ends with a stack's lost grant", { ...JANE, StackGrants: { a: ["port=80"] } }, JANE, 0, true],
   ["ends with a lower role", ADMIN, JANE, 2_000, true],
   ["ends with a removal", ADMIN, undefined, 2_000, true],
   ["ends with a new key", ADMIN, { ...ADMIN, KeyDigest: "new" }, 2_000, true],

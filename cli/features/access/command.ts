@@ -1,6 +1,7 @@
 /** `skep access` manages who may use the cluster, and for what. */
 import type { Command } from "commander";
 import {
+  grantTexts,
   LOGINS_PATH,
   type LoginReport,
   SELF_PATH,
@@ -14,6 +15,7 @@ import {
 } from "../../base/output.ts";
 import { type CliContext, withOutput } from "../../context/context.ts";
 import { registerCreate, registerUpdate } from "./create.ts";
+import { registerGrant } from "./grant.ts";
 import { registerHandOver } from "./hand-over.ts";
 import { registerListen } from "./listen.ts";
 import { registerLogin } from "./login.ts";
@@ -37,6 +39,7 @@ export function registerAccess(program: Command, context: CliContext): void {
   registerCreate(access, context);
   registerTrust(access, context);
   registerUpdate(access, context);
+  registerGrant(access, context);
   registerHandOver(access, context);
   withOutput(access.command("ls").alias("list"))
     .description("List logins, CI systems and the web page's tokens")
@@ -76,7 +79,8 @@ export function registerAccess(program: Command, context: CliContext): void {
 }
 
 function rowOf(login: LoginReport, now: number): OutputRow {
-  const { ID, Name, Kind, Role, Grants, ExpiresAt } = login;
+  const { ID, Name, Kind, Role, ExpiresAt } = login;
+  const Grants = grantTexts(login).join(", ");
   const Expires = expiryText(ExpiresAt, now);
-  return { ID, Name, Kind, Role, Stacks: stacksText(login), Grants: Grants.join(", "), Expires };
+  return { ID, Name, Kind, Role, Stacks: stacksText(login), Grants, Expires };
 }

@@ -1,6 +1,6 @@
 /** `skep access hand-over` gives an existing stack to the logins that name it. */
 import type { Command } from "commander";
-import { grantOption } from "../../../shared/features/access/grants.ts";
+import { grantOption, rootWarning } from "../../../shared/features/access/grants.ts";
 import {
   HAND_OVER_PATH,
   type HandOverReport,
@@ -26,7 +26,9 @@ export function registerHandOver(access: Command, context: CliContext): void {
     });
 }
 
-function linesOf(stack: string, { Given, Needs, Logins }: HandOverReport): readonly string[] {
+function linesOf(stack: string, report: HandOverReport): readonly string[] {
+  const { Given, Needs, Logins, Lacks = [] } = report;
+  const toStack = `  skep access grant ${stack} ${Lacks.map(grantOption).join(" ")}`;
   const needs = Needs.map(
     ({ Service, Field, Grant }) =>
       `  ${Service}: ${Field} needs ${Grant === undefined ? "an admin" : grantOption(Grant)}`,
@@ -40,6 +42,8 @@ function linesOf(stack: string, { Given, Needs, Logins }: HandOverReport): reado
     ...Given.map(({ Kind, Name }) => `  ${Kind} ${Name}`),
     ...(needs.length > 0 ? [limits, ...needs] : []),
     ...(commands.length > 0 ? ["To give them:", ...commands] : []),
+    ...(Lacks.length > 0 ? ["To give them to the stack, for all its logins:", toStack] : []),
+    ...[rootWarning(Lacks) ?? []].flat(),
     ...(Logins.length === 0
       ? [`No login may deploy it yet: skep access create NAME --role deploy --stack ${stack}`]
       : []),

@@ -1,7 +1,7 @@
 /** The options that give a login its rights, and the lines that show them. */
 import { type Command, Option } from "commander";
 import { ACCESS_ROLES } from "../../../shared/domain/objects.ts";
-import { LOGINS_PATH, type SelfReport } from "../../../shared/features/access/api.ts";
+import { grantTexts, LOGINS_PATH, type SelfReport } from "../../../shared/features/access/api.ts";
 import { GRANT_KINDS } from "../../../shared/features/access/grants.ts";
 import { formatAge, parseDuration, respellDuration } from "../../../shared/util/duration.ts";
 import { type Fact, factLines } from "../../base/output.ts";
@@ -80,12 +80,12 @@ export function expiryText(time: string, now: number): string {
 }
 
 export function rightsLines(login: SelfReport, now: number, more: readonly Fact[] = []): string {
-  const { Name, Role, Grants, ExpiresAt } = login;
+  const { Name, Role, ExpiresAt } = login;
   return factLines(13, [
     ["Name", Name],
     ["Role", Role],
     ["Stacks", stacksText(login)],
-    ["Grants", Grants.join(", ") || undefined],
+    ["Grants", grantTexts(login).join(", ") || undefined],
     ["Expires", ExpiresAt && `${ExpiresAt.slice(0, 10)}, ${expiryText(ExpiresAt, now)}`],
     ...more,
   ]);

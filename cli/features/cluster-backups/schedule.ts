@@ -17,11 +17,13 @@ import { escapedTexts, factLines, renderObject } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 import { followBackup } from "../volume-backups/follow-backup.ts";
+import { requireReading } from "../volume-backups/restore.ts";
 import { sheetText } from "./sheet.ts";
 
 interface ScheduleOptions extends BackupSecrets {
   readonly keep?: string;
   readonly timezone?: string;
+  readonly teams?: boolean;
   readonly remove?: boolean;
   readonly detach?: boolean;
   readonly json?: boolean;
@@ -37,7 +39,7 @@ interface NowOptions {
 
 const SCHEDULE = "/skep/v1/backup/schedule";
 const RUN = "/skep/v1/backup/run";
-const SETTINGS = [...SECRET_ROLES, "keep", "timezone"] as const;
+const SETTINGS = [...SECRET_ROLES, "keep", "timezone", "teams"] as const;
 
 export function registerSchedule(backup: Command, context: CliContext): void {
   backup
@@ -57,6 +59,8 @@ export function registerSchedule(backup: Command, context: CliContext): void {
     .option("--ca <secret>", "The secret that holds the certificate of the storage's own CA")
     .option("--keep <rule>", "The snapshots that stay. Default: last=3,daily=7,weekly=4,monthly=6")
     .option("--timezone <name>", "The schedule's time zone. Default: UTC")
+    .option("--teams", "Let teams back up volumes to the place, each with a password of its own")
+    .option("--no-teams", "End the teams' backups to the place; the snapshots stay")
     .option("-d, --detach", "Don't wait for the first backup")
     .addOption(
       new Option("--remove", "End the backups; the snapshots stay").conflicts([...SETTINGS]),
@@ -102,7 +106,7 @@ async function schedule(
   cron: string | undefined,
   options: ScheduleOptions,
 ): Promise<void> {
-  const { keep, timezone, remove, detach = false, json = false } = options;
+  const { keep, timezone, teams, remove, detach = false, json = false } = options;
   const print = (value: object, text: string): void =>
     context.write(renderObject(value, { json }, () => text));
   if (remove) {
@@ -117,7 +121,8 @@ async function schedule(
   if (cron === undefined && SETTINGS.every((name) => options[name] === undefined))
     return showSchedule();
   const Secrets = Object.fromEntries(SECRET_ROLES.map((role) => [role, options[role]]));
-  const body = { Schedule: cron, Timezone: timezone, Keep: keep, Secrets };
+  if (teams) await requireReading(context, "--teams");
+  const body = { Schedule: cron, Timezone: timezone, Keep: keep, Secrets, Teams: teams };
   const set = await context.api().call<{ Warnings: string[] }>(SCHEDULE, { method: "POST", body });
   if (SECRET_ROLES.every((role) => options[role] === undefined)) return showSchedule();
   for (const warning of set.Warnings) warn(context, warning);
@@ -143,6 +148,7 @@ function scheduleText(report: ScheduleReport, now: number): string {
     ["Schedule", Schedule],
     ["Keep", Keep],
     ["Secrets", Object.values(Secrets).join(", ")],
+    ["Teams", report.Teams ? "may back up their volumes there" : undefined],
     ["Last", last ?? "none"],
     ["Next", IsRunning ? "under way" : Next && formatMinute(Date.parse(Next))],
     ["Error", outcome.Error],

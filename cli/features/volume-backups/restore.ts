@@ -176,7 +176,7 @@ function registerExtract(volume: Command, context: CliContext): void {
 }
 
 /** An older leader would ignore the other volume's name, or answer that it knows no such request. */
-async function requireReading(context: CliContext, what: string): Promise<void> {
+export async function requireReading(context: CliContext, what: string): Promise<void> {
   if (managersLevel(await context.api().call<readonly ApiNode[]>("/nodes")) >= READING_LEVEL)
     return;
   const needs = `${what} needs ${releasesWith(READING_LEVEL)} on every manager`;

@@ -5,6 +5,7 @@ import type { AccessRole } from "../../../shared/domain/objects.ts";
 import { hasRole } from "../../../shared/features/access/api.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
+import { stackGrantsOf } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
 
 /** Among the stacks of the role `read`, it stands for all objects, also those of no team. */
@@ -21,7 +22,21 @@ export interface Rights {
   readonly seesAll: boolean;
   /** The networks as the present request names them. */
   readonly typedNetworks?: readonly string[];
+  /** Its own grants, which hold in all its stacks. `grantsFor` adds those of a stack. */
   readonly grants: readonly string[];
+  /** The grants of its stacks, by their names. */
+  readonly stackGrants: ReadonlyMap<string, readonly string[]>;
+}
+
+/** Returns the caller's grants for an object with this owner. */
+export function grantsFor(rights: Rights, owner: string | undefined): readonly string[] {
+  const { grants, stackGrants, owners } = rights;
+  return [...grants, ...(stackGrants.get(owners.get(owner ?? "") ?? "") ?? [])];
+}
+
+/** The caller may see what it may use in any of its stacks. */
+export function allGrants({ grants, stackGrants }: Rights): readonly string[] {
+  return [grants, ...stackGrants.values()].flat();
 }
 
 /**
@@ -45,7 +60,8 @@ export function rightsOf(
   const owned = stacks.flatMap((stack) => tx.get("ownedStack", stack) ?? []);
   const owners = new Map(owned.map(({ id, owner }) => [owner, id]));
   const seesAll = role === "read" && stacks.includes(ALL_STACKS);
-  return { name, role, stacks, owners, seesAll, grants };
+  const stackGrants = new Map(Object.entries(stackGrantsOf(tx, access) ?? {}));
+  return { name, role, stacks, owners, seesAll, grants, stackGrants };
 }
 
 /** @throws PERMISSION_DENIED */

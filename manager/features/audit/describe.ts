@@ -89,7 +89,7 @@ function describe(change: Change): AuditChange | undefined {
 
 function fieldsOf(change: Change): readonly string[] {
   if (change.kind === "remove") return [];
-  const rights = change.table === "access" ? rightsChanged(change.before, change.after) : [];
+  const rights = rightsChanged(change);
   if (rights.length > 0 || change.kind === "create") return rights;
   const before: Readonly<Record<string, unknown>> = { ...change.before };
   const after: Readonly<Record<string, unknown>> = { ...change.after };
@@ -108,8 +108,8 @@ function specFields(before: unknown, after: unknown): readonly string[] {
   return [...new Set(paths)];
 }
 
-/** A login's rights are no secret, and a reader needs their values. */
-function rightsChanged(before: Access | undefined, after: Access): readonly string[] {
+/** The rights of a login or a stack are no secret, and a reader needs their values. */
+function rightsChanged({ table, before, after }: Change): readonly string[] {
   const listOf = (access: Access | undefined): readonly string[] =>
     access === undefined
       ? []
@@ -122,7 +122,8 @@ function rightsChanged(before: Access | undefined, after: Access): readonly stri
           ...(access.keyDigest === undefined ? [] : [`key=${access.keyDigest.slice(0, 12)}`]),
           `expires=${new Date(access.expiresMs).toISOString().slice(0, "2000-01-01".length)}`,
         ];
-  const [old, next] = [listOf(before), listOf(after)];
+  const ofStack = table === "ownedStack" ? [before?.grants, after?.grants] : [];
+  const [old = [], next = []] = table === "access" ? [listOf(before), listOf(after)] : ofStack;
   return [
     ...old.filter((one) => !next.includes(one)).map((one) => `-${one}`),
     ...next.filter((one) => !old.includes(one)).map((one) => `+${one}`),

@@ -6,7 +6,7 @@ import type { BackupSecrets, ClusterBackup } from "../../../shared/domain/object
 import type { ScheduleReport } from "../../../shared/features/cluster-backups/schedule-report.ts";
 import { SECRET_ROLES } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { conform, object, refuse, show, string } from "../../../shared/util/document.ts";
+import { boolean, conform, object, refuse, show, string } from "../../../shared/util/document.ts";
 import { bareText } from "../../../shared/util/typed-text.ts";
 import type { ClusterAction } from "../../api/action.ts";
 import type { SecretWrite } from "../../api/feature.ts";
@@ -14,7 +14,7 @@ import { cleanValue } from "../../control/respell-labels.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { secretsOfService } from "../../volumes/repository-access.ts";
+import { secretsOfLabels } from "../../volumes/repository-access.ts";
 import { parseCron } from "../cron/cron-times.ts";
 import { TIMEZONE_LABEL } from "../cron/labels.ts";
 import { zoneIn } from "../cron/respell-cron.ts";
@@ -32,7 +32,13 @@ import {
   volumesHash,
 } from "./record.ts";
 
-const SET = object({ Schedule: string, Timezone: string, Keep: string, Secrets: SECRETS });
+const SET = object({
+  Schedule: string,
+  Timezone: string,
+  Keep: string,
+  Secrets: SECRETS,
+  Teams: boolean,
+});
 const ON_CLUSTER =
   "the place is a folder, or an address of this cluster. Unless it leads to another machine's disk, the backups are lost with the cluster";
 const SAME_PASSWORD =
@@ -85,7 +91,7 @@ export const setSchedule: ClusterAction = (document) => {
     const secrets = mergeSecrets(stored?.secrets, given.Secrets);
     clusterAccess(tx, secrets);
     const settings = { keep: keep ?? stored?.keep ?? DEFAULT_KEEP, secrets };
-    const record: ClusterBackup = stored
+    const { servesTeams, ...rest }: ClusterBackup = stored
       ? { ...(isNew ? rescheduled(stored, schedule, now) : stored), ...settings }
       : {
           id: RECORD_ID,
@@ -96,6 +102,7 @@ export const setSchedule: ClusterAction = (document) => {
           savedVolumes: "",
           ...settings,
         };
+    const record = (given.Teams ?? servesTeams) ? { ...rest, servesTeams: true } : rest;
     if (stored === undefined) tx.create("clusterBackup", record);
     else tx.update("clusterBackup", record);
     return { answer: { ...reportOf(tx, record, now), Warnings: warningsOf(tx, secrets) } };
@@ -104,7 +111,7 @@ export const setSchedule: ClusterAction = (document) => {
 
 function warningsOf(tx: ReadTx, secrets: BackupSecrets): readonly string[] {
   const sharer = [...tx.all("service")].find(
-    ({ spec }) => nameKey(secretsOfService(tx, spec).password) === nameKey(secrets.password),
+    ({ spec }) => nameKey(secretsOfLabels(tx, spec).password) === nameKey(secrets.password),
   );
   const hasWorkers = tx.by("node", "role", "worker").length > 0;
   return [
@@ -120,7 +127,10 @@ function mergeSecrets(stored: BackupSecrets = {}, given: BackupSecrets = {}): Ba
 
 /** A backup that is under way ends. The snapshots stay. */
 export const removeSchedule: ClusterAction = () => (tx) => {
-  tx.remove("clusterBackup", requireSchedule(tx).id);
+  const { id, servesTeams } = requireSchedule(tx);
+  const remedy = "To end those too, first run `skep backup schedule --no-teams`";
+  if (servesTeams) refuse("", `teams' backups use its place. ${remedy}`, "FAILED_PRECONDITION");
+  tx.remove("clusterBackup", id);
   return { answer: {} };
 };
 
@@ -133,6 +143,7 @@ export function reportOf(tx: ReadTx, record: ClusterBackup, now: Instant): Sched
     Schedule: schedule,
     Keep: keep,
     Secrets: secrets,
+    ...(record.servesTeams && { Teams: true }),
     IsRunning: run !== undefined,
     ...(Number.isFinite(nextMs) && { Next: new Date(nextMs).toISOString() }),
     ...(last && {

@@ -1,5 +1,6 @@
 /** Refuses the changes after which no backup could succeed, and warns of what a backup leaves out. */
 
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
@@ -15,7 +16,7 @@ import { refuseInUse } from "../../control/in-use.ts";
 import { nameKey } from "../../store/schema.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
+import { accessOf, secretsOfLabels, secretsOfService } from "../../volumes/repository-access.ts";
 import { parseCron } from "../cron/cron-times.ts";
 import { scheduleOf } from "./due.ts";
 import { type BackupJob, jobsOf, volumesToBackUp } from "./jobs.ts";
@@ -28,6 +29,8 @@ const FIELD = `Labels[${show(BACKUP_LABEL_NAME)}]`;
 const WITH_HOME =
   "a volume with a home that it may write: a local named volume of one replica, or one with {{.Task.Slot}} in its name";
 const NOW_MANUAL = "its backups now run only when you ask for one with `skep volume backup`";
+const NO_PLACE =
+  "expected a secret for skep.backup.repository too, or a place for teams, which an admin opens with `skep backup schedule --teams`";
 const UNCHECKED_PIPE =
   "skep.backup.command starts another shell for a pipeline, and a failure of its first parts would go unnoticed. Begin that shell's line with `set -o pipefail;`";
 
@@ -113,9 +116,11 @@ function repositoryWarnings(
 ): readonly string[] {
   const [first = ""] = names;
   const before = stored && settingsOf(stored.spec);
-  const secrets = secretsOfService(tx, spec);
-  const isKnown = stored && before && isSame(secrets, secretsOfService(tx, stored.spec));
+  const owner = stored ? stored.owner : expectedOwner(tx, spec);
+  const secrets = secretsOfService(tx, { spec, owner });
+  const isKnown = stored && before && isSame(secrets, secretsOfService(tx, stored));
   if (isKnown) return [];
+  if (owner !== undefined && Object.keys(secrets).length === 0) refuse(FIELD, NO_PLACE);
   const { location } = accessOf(tx, secrets, first);
   const inFolder =
     `${spec.Name}: its backups go to a folder of the volume's own node. ` +
@@ -124,6 +129,14 @@ function repositoryWarnings(
     ...(location.startsWith("/") ? [inFolder] : []),
     ...sharedWarnings(tx, spec, stored, names),
   ];
+}
+
+/** A new service gets its owner only when it is stored. A login's may lack its stack's label. */
+function expectedOwner(tx: ReadTx, { Name = "", Labels }: ServiceSpec): string | undefined {
+  const label = Labels?.[STACK_LABEL];
+  const isIts = (id: string): boolean =>
+    label === undefined ? Name.startsWith(`${id}_`) : id === label;
+  return [...tx.all("ownedStack")].find(({ id }) => isIts(id))?.owner;
 }
 
 function sharedWarnings(
@@ -147,7 +160,7 @@ export function checkSecret(tx: ReadTx, { kind, stored }: SecretWrite): void {
   const { Name = "" } = stored.spec;
   const isNamedBy = ({ spec }: Service): boolean =>
     settingsOf(spec) !== undefined &&
-    Object.values(secretsOfService(tx, spec)).some((name) => nameKey(name) === nameKey(Name));
+    Object.values(secretsOfLabels(tx, spec)).some((name) => nameKey(name) === nameKey(Name));
   const users = [...tx.all("service")].filter(isNamedBy).map(({ spec }) => spec.Name ?? "");
   if (users.length > 0) refuseInUse(tx, "secret", Name, users.sort());
 }

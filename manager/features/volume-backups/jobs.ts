@@ -166,7 +166,7 @@ export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
   const argv = isStopped(service) ? undefined : settings.command;
   const mayPause = argv !== settings.command || isAtRest(tx, job);
   const pauseMs = settings.pauseMs || (mayPause ? DEFAULT_PAUSE_MS : 0);
-  const secrets = secretsOfService(tx, service.spec);
+  const secrets = secretsOfService(tx, service);
   return {
     action: "back-up",
     volumes: homes.map((home) => {

@@ -23,7 +23,7 @@ const FOLDER = /^\s*(local:)?\//;
 
 /** A secret that is made again with the same place, or with a new login, gives the same result. */
 export function placeOf(tx: ReadTx, secrets: BackupSecrets): string {
-  return placeHash(placeText(tx, secrets));
+  return placeHash(placeText(tx, secrets)) + (secrets.team === undefined ? "" : `.${secrets.team}`);
 }
 
 export function isInFolder(tx: ReadTx, secrets: BackupSecrets): boolean {
@@ -98,11 +98,12 @@ export function folderRepositories(tx: ReadTx): readonly FolderRepository[] {
   return [...tx.all("secret")].flatMap(({ spec: { Name: Secret = "" }, data }) => {
     const text = utf8Text(data);
     if (!FOLDER.test(text)) return [];
-    const recorded = tx.by("backupRepository", "place", placeHash(text));
+    const hash = placeHash(text);
+    const recorded = [...tx.all("backupRepository")].filter(({ place }) => place.startsWith(hash));
     // Skep 0.3.0 stored no place.
     const older = [...tx.all("volumeBackup")].flatMap(({ id: volume, last, serviceId }) => {
       const service = serviceId && last && !last.place ? tx.get("service", serviceId) : undefined;
-      const isHere = service && secretsOfService(tx, service.spec).repository === Secret;
+      const isHere = service && secretsOfService(tx, service).repository === Secret;
       const home = isHere ? tx.get("volumeHome", volume) : undefined;
       return home === undefined ? [] : { volume, nodeId: home.nodeId };
     });

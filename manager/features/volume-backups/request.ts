@@ -9,6 +9,7 @@ import {
 } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { object, refuse, type Shape, show, string } from "../../../shared/util/document.ts";
 import { lookUpNode } from "../../api/lookup.ts";
+import { ownerOfVolume } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { secretsOfService } from "../../volumes/repository-access.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
@@ -23,6 +24,8 @@ export const SECRETS: Shape<BackupSecrets> = object({
   sshKey: string,
   knownHosts: string,
   ca: string,
+  // Only a recovery reads it, because `secretsOf` takes nothing but the roles from a request.
+  team: string,
 });
 
 /** Returns the name of the home for a volume's name or a folder's path. It need not exist. */
@@ -45,10 +48,8 @@ export function secretsOf(tx: ReadTx, name: string, given: BackupSecrets = {}): 
       .usersOf(name)
       .find((user) => settingsOf(user.service.spec) !== undefined)?.service;
   const own = SECRET_ROLES.flatMap((role) => (given[role] ? [[role, given[role]]] : []));
-  const secrets = {
-    ...(service && secretsOfService(tx, service.spec)),
-    ...Object.fromEntries(own),
-  };
+  const user = service ?? { spec: {}, owner: ownerOfVolume(tx, name) };
+  const secrets = secretsOfService(tx, user, Object.fromEntries(own));
   if (secrets.repository !== undefined && secrets.password !== undefined) return secrets;
   const problem = `no service with the label ${BACKUP_LABEL_NAME} has ${titleOf(name)}`;
   const remedy = "Name the secrets of its backups with --repository and --password";

@@ -24,7 +24,7 @@ import type { ClusterAction } from "../../api/action.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import { checkManagersKnow } from "../../store/managers-level.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { accessOf } from "../../volumes/repository-access.ts";
+import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { beginMove } from "../volume-moves/begin.ts";
 import { reportMove } from "../volume-moves/report.ts";
@@ -118,7 +118,8 @@ function refuseFolder(
   const what = folder
     ? `${folder.path} is a folder, and Skep restores only volumes`
     : `volume ${name} ${which}, and Skep restores only plain volumes`;
-  const command = `restic -r REPOSITORY/${repositoryName(source)} restore ${id.slice(0, 8)} --target FOLDER`;
+  const { team } = secretsOfService(tx, findJob(tx, source)?.service ?? { spec: {} });
+  const command = `restic -r REPOSITORY/${repositoryName(source, team)} restore ${id.slice(0, 8)} --target FOLDER`;
   const remedy = `Stop its services, run \`${command}\`, and move the result into its place`;
   refuse("", `${what}. ${remedy}`);
 }

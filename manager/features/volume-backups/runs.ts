@@ -93,8 +93,8 @@ function beginsSeries(tx: WriteTx, { id, series, isBound }: VolumeHome): boolean
 
 /** A new series gets the run's id. */
 export function startRun(tx: WriteTx, job: BackupJob, begun: BackupRun): void {
-  const { id: serviceId, spec } = job.service;
-  const place = placeOf(tx, secretsOfService(tx, spec));
+  const { id: serviceId } = job.service;
+  const place = placeOf(tx, secretsOfService(tx, job.service));
   const run = { ...begun, place };
   for (const home of job.homes) {
     const { id } = home;

@@ -67,6 +67,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field StackVersion.isDirty","level":5,"path":["isDirty"]},
   ],
   volumeMove: [
+    {"name":"the field BackupSecrets.team","level":5,"path":["volumes","snapshot","secrets","team"]},
     {"name":"the field MoveSnapshot.fromVolume","level":5,"path":["volumes","snapshot","fromVolume"]},
     {"name":"the field MovedVolume.copy","level":4,"path":["volumes","copy"]},
     {"name":"the field MovedVolume.newIdentity","level":4,"path":["volumes","newIdentity"]},
@@ -99,5 +100,10 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field BackupRun.place","level":4,"path":["run","place"]},
     {"name":"the field BackupRun.makesRepository","level":4,"path":["run","makesRepository"]},
     {"name":"the field GoodBackup.place","level":4,"path":["last","place"]},
+    {"name":"the field BackupSecrets.team","level":5,"path":["secrets","team"]},
+    {"name":"the field ClusterBackup.servesTeams","level":5,"path":["servesTeams"]},
+  ],
+  ownedStack: [
+    {"name":"the field OwnedStack.grants","level":5,"path":["grants"]},
   ],
 };

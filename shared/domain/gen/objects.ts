@@ -1162,6 +1162,8 @@ export interface ClusterBackup {
   readonly triedVolumes: string;
   /** the same, of the last good run */
   readonly savedVolumes: string;
+  /** teams' volumes that name no secrets use its place */
+  readonly servesTeams?: boolean;
 }
 
 export function encodeClusterBackup(value: ClusterBackup): skep.v1.ClusterBackup.$Properties {
@@ -1179,6 +1181,7 @@ export function encodeClusterBackup(value: ClusterBackup): skep.v1.ClusterBackup
   if (value.outcome !== undefined) wire.outcome = encodeBackupOutcome(value.outcome);
   if (value.last !== undefined) wire.last = encodeGoodBackup(value.last);
   if (value.lastNodeId !== undefined) wire.lastNodeId = value.lastNodeId;
+  if (value.servesTeams !== undefined) wire.servesTeams = value.servesTeams;
   return wire;
 }
 
@@ -1197,6 +1200,7 @@ export function decodeClusterBackup(wire: skep.v1.ClusterBackup.$Properties): Cl
   if (wire.outcome) value.outcome = decodeBackupOutcome(wire.outcome);
   if (wire.last) value.last = decodeGoodBackup(wire.last);
   if (wire.lastNodeId) value.lastNodeId = (wire.lastNodeId) as NodeId;
+  if (wire.servesTeams) value.servesTeams = wire.servesTeams;
   return value;
 }
 
@@ -1306,6 +1310,8 @@ export interface OwnedStack {
   readonly removedServices?: readonly string[];
   /** likewise, of one-off runs */
   readonly removedRuns?: readonly string[];
+  /** all its logins with the role deploy have these in it */
+  readonly grants?: readonly string[];
 }
 
 export function encodeOwnedStack(value: OwnedStack): skep.v1.OwnedStack.$Properties {
@@ -1316,6 +1322,7 @@ export function encodeOwnedStack(value: OwnedStack): skep.v1.OwnedStack.$Propert
   };
   if (value.removedServices !== undefined) wire.removedServices = value.removedServices.slice();
   if (value.removedRuns !== undefined) wire.removedRuns = value.removedRuns.slice();
+  if (value.grants !== undefined) wire.grants = value.grants.slice();
   return wire;
 }
 
@@ -1327,6 +1334,7 @@ export function decodeOwnedStack(wire: skep.v1.OwnedStack.$Properties): OwnedSta
   };
   if (wire.removedServices?.length) value.removedServices = decodeList(wire.removedServices);
   if (wire.removedRuns?.length) value.removedRuns = decodeList(wire.removedRuns);
+  if (wire.grants?.length) value.grants = decodeList(wire.grants);
   return value;
 }
 
@@ -3270,6 +3278,8 @@ export interface BackupSecrets {
   readonly sshKey?: string;
   readonly knownHosts?: string;
   readonly ca?: string;
+  /** this stack has repositories and a password of its own there */
+  readonly team?: string;
 }
 
 export function encodeBackupSecrets(value: BackupSecrets): skep.v1.BackupSecrets.$Properties {
@@ -3281,6 +3291,7 @@ export function encodeBackupSecrets(value: BackupSecrets): skep.v1.BackupSecrets
   if (value.sshKey !== undefined) wire.sshKey = value.sshKey;
   if (value.knownHosts !== undefined) wire.knownHosts = value.knownHosts;
   if (value.ca !== undefined) wire.ca = value.ca;
+  if (value.team !== undefined) wire.team = value.team;
   return wire;
 }
 
@@ -3293,6 +3304,7 @@ export function decodeBackupSecrets(wire: skep.v1.BackupSecrets.$Properties): Ba
   if (wire.sshKey) value.sshKey = wire.sshKey;
   if (wire.knownHosts) value.knownHosts = wire.knownHosts;
   if (wire.ca) value.ca = wire.ca;
+  if (wire.team) value.team = wire.team;
   return value;
 }
 

@@ -2,6 +2,7 @@
 import { ACCESS_ROLES, type AccessRole } from "../../domain/objects.ts";
 
 export const LOGINS_PATH = "/skep/v1/access/logins";
+export const STACK_GRANTS_PATH = "/skep/v1/access/stacks/:id/grants";
 export const SELF_PATH = "/skep/v1/access/self";
 export const PORT_PATH = "/skep/v1/access/port";
 export const OIDC_PATH = "/skep/v1/access/oidc";
@@ -13,6 +14,8 @@ export interface LoginRights {
   readonly Role: AccessRole;
   readonly Stacks: readonly string[];
   readonly Grants: readonly string[];
+  /** What it has in one stack only, by that stack's name. Absent if its stacks have no grants. */
+  readonly StackGrants?: Readonly<Record<string, readonly string[]>> | undefined;
 }
 
 /** A caller without a login is an admin, and does not expire. */
@@ -121,12 +124,19 @@ export function hasRole(role: AccessRole, least: AccessRole): boolean {
   return needed >= 0 && ACCESS_ROLES.indexOf(role) >= needed;
 }
 
+/** Lists the login's own grants, and then those of its stacks, like `host=example.com in shop`. */
+export function grantTexts({ Grants, StackGrants = {} }: LoginRights): readonly string[] {
+  const ofStacks = Object.entries(StackGrants);
+  return [...Grants, ...ofStacks.flatMap(([stack, all]) => all.map((one) => `${one} in ${stack}`))];
+}
+
 /** True if `after` lacks something that `before` allows. */
 export function isReduced(before: LoginRights, after: LoginRights): boolean {
   if (after.Role === "admin") return false;
+  const kept = new Set(grantTexts(after));
   return (
     !hasRole(after.Role, before.Role) ||
     before.Stacks.some((stack) => !after.Stacks.includes(stack)) ||
-    before.Grants.some((grant) => !after.Grants.includes(grant))
+    grantTexts(before).some((grant) => !kept.has(grant))
   );
 }

@@ -1,6 +1,6 @@
 /**
  * A grant lets a login with the role `deploy` use something that reaches beyond its stacks. It is
- * stored as `KIND=VALUE`, and each kind is an option of `skep access create`.
+ * stored as `KIND=VALUE`, with the login or with a stack, and each kind is an option of `skep access`.
  */
 import { plainPath } from "../../domain/labels/api-access.ts";
 import { refuse, show } from "../../util/document.ts";
@@ -16,6 +16,8 @@ interface GrantKind {
   readonly clean: (typed: string) => string | undefined;
   /** True if a granted value includes another value. Each value includes itself anyway. */
   readonly covers?: (granted: string, needed: string) => boolean;
+  /** Matches the values with which a team could become root on a node. */
+  readonly root?: RegExp;
 }
 
 const ALLOWANCES = [
@@ -54,6 +56,12 @@ function cleanPath(typed: string): string | undefined {
   return /^\/[^\p{C}*]*$/u.test(path) ? plainPath(path) + suffix : undefined;
 }
 
+/** These hold keys, disks or sockets, so reading them is enough. */
+const KEY_PATHS =
+  "(?:|etc|home|var|var/lib|(?:root|dev|proc|run|etc/(?:ssh|shadow)|var/lib/(?:docker|container[ds]|skep))(?:/.*)?)";
+/** Root runs what is written there. */
+const PROGRAM_PATHS = "(?:etc|usr|s?bin|lib(?:32|64)?|boot|sys|var/spool)(?:/.*)?";
+
 export const GRANT_KINDS: Readonly<Record<string, GrantKind>> = {
   host: {
     value: "HOST",
@@ -81,6 +89,7 @@ export const GRANT_KINDS: Readonly<Record<string, GrantKind>> = {
     expected: "an absolute path without *, like /srv/shop or /etc/localtime:ro",
     clean: cleanPath,
     covers: coversReading,
+    root: new RegExp(`^/(?:${KEY_PATHS}(?::ro)?|${PROGRAM_PATHS}(?<!:ro))$`),
   },
   socket: {
     value: "read|full",
@@ -88,6 +97,7 @@ export const GRANT_KINDS: Readonly<Record<string, GrantKind>> = {
     expected: "read or full",
     clean: matching(/^(?:read|full)$/, lower),
     covers: (granted) => granted === "full",
+    root: /^full$/,
   },
   device: {
     value: "DEVICE",
@@ -96,6 +106,7 @@ export const GRANT_KINDS: Readonly<Record<string, GrantKind>> = {
     clean: matching(/^[^\p{C}\s,*]+$/u, (typed) =>
       typed.includes("/") ? typed.replace(/(?<=.)\/$/, "") : lower(typed),
     ),
+    root: /^\/dev(?:$|\/(?:(?:[shv]|xv)d[a-z]|nvme|mmcblk|dm-|md|loop|mapper|disk|k?mem|port))/,
   },
   capability: {
     value: "NAME",
@@ -103,12 +114,14 @@ export const GRANT_KINDS: Readonly<Record<string, GrantKind>> = {
     expected: "a capability like NET_ADMIN, or ALL",
     clean: matching(/^[A-Z_]+$/, (typed) => typed.toUpperCase().replace(/^CAP_/, "")),
     covers: (granted) => granted === "ALL",
+    root: /^(?!(?:NET_\w+|IPC_\w+|SYS_NICE|SYS_RESOURCE|LEASE|WAKE_ALARM|BLOCK_SUSPEND)$)/,
   },
   allow: {
     value: "WHAT",
     about: `use one of these: ${ALLOWANCES.join(", ")}`,
     expected: `one of ${ALLOWANCES.join(", ")}`,
     clean: (typed) => ALLOWANCES.find((word) => word === lower(typed)),
+    root: /^(?:privileged|process|unconfined|namespaces|volume-options)$/,
   },
   network: named("network", "join this network of another stack, or host or bridge"),
   secret: named("secret", "read this secret of another stack"),
@@ -122,10 +135,13 @@ export const GRANT_KINDS: Readonly<Record<string, GrantKind>> = {
   },
   service: named("service", "wait for this service of another stack"),
   certificate: named("secret", "serve its hosts with this secret's certificate, but not read it"),
-  backup: named(
-    "secret, or own",
-    "back up with this secret, but not read it; own: to any URL or folder that its own secrets name",
-  ),
+  backup: {
+    ...named(
+      "secret, or own",
+      "back up with this secret, but not read it; own: to any URL or folder that its own secrets name",
+    ),
+    root: /^own$/,
+  },
   signal: {
     value: "HOST",
     about: "scale by the Redis or Prometheus at this host, or of this service of another stack",
@@ -143,6 +159,7 @@ export const GRANT_KINDS: Readonly<Record<string, GrantKind>> = {
     about: "set the labels that this program acts on: traefik, caddy, ofelia or docker",
     expected: "traefik, caddy, ofelia or docker",
     clean: matching(/^(?:traefik|caddy|ofelia|docker)$/, lower),
+    root: /^ofelia$/,
   },
 };
 
@@ -164,6 +181,16 @@ export function isGranted(grants: readonly string[], needed: string): boolean {
 export function grantOption(grant: string): string {
   const [kind, value] = splitGrant(grant);
   return `--${kind} ${/^[\w./:=-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`}`;
+}
+
+/** Returns a sentence that names those of the grants that are root, or undefined. */
+export function rootWarning(grants: readonly string[]): string | undefined {
+  const roots = grants.filter((grant) => {
+    const [kind, value] = splitGrant(grant);
+    return GRANT_KINDS[kind]?.root?.test(value);
+  });
+  if (roots.length === 0) return undefined;
+  return `Whoever has ${roots.map(grantOption).join(" or ")} can become root on the nodes`;
 }
 
 /** Returns the spelling to store for `KIND=VALUE`, or refuses it. */

@@ -20,4 +20,6 @@ export interface HandOverReport {
   readonly Needs: readonly ServiceNeed[];
   /** The logins that may deploy the stack, each with the needed grants that it lacks. */
   readonly Logins: readonly { readonly Name: string; readonly Lacks: readonly string[] }[];
+  /** The needed grants that the stack itself lacks. Absent while a manager knows no such grants. */
+  readonly Lacks?: readonly string[];
 }

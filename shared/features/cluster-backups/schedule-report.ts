@@ -7,6 +7,8 @@ export interface ScheduleReport extends BackupSummary {
   readonly Keep: string;
   /** The names of the secrets. */
   readonly Secrets: BackupSecrets;
+  /** True if teams' volumes may use the place too. */
+  readonly Teams?: boolean;
   /** Absent if the schedule has no later time. */
   readonly Next?: string;
   /** The manager that made the last good backup. */

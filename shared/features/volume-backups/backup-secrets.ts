@@ -6,7 +6,7 @@ import type { ServiceSpec } from "../../domain/spec.ts";
 
 export const BACKUP_LABEL_NAME = "skep.backup";
 
-export type SecretRole = keyof BackupSecrets;
+export type SecretRole = Exclude<keyof BackupSecrets, "team">;
 
 function secretLabel(suffix: string, example: string, holds: string): Label<string> {
   return {

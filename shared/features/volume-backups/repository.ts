@@ -112,7 +112,7 @@ export class SecretRefusal extends ClusterError {
 }
 
 /** Throws a SecretRefusal. */
-export function parseAccess(texts: SecretTexts, volume: string): RepositoryAccess {
+export function parseAccess(texts: SecretTexts, volume: string, team?: string): RepositoryAccess {
   const base = required(texts, "repository").trim();
   // restic reads a `--password-file` so, and the same file must open the repository without Skep.
   const password = required(texts, "password").trim();
@@ -121,9 +121,9 @@ export function parseAccess(texts: SecretTexts, volume: string): RepositoryAcces
     refuseSecret("password", "expected text in UTF-8, like the output of `openssl rand -hex 32`");
   }
   const [, scheme = "local", rest = base] = /^([a-z0-9]+):(.*)$/.exec(base) ?? [];
-  const prefix = scheme === "rest" && REST_WORDS.includes(volume) ? "_" : "";
-  const below = (place: string): string =>
-    `${place.replace(/\/*$/, "/")}${prefix}${repositoryName(volume)}`;
+  const name = repositoryName(volume, team);
+  const prefix = scheme === "rest" && REST_WORDS.includes(name) ? "_" : "";
+  const below = (place: string): string => `${place.replace(/\/*$/, "/")}${prefix}${name}`;
   const common = { password, variables: {}, ...(texts.ca !== undefined && { ca: texts.ca }) };
   if (scheme === "local" && rest.startsWith("/")) return { ...common, location: below(rest) };
   if (scheme === "sftp") {
@@ -154,7 +154,9 @@ function withRestLogin(location: string, variables: Readonly<Record<string, stri
 }
 
 /** The last part of a repository's path. A folder's name has a hash, because it loses its slashes. */
-export function repositoryName(volume: string): string {
+export function repositoryName(volume: string, team?: string): string {
+  // A team gets no folder, because a REST server allows few levels.
+  if (team !== undefined) return `_${team}.${repositoryName(volume)}`;
   if (volume === CLUSTER_REPOSITORY || /^[a-zA-Z0-9][\w.-]*$/.test(volume)) return volume;
   const folder = parseFolderName(volume);
   const words = (folder ? `${folder.service}${folder.path}` : volume).match(/\w+/g) ?? [];

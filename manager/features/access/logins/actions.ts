@@ -1,9 +1,9 @@
-/** The leader's actions for `skep access create`, `trust`, `update` and `rm`. */
+/** The leader's actions for `skep access create`, `trust`, `update`, `grant` and `rm`. */
 import type { UiToken } from "../../../../shared/domain/objects.ts";
 import { digestOfDer } from "../../../../shared/node/access-ca.ts";
 import { requestedKey } from "../../../../shared/node/pki.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
-import { refuse } from "../../../../shared/util/document.ts";
+import { refuse, show } from "../../../../shared/util/document.ts";
 import type { ClusterAction } from "../../../api/action.ts";
 import { removeUiToken } from "../../../control/ui-token-writes.ts";
 import { newMeta } from "../../../store/new-meta.ts";
@@ -13,7 +13,7 @@ import { parseTrust } from "../oidc/trust.ts";
 import { claimStacks } from "../writes/owned-stacks.ts";
 import { beginTeams, type WithCa } from "./ca.ts";
 import { loginCalled, refuseUnknown } from "./report.ts";
-import { changedRights, parseCreate, parseUpdate } from "./settings.ts";
+import { changed, changedRights, parseCreate, parseGrantChange, parseUpdate } from "./settings.ts";
 
 const MAX_LOGINS = 1_000;
 
@@ -101,6 +101,20 @@ function refuseUpdate(tx: ReadTx, input: string): never {
   const next = "Remove it, and create one with the role read, deploy or admin";
   return refuse("", `the token ${name} has the page's role ${role}, and can't change. ${next}`);
 }
+
+export const changeStackGrants: ClusterAction = (document) => {
+  const [added, removed] = parseGrantChange(document);
+  return (tx, _now, { subject }) => {
+    const next = "Give it to a login with --stack, and hand it over if it exists";
+    const { grants: before = [], ...stack } =
+      tx.get("ownedStack", subject) ??
+      refuse("", `no team has the stack ${show(subject)}. ${next}`, "NOT_FOUND");
+    const grants = changed("Grants", before, added, removed, "the stack");
+    if (added.length + removed.length > 0)
+      tx.update("ownedStack", { ...stack, ...(grants.length > 0 && { grants }) });
+    return { answer: { Stack: subject, Grants: grants } };
+  };
+};
 
 export const removeLogin: ClusterAction =
   () =>

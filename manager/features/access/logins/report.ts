@@ -3,6 +3,7 @@ import type { Access, UiToken } from "../../../../shared/domain/objects.ts";
 import type { LoginReport, SelfReport } from "../../../../shared/features/access/api.ts";
 import { refuse, show } from "../../../../shared/util/document.ts";
 import { timestamp } from "../../../api/json.ts";
+import { stackGrantsOf } from "../../../store/owners.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { ALL_STACKS } from "../rights.ts";
 
@@ -15,21 +16,23 @@ export function refuseUnknown(input: string): never {
   return refuse("", `no login is named ${show(input)}. ${hint}`, "NOT_FOUND");
 }
 
-export function selfOf({ name, role, stacks, grants, expiresMs }: Access): SelfReport {
+export function selfOf(tx: ReadTx, access: Access): SelfReport {
+  const { name, role, stacks, grants, expiresMs } = access;
   return {
     Name: name,
     Role: role,
     Stacks: stacks,
     Grants: grants,
+    StackGrants: stackGrantsOf(tx, access),
     ExpiresAt: timestamp(expiresMs),
   };
 }
 
-export function reportOf(access: Access): LoginReport {
+export function reportOf(tx: ReadTx, access: Access): LoginReport {
   const { id, meta, expiresMs, keyDigest, tokenDigest, trust } = access;
   return {
     ID: id,
-    ...selfOf(access),
+    ...selfOf(tx, access),
     Kind: trust !== undefined ? "ci" : tokenDigest !== undefined ? "page" : "certificate",
     CreatedAt: timestamp(meta.createdMs),
     ExpiresAt: timestamp(expiresMs),

@@ -4,6 +4,7 @@ import {
   LOGINS_PATH,
   SELF_PATH,
   type SelfReport,
+  STACK_GRANTS_PATH,
   type WrittenLogin,
 } from "../../../../shared/features/access/api.ts";
 import { certifyLogin } from "../../../../shared/node/access-ca.ts";
@@ -22,15 +23,18 @@ import { parseCreate, parseUpdate } from "./settings.ts";
 const listLogins: Handler = ({ signal, now }, ports) =>
   read(ports, signal, (tx) => {
     const tokens = (onlyCluster(tx).uiTokens ?? []).filter(({ expiresMs }) => expiresMs > now);
-    const all = [...[...tx.all("access")].map(reportOf), ...tokens.map(reportOfToken)];
+    const logins = Array.from(tx.all("access"), (login) => reportOf(tx, login));
+    const all = [...logins, ...tokens.map(reportOfToken)];
     return json(all.sort((a, b) => compareNames(a.Name, b.Name)));
   });
 
 const showLogin: Handler = async (request, ports) => {
   const Confirmed = await confirmState(ports, request.signal);
   const input = idOf(request);
-  const login = ports.store.view((tx) => loginCalled(tx, input)) ?? refuseUnknown(input);
-  return json({ ...reportOf(login), Confirmed } satisfies CheckedLogin);
+  const login = ports.store.view((tx) =>
+    reportOf(tx, loginCalled(tx, input) ?? refuseUnknown(input)),
+  );
+  return json({ ...login, Confirmed } satisfies CheckedLogin);
 };
 
 const createLogin: Handler = async (request, ports) => {
@@ -56,10 +60,10 @@ async function certified(
 ): Promise<WrittenLogin> {
   const { ca, login } = await read(ports, signal, (tx) => ({
     ca: caOf(onlyCluster(tx)),
-    login: tx.get("access", id) ?? refuseUnknown(id),
+    login: reportOf(tx, tx.get("access", id) ?? refuseUnknown(id)),
   }));
   return {
-    Login: reportOf(login),
+    Login: login,
     Warnings: warnings,
     CA: ca.certPem,
     ...(csrPem !== undefined && { Certificate: await certifyLogin(ca, csrPem, id) }),
@@ -70,7 +74,9 @@ const showSelf: Handler = async ({ caller }, { store }) => {
   const { name } = caller;
   const admin: SelfReport = { Name: name, Role: "admin", Stacks: [], Grants: [] };
   if (caller.kind !== "login") return json(admin);
-  return json(selfOf(store.view((tx) => tx.get("access", caller.accessId)) ?? refuseUnknown(name)));
+  return store.view((tx) =>
+    json(selfOf(tx, tx.get("access", caller.accessId) ?? refuseUnknown(name))),
+  );
 };
 
 export const LOGIN_ROUTES: readonly Route[] = [
@@ -109,6 +115,13 @@ export const LOGIN_ROUTES: readonly Route[] = [
     access: "admin",
     handler: asking("remove-login"),
     about: "Removes a login, which ends its connections (`skep access rm`).",
+  },
+  {
+    method: "POST",
+    path: STACK_GRANTS_PATH,
+    access: "admin",
+    handler: asking("change-stack-grants"),
+    about: "Adds and removes a stack's grants, and answers with all of them (`skep access grant`).",
   },
   {
     method: "GET",

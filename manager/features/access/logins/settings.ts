@@ -48,6 +48,7 @@ const RIGHTS = {
 };
 const CREATE = object({ ...RIGHTS, Name: string, TokenDigest: string, Trust: TRUST });
 const UPDATE = object({ ...RIGHTS, RemoveStacks: list(string), RemoveGrants: list(string) });
+const GRANT = object({ Grants: list(string), RemoveGrants: list(string) });
 
 export function parseCreate(document: unknown): NewLogin {
   const given = onlyKnown(conform(document, CREATE, ""), CREATE.fields);
@@ -67,6 +68,11 @@ export function parseCreate(document: unknown): NewLogin {
 
 export function parseUpdate(document: unknown): LoginChange {
   return onlyKnown(conform(document, UPDATE, ""), UPDATE.fields);
+}
+
+export function parseGrantChange(document: unknown): readonly [string[], string[]] {
+  const { Grants = [], RemoveGrants = [] } = onlyKnown(conform(document, GRANT, ""), GRANT.fields);
+  return [Grants.map(parseGrant), RemoveGrants.map(parseGrant)];
 }
 
 /** A misspelled field would leave a login with more rights than the admin meant. */
@@ -99,15 +105,16 @@ export function changedRights(before: Rights, given: LoginChange): Rights {
   return { role, stacks: role === "admin" ? [] : stacks, grants: role === "deploy" ? grants : [] };
 }
 
-function changed(
+export function changed(
   field: string,
   before: readonly string[],
   added: readonly string[],
   removed: readonly string[],
+  holder = "the login",
 ): readonly string[] {
   const unknown = removed.find((one) => !before.includes(one));
   if (unknown !== undefined) {
-    refuse(field, `cannot remove ${show(unknown)}: the login has ${before.join(", ") || "none"}`);
+    refuse(field, `cannot remove ${show(unknown)}: ${holder} has ${before.join(", ") || "none"}`);
   }
   const after = new Set([...before.filter((one) => !removed.includes(one)), ...added]);
   if (after.size > MAX_ITEMS) refuse(field, `expected at most ${MAX_ITEMS}`);

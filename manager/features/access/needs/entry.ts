@@ -64,7 +64,7 @@ export function refuseFeeding(
   }
   // Only its own settings count, and not whose networks, volumes and services it uses.
   const scene = { tx, spec, stack: stackOrRunsStack(spec) ?? "", isOwn: () => true };
-  if (!ungranted(rights, needsOfService(scene)).some(reachesNode)) return;
+  if (!ungranted(rights, needsOfService(scene), owner).some(reachesNode)) return;
   deny(`${what} would reach a service of another stack that has access to its node. Ask an admin`);
 }
 

@@ -1,14 +1,16 @@
 /** Compares what a spec needs with a caller's grants, and words the refusal. */
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
-import { grantOption, isGranted } from "../../../../shared/features/access/grants.ts";
+import { grantOption, isGranted, rootWarning } from "../../../../shared/features/access/grants.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
 import type { ReadTx } from "../../../store/types.ts";
-import type { Rights } from "../rights.ts";
+import { allGrants, grantsFor, type Rights } from "../rights.ts";
 import { needsOfService } from "./needs.ts";
 import type { Need, Scene } from "./rules.ts";
 
 /** A range may have thousands of ports, and an error has little room. */
 const MAX_NAMED = 6;
+const WITHOUT_SECRETS =
+  "Backups that name no secrets need no grant, once an admin has run `skep backup schedule --teams`";
 
 /** @param field the path that the message begins with */
 export function deny(message: string, field?: string): never {
@@ -29,12 +31,20 @@ export function sceneOf(
 ): Scene {
   const stack = rights.owners.get(owner ?? "") ?? "";
   const hides = (name: string): boolean =>
-    !rights.typedNetworks?.includes(name) && !isGranted(rights.grants, `network=${name}`);
+    !rights.typedNetworks?.includes(name) && !isGranted(allGrants(rights), `network=${name}`);
   return { tx, spec, stack, isOwn: (other) => owns(rights, other), hides };
 }
 
-export function ungranted({ grants }: Rights, needs: readonly Need[]): readonly Need[] {
-  return needs.filter(({ grant }) => grant === undefined || !isGranted(grants, grant));
+/** @param owner of the object that has the needs, whose stack's grants count too */
+export function ungranted(
+  rights: Rights,
+  needs: readonly Need[],
+  owner: string | undefined,
+): readonly Need[] {
+  const [grants, stack] = [grantsFor(rights, owner), rights.owners.get(owner ?? "")];
+  return needs
+    .filter(({ grant }) => grant === undefined || !isGranted(grants, grant))
+    .map((need) => ({ ...need, stack }));
 }
 
 export function lackedFor(
@@ -43,7 +53,7 @@ export function lackedFor(
   spec: ServiceSpec,
   owner: string | undefined,
 ): readonly Need[] {
-  return ungranted(rights, needsOfService(sceneOf(tx, rights, spec, owner)));
+  return ungranted(rights, needsOfService(sceneOf(tx, rights, spec, owner)), owner);
 }
 
 /**
@@ -57,11 +67,18 @@ export function refuseLacking({ name }: Rights, lacking: readonly Need[], why = 
   const named = all.slice(0, MAX_NAMED);
   const fields = new Set(named.map(({ field, value }) => `${field}: ${value}`));
   const more = all.length > named.length ? ` and ${all.length - named.length} more` : "";
-  const options = new Set(named.flatMap(({ grant }) => (grant ? grantOption(grant) : [])));
   const remedy =
-    ofAdmin.length > 0
-      ? `no grant covers that, and ${name} is no admin`
-      : `${name} has no grant for that. An admin gives it with: skep access update ${name} ${[...options].join(" ")}`;
+    ofAdmin.length > 0 ? `no grant covers that, and ${name} is no admin` : remedyFor(name, named);
   const field = why === "" ? named[0]?.field : undefined;
   deny(`${why}${[...fields].join(", ")}${more}: ${remedy}`, field);
+}
+
+function remedyFor(login: string, lacking: readonly Need[]): string {
+  const grants = [...new Set(lacking.flatMap(({ grant }) => grant ?? []))];
+  const [options, stack] = [grants.map(grantOption).join(" "), lacking[0]?.stack];
+  const toStack =
+    stack && ` to the stack with \`skep access grant ${stack} ${options}\`, or to ${login}`;
+  const notes = [rootWarning(grants), grants.includes("backup=own") && WITHOUT_SECRETS];
+  const gift = `An admin gives it${toStack ?? ""} with: skep access update ${login} ${options}`;
+  return [`${login} has no grant for that`, ...notes, gift].filter(Boolean).join(". ");
 }

@@ -14,6 +14,8 @@ export interface Need {
   readonly value: string;
   /** Undefined if no grant covers it, so that it takes an admin. */
   readonly grant: string | undefined;
+  /** The caller's stack that lacks the grant. */
+  readonly stack?: string | undefined;
 }
 
 export interface Scene {

@@ -54,7 +54,8 @@ const logIn: Handler = async ({ body, caller, signal, now }, ports) => {
     const Certificate = await certifyLogin(ca, CSR, login.id, endMs);
     const named = { kind: "login", name: login.name, from, accessId: login.id } as const;
     ports.audit?.({ action: "login", subject, caller: named });
-    const answer = { Login: selfOf(login), Certificate, CertificateExpiresAt: timestamp(endMs) };
+    const Login = ports.store.view((tx) => selfOf(tx, login));
+    const answer = { Login, Certificate, CertificateExpiresAt: timestamp(endMs) };
     return json(answer satisfies JobLogin);
   } catch (error) {
     if (!(error instanceof ClusterError) || error.code !== "UNAUTHENTICATED") throw error;

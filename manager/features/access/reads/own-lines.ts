@@ -12,7 +12,7 @@ import type {
   UsageTotals,
 } from "../../../../shared/features/live/protocol.ts";
 import { nameKey } from "../../../store/schema.ts";
-import { type Rights, sees } from "../rights.ts";
+import { allGrants, type Rights, sees } from "../rights.ts";
 import { problemListFor } from "./own-problems.ts";
 import { filteredError, filteredText, type Known } from "./own-reasons.ts";
 
@@ -33,7 +33,7 @@ export class OwnLines {
     seesService: (name) => this.#idsOf(name).some((id) => this.#services.has(id)),
     isForeign: (name) =>
       this.#idsOf(name).some((id) => !this.#services.has(id)) &&
-      !isGranted(this.rights.grants, `service=${name}`),
+      !isGranted(allGrants(this.rights), `service=${name}`),
   };
 
   constructor(rights: Rights) {

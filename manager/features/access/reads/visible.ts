@@ -14,7 +14,7 @@ import type { ServiceId, TaskId } from "../../../../shared/util/ids.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import { nameKey } from "../../../store/schema.ts";
 import type { FrozenTx, ReadTx, TableName, Tables } from "../../../store/types.ts";
-import { type Rights, sees } from "../rights.ts";
+import { allGrants, type Rights, sees } from "../rights.ts";
 import { filteredError, filteredText, type Known } from "./own-reasons.ts";
 import { removedServicesOf } from "./removed-services.ts";
 
@@ -114,7 +114,7 @@ function knownIn(tx: Lookup, rights: Rights, seesService: Sight["seesService"]):
     isForeign(name) {
       const service = named(name);
       if (service === undefined || sees(rights, service.owner)) return false;
-      return !isGranted(rights.grants, `service=${name}`);
+      return !isGranted(allGrants(rights), `service=${name}`);
     },
   };
 }
@@ -126,13 +126,13 @@ function ownOrGranted<Stored extends Network | Secret | Config>(
   object: Stored,
 ): Stored | undefined {
   if (sees(rights, object.owner)) return object;
-  if (!isGranted(rights.grants, `${kind}=${object.spec.Name}`)) return undefined;
+  if (!isGranted(allGrants(rights), `${kind}=${object.spec.Name}`)) return undefined;
   return { ...object, spec: { ...object.spec, Labels: {} } };
 }
 
 /** @param name a volume's name, or the name of a folder's home */
 export function seesVolume(tx: Pick<ReadTx, "get" | "by">, rights: Rights, name: string): boolean {
-  return sees(rights, ownerOfVolume(tx, name)) || isGranted(rights.grants, `volume=${name}:ro`);
+  return sees(rights, ownerOfVolume(tx, name)) || isGranted(allGrants(rights), `volume=${name}:ro`);
 }
 
 /** Keeps only the settings that explain what the caller's tasks do. */

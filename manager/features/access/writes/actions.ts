@@ -93,7 +93,7 @@ function checkBackupSecrets(guard: Guard, asked: ClientWrite, volume: string): v
       ...finding,
     }));
   });
-  refuseLacking(rights, ungranted(rights, needs));
+  refuseLacking(rights, ungranted(rights, needs, ownerOfVolume(tx, volume)));
 }
 
 /** A folder's snapshot holds files of its node, which the caller may have no grant to read. */

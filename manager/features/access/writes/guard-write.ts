@@ -112,7 +112,7 @@ function admitMember(
     table === "network"
       ? needsOfNetwork(spec as Network["spec"], scene)
       : needsOfFile(spec as Secret["spec"], scene);
-  refuseLacking(guard.rights, ungranted(guard.rights, needs));
+  refuseLacking(guard.rights, ungranted(guard.rights, needs, member.owner));
   return member;
 }
 

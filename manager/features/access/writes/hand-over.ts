@@ -15,6 +15,7 @@ import type { ClusterAction } from "../../../api/action.ts";
 import { asking } from "../../../api/ask-leader.ts";
 import type { Route } from "../../../api/route.ts";
 import { FILE_KINDS, versionsOf } from "../../../control/file-versions.ts";
+import { managersLevel } from "../../../store/managers-level.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import { mayBeSame, recordOfVolume } from "../../../store/volume-patterns.ts";
@@ -30,6 +31,7 @@ import { stackOfOwner } from "./stamps.ts";
 type Given = HandOverReport["Given"];
 type Stack = Pick<OwnedStack, "id" | "owner">;
 
+const STACK_GRANTS_LEVEL = 5;
 const REQUEST = object({ Volumes: list(string) });
 
 export const HAND_OVER_ACTION = "hand-over-stack";
@@ -59,13 +61,16 @@ export const handOver: ClusterAction = (document) => {
     const Given = [...giveObjects(tx, stack), ...giveVolumes(tx, stack, Volumes, !hasObjects)];
     const Needs = needsOfStack(tx, stack);
     const needed = [...new Set(Needs.flatMap(({ Grant }) => Grant ?? []))];
+    const shared = tx.get("ownedStack", id)?.grants ?? [];
+    const Lacks = needed.filter((grant) => !isGranted(shared, grant));
     const Logins = logins
       .filter(({ role }) => role === "deploy")
       .map(({ name, grants }) => ({
         Name: name,
-        Lacks: needed.filter((grant) => !isGranted(grants, grant)),
+        Lacks: Lacks.filter((grant) => !isGranted(grants, grant)),
       }));
-    return { answer: { Given, Needs, Logins } satisfies HandOverReport };
+    const ofStack = managersLevel(tx) >= STACK_GRANTS_LEVEL && { Lacks };
+    return { answer: { Given, Needs, Logins, ...ofStack } satisfies HandOverReport };
   };
 };
 

@@ -13,6 +13,7 @@ import { show } from "../../../../shared/util/document.ts";
 import { specsInEffect } from "../needs/entry.ts";
 import { labelField } from "../needs/labels.ts";
 import { owns, refuseLacking } from "../needs/lacking.ts";
+import { grantsFor } from "../rights.ts";
 import type { Guard } from "./guard.ts";
 
 const hostOf = (place: string): string => place.replace(/\/.*/, "");
@@ -26,9 +27,10 @@ function waysTo(place: string): readonly string[] {
 
 export function checkHosts(
   { tx, rights, originals }: Guard,
-  { spec }: Pick<Service, "spec" | "owner">,
+  { spec, owner }: Pick<Service, "spec" | "owner">,
 ): void {
   if (placesOf(spec).length === 0) return;
+  const stack = rights.owners.get(owner ?? "");
   const services = [...originals.values()];
   // The feature `sites` decides about a place that a service has already.
   const served = new Set(services.flatMap((service) => placesOf(service.spec)));
@@ -40,7 +42,7 @@ export function checkHosts(
     if (present !== undefined && !foreign.includes(present)) continue;
     const host = hostOf(place);
     const isGranted = (one: string): boolean =>
-      !one.startsWith("*") && rights.grants.includes(`host=${one}`);
+      !one.startsWith("*") && grantsFor(rights, owner).includes(`host=${one}`);
     // A wildcard gets the paths that a host without a route for `/` leaves.
     const isShared = foreign
       .map(hostOf)
@@ -51,7 +53,7 @@ export function checkHosts(
       );
     const grant = host.startsWith("*") ? undefined : `host=${host}`;
     const label = redirectsOf(spec).some((one) => one.host === place) ? REDIRECT_LABEL : HTTP_LABEL;
-    const need = { field: labelField(label.name), value: show(place), grant };
+    const need = { field: labelField(label.name), value: show(place), grant, stack };
     if (isShared)
       refuseLacking(rights, [need], "another stack serves that host, whose visitors would reach ");
   }

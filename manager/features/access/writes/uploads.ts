@@ -25,8 +25,8 @@ export function checkUpload(tx: ReadTx, service: Service, uploads: readonly stri
   );
   const allHave = ({ grant }: Need): boolean =>
     grant !== undefined &&
-    logins.length > 0 &&
-    logins.every(({ grants }) => isGranted(grants, grant));
+    (isGranted(tx.get("ownedStack", stack)?.grants ?? [], grant) ||
+      (logins.length > 0 && logins.every(({ grants }) => isGranted(grants, grant))));
   const powersOf = (one: ServiceSpec): readonly Need[] =>
     needsOfService({ tx, spec: one, stack, isOwn: (other) => other === owner }).filter(
       (need) => isPower(need) && !allHave(need),

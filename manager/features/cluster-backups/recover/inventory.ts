@@ -15,12 +15,13 @@ import type {
 } from "../../../../shared/features/cluster-backups/inventory.ts";
 import { isBoundSeries } from "../../../../shared/features/volume-backups/repository.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
+import { ownerOfVolume } from "../../../store/owners.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { isBack, isHeld } from "../../../volumes/awaited.ts";
 import { binds } from "../../../volumes/home.ts";
 import { recordsOf } from "../../../volumes/records.ts";
-import { accessOf, secretsOfService } from "../../../volumes/repository-access.ts";
+import { accessOf, secretsOfLabels, secretsOfService } from "../../../volumes/repository-access.ts";
 import { isUnderWay } from "../../../volumes/under-way.ts";
 import { reliesOnDump, settingsOf } from "../../volume-backups/labels.ts";
 import { askedFor } from "../../volume-backups/lapse.ts";
@@ -102,7 +103,7 @@ function describe(
 function secretsOfAllBackups(tx: ReadTx): readonly BackupSecrets[] {
   const ofServices = [...tx.all("service")]
     .filter(({ spec }) => settingsOf(spec) !== undefined)
-    .map(({ spec }) => secretsOfService(tx, spec));
+    .map(({ spec }) => secretsOfLabels(tx, spec));
   const all = [backupOf(tx)?.secrets ?? [], ofServices].flat();
   return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
 }
@@ -120,12 +121,13 @@ function repositoriesOf(
   asker: Service | undefined,
   others: readonly BackupSecrets[],
 ): Pick<InventoryVolume, "repositories" | "accessError"> {
-  const own = asker && secretsOfService(tx, asker.spec);
+  const own = asker && secretsOfService(tx, asker);
   const place = tx.get("volumeBackup", name)?.last?.place;
   const isThere = (secrets: BackupSecrets): boolean =>
     place === undefined || placeOf(tx, secrets) === place;
-  const borrowed =
-    own !== undefined && isThere(own) ? [] : others.filter(isThere).slice(0, MAX_BORROWED);
+  const ofTeam = secretsOfService(tx, { spec: {}, owner: ownerOfVolume(tx, name) });
+  const known = [ofTeam, ...others].filter((one) => one.repository !== undefined && isThere(one));
+  const borrowed = own !== undefined && isThere(own) ? [] : known.slice(0, MAX_BORROWED);
   let accessError: string | undefined;
   const repositories = [...borrowed, ...(own === undefined ? [] : [own])].flatMap((secrets) => {
     const isOwn = secrets === own;

@@ -1,0 +1,90 @@
+/** Teams back up their volumes to the place of the cluster's backups. */
+import { expect, test } from "vitest";
+import { accessOf } from "../../../volumes/repository-access.ts";
+import { placeOf } from "../../volume-backups/place.ts";
+import { secretsOf } from "../../volume-backups/request.ts";
+import { app, denied, file, ok, teamsForTest, volume } from "./testing.ts";
+
+const SCHEDULE = "/skep/v1/backup/schedule";
+const PLACE = "rest:https://b.example.com/x";
+/** printf %s shop | openssl dgst -sha256 -hmac first */
+const SHOPS_PASSWORD = "9a6a0c19ba71bb24161edd16bdc8db22be9fdc12e1fbe5b83fe2b89d23057fd8";
+
+const backedUp = (stack, more = {}, name = `${stack}_data`) =>
+  app("db", { Mounts: [volume(name)] }, { Labels: { "skep.backup": "@daily", ...more } }, stack);
+
+async function start(Teams = true) {
+  const teams = await teamsForTest();
+  const { admin, store } = teams;
+  for (const [Name, text] of Object.entries({ url: PLACE, password: "first\n" }))
+    await ok(admin.post("/secrets/create", { Name, Data: btoa(text) }));
+  const Secrets = { repository: "url", password: "password" };
+  await ok(admin.post(SCHEDULE, { Schedule: "manual", Secrets, Teams }));
+  const repositoryOf = (name, given?) =>
+    store.view((tx) => {
+      const secrets = secretsOf(tx, name, given);
+      return { ...accessOf(tx, secrets, name), place: placeOf(tx, secrets) };
+    });
+  return { ...teams, repositoryOf };
+}
+
+test("each team gets repositories and a password of its own, without a grant", async () => {
+  const { jane, login, repositoryOf } = await start();
+  const max = await login("max", "deploy", ["blog"]);
+  await ok(jane.deploy({ Services: [backedUp("shop")] }));
+  await ok(max.create({ ...backedUp("blog"), Labels: { "skep.backup": "@daily" } }));
+  const [shop, blog] = [repositoryOf("shop_data"), repositoryOf("blog_data")];
+  expect(shop).toMatchObject({ location: `${PLACE}/_shop.shop_data`, password: SHOPS_PASSWORD });
+  expect(blog.location).toBe(`${PLACE}/_blog.blog_data`);
+  expect(blog.password).not.toBe(shop.password);
+  expect(blog.place).not.toBe(shop.place);
+  await denied(max.post("/skep/v1/volumes/snapshots", { Name: "shop_data" }));
+  const Volumes = [{ Name: "blog_data", From: "shop_data", ID: "5".repeat(64) }];
+  await denied(max.post("/skep/v1/volumes/restore", { Volumes }));
+  expect(repositoryOf("blog_data", { team: "shop" })).toEqual(blog);
+});
+
+test("a volume keeps its repository when its service is gone", async () => {
+  const { jane, repositoryOf } = await start();
+  await ok(jane.create(backedUp("shop")));
+  const before = repositoryOf("shop_data");
+  await ok(jane.send("DELETE", "/services/shop_db"));
+  expect(repositoryOf("shop_data")).toEqual(before);
+});
+
+test("a team's own secret gets none of the place's", async () => {
+  const { jane, repositoryOf } = await start();
+  await ok(jane.post("/secrets/create", file("own", "rest:https://own.example.com/")));
+  const withCa = await jane.create(backedUp("shop", { "skep.backup.ca": "own" }));
+  expect(withCa.message).toContain("expected a secret for skep.backup.repository too");
+  const own = { "skep.backup.repository": "own", "skep.backup.password": "own" };
+  expect(await denied(jane.create(backedUp("shop", own)))).toMatch(/root on the nodes.* --teams/);
+  await ok(jane.create(backedUp("shop")));
+  expect(() => repositoryOf("shop_data", { ca: "shop_own" })).toThrow("Name the secrets");
+});
+
+test("the place is open only to teams, and only while an admin says so", async () => {
+  const { admin, jane, store } = await start(false);
+  expect(store.view((tx) => [...tx.all("clusterBackup")][0])).not.toHaveProperty("servesTeams");
+  expect((await jane.create(backedUp("shop"))).message).toContain("skep backup schedule --teams");
+  await ok(admin.post(SCHEDULE, { Teams: true }));
+  expect(await ok(admin.post(SCHEDULE, { Keep: "3" }))).toMatchObject({ Teams: true });
+  await ok(jane.create(backedUp("shop")));
+  expect((await admin.create(backedUp("plain"))).message).toContain("skep.backup.repository too");
+  expect((await admin.send("DELETE", SCHEDULE)).message).toContain("--no-teams");
+  expect(await ok(admin.post(SCHEDULE, { Teams: false }))).not.toHaveProperty("Teams");
+  await ok(admin.send("DELETE", SCHEDULE));
+});
+
+test("a later stack of the same name gets none of the earlier one's backups", async () => {
+  const { jane, login, store } = await start();
+  await ok(jane.create(backedUp("shop")));
+  await ok(jane.send("DELETE", "/services/shop_db"));
+  await store.update((tx) => {
+    tx.remove("access", "jane");
+    tx.remove("ownedStack", "shop");
+  });
+  const later = await login("max", "deploy", ["shop"]);
+  await denied(later.post("/skep/v1/volumes/snapshots", { Name: "shop_data" }));
+  await denied(later.create(backedUp("shop")));
+});
