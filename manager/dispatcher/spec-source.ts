@@ -14,8 +14,7 @@ import type { ReadTx } from "../store/types.ts";
 import { patternOf, recordOfVolume } from "../store/volume-patterns.ts";
 import type { SourceSpec } from "./assignment-set.ts";
 
-/** Docker isolates its bridges anyway, and ignores this option of Podman. */
-const STACK_BRIDGE = { Name: "skep-stack", Driver: "bridge", Options: { isolate: "strict" } };
+const STACK_BRIDGE = { Name: "skep-stack", Driver: "bridge" };
 
 /**
  * What agents need to create node-local networks. An engine puts a container without a network on

@@ -32,6 +32,8 @@ const USUAL_CAPABILITIES = [
 ];
 /** These belong to the container's own namespaces. */
 const OWN_SYSCTL = /^(?:net(?:\.[\w-]+)+|fs\.mqueue\.\w+|kernel\.(?:sem|shm\w+|msg\w+))$/;
+/** With these, a task would answer for the addresses of others on the ingress network. */
+const PROXY_SYSCTL = /\.proxy_arp/;
 /** These let a process take the processor from all others. */
 const PRIORITY_LIMITS = ["nice", "rtprio", "rttime"];
 
@@ -171,9 +173,7 @@ export const CONTAINER_RULES: Rules<ContainerSpec> = {
   Isolation: FREE,
   Sysctls: new Rule("--allow kernel", ({ Sysctls = {} }, { spec }) =>
     Object.keys(Sysctls)
-      .filter(
-        (name) => !OWN_SYSCTL.test(name) || (name.includes(".proxy_arp") && joinsIngress(spec)),
-      )
+      .filter((name) => !OWN_SYSCTL.test(name) || (PROXY_SYSCTL.test(name) && joinsIngress(spec)))
       .map((name) => ({ ...allow("kernel"), value: show(name) })),
   ),
   CapabilityAdd: new Rule("--capability", ({ CapabilityAdd = [] }, { spec }) =>

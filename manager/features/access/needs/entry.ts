@@ -60,7 +60,8 @@ export function refuseFeeding(
 ): void {
   if (owns(rights, owner)) {
     const lacking = lackedFor(tx, rights, spec, owner).filter(counts);
-    return refuseLacking(rights, lacking, `${what} would reach ${spec.Name}, which has `);
+    refuseLacking(rights, lacking, `${what} would reach ${spec.Name}, which has `);
+    return;
   }
   // Only its own settings count, and not whose networks, volumes and services it uses.
   const scene = { tx, spec, stack: stackOrRunsStack(spec) ?? "", isOwn: () => true };

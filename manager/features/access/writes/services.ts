@@ -41,22 +41,20 @@ export function judgeService(
   if (known && !owns(rights, known.owner)) deny(`${show(name)} is in no stack of ${rights.name}`);
   const owner = known?.owner ?? ownerOfNew(guard, name, stackOrRunsStack(spec));
   if (original?.spec === spec) return owner;
-  const asked = original
-    ? withStoredDigest(guard, original, withoutKeptVolumes(guard, original, spec))
-    : spec;
-  // A scaling, a restart and a deploy of the same file are all that a sealed service allows.
-  if (
-    original &&
-    isSameSpec(original.spec, withReplicasOf(original.spec, asUpdateOf(original.spec, asked)))
-  )
-    return owner;
+  const asked = original && withStoredDigest(guard, original, withoutKept(guard, original, spec));
+  if (asked && keepsSeal(original.spec, asked)) return owner;
   if (original) checkRelabelling(guard, original, spec);
   refuseLacking(rights, lackedFor(tx, rights, spec, owner));
   requireFillable(tx, rights, spec, original?.id);
-  if (original) checkDrop(guard, original, spec, asked);
+  if (asked) checkDrop(guard, original, spec, asked);
   checkHosts(guard, { spec, owner });
   checkImage(guard, imageOf(spec), owner);
   return owner;
+}
+
+/** A scaling, a restart and a deploy of the same file are all that a sealed service allows. */
+function keepsSeal(before: ServiceSpec, after: ServiceSpec): boolean {
+  return isSameSpec(before, withReplicasOf(before, asUpdateOf(before, after)));
 }
 
 /** A check assumes that a name still means the same image. The deploy is judged with the real one. */
@@ -72,7 +70,7 @@ function withStoredDigest({ isCheck }: Guard, original: Service, spec: ServiceSp
  * Leaves out the mounts by which this write keeps an image's `VOLUME` in a volume that nobody has
  * had. An adoption has only the client's word, which is enough if the client may write the volumes.
  */
-function withoutKeptVolumes(guard: Guard, original: Service, spec: ServiceSpec): ServiceSpec {
+function withoutKept(guard: Guard, original: Service, spec: ServiceSpec): ServiceSpec {
   const { tx, rights, claimed, isAdoption } = guard;
   const lacked = (one: ServiceSpec) => lackedFor(tx, rights, one, original.owner);
   if (isAdoption && specsInEffect(tx, original).flatMap(lacked).some(isPower)) return spec;
@@ -83,10 +81,8 @@ function withoutKeptVolumes(guard: Guard, original: Service, spec: ServiceSpec):
       (claimed.has(name) || !recordOfVolume(tx, name)) &&
       lacked(withMounts({ Name: spec.Name ?? "" }, [mount])).length === 0,
   );
-  return withMounts(
-    spec,
-    mountsOf(spec).filter((one) => !kept.some(({ mount }) => mount === one)),
-  );
+  const others = mountsOf(spec).filter((one) => !kept.some(({ mount }) => mount === one));
+  return withMounts(spec, others);
 }
 
 /**

@@ -6,84 +6,62 @@
 import { LABEL_PREFIX, STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { networksOf } from "../../../../shared/domain/specs/spec-parts.ts";
-import {
-  FOLDER_LABEL,
-  folderVolumeName,
-} from "../../../../shared/domain/volumes/folder-volumes.ts";
+import { FOLDER_LABEL } from "../../../../shared/domain/volumes/folder-volumes.ts";
 import { mountsOf, withMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
-import {
-  conform,
-  list,
-  map,
-  object,
-  parseJson,
-  show,
-  string,
-} from "../../../../shared/util/document.ts";
+import { list, map, object, show, string } from "../../../../shared/util/document.ts";
 import type { ClientWrite } from "../../../api/feature.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { MEMBER_KINDS } from "../../stacks/members.ts";
 import { deny, owns } from "../needs/lacking.ts";
 import type { Rights } from "../rights.ts";
+import { argumentsOf } from "./actions.ts";
 
 const Labels = map(string);
 const Mounts = list(object({ Source: string, Target: string, VolumeOptions: object({ Labels }) }));
 const Networks = list(object({ Target: string }));
 const TaskTemplate = object({ Networks, ContainerSpec: object({ Mounts }) });
-const SPEC = object({ Name: string, Labels, Networks, TaskTemplate });
-const SPECS = list(SPEC);
-const STACK = object({ Services: SPECS, Networks: SPECS, Secrets: SPECS, Configs: SPECS });
-const ACTION = object({ Spec: STACK, Mounts, Run: object({ Mounts }) });
+const FIELDS = { Name: string, Labels, Networks, TaskTemplate };
+const SPECS = list(object(FIELDS));
+const Spec = object({ Services: SPECS, Networks: SPECS, Secrets: SPECS, Configs: SPECS });
+/** A request is one object's spec, a stack's, or a run's. */
+const REQUEST = object({ ...FIELDS, Spec, Mounts, Run: object({ Mounts }) });
 
-function writtenSpecs(asked: ClientWrite): Readonly<Record<string, readonly ServiceSpec[]>> {
-  const { name, specJson, argumentsJson } = asked;
-  if (specJson?.length) return { [name]: [conform(parseJson(specJson), SPEC, "")] };
-  if (!argumentsJson?.length) return {};
-  const { Spec = {}, Run, Mounts = [] } = conform(parseJson(argumentsJson), ACTION, "");
-  const {
-    Services = [],
-    Networks: network = [],
-    Secrets: secret = [],
-    Configs: config = [],
-  } = Spec;
-  const run = withMounts({}, [...Mounts, ...(Run?.Mounts ?? [])]);
-  return { service: [...Services, run], network, secret, config };
-}
-
-/** A service's own labels are settings, and ../needs/labels.ts has a rule for each. */
-function notesIn(kind: string, spec: ServiceSpec) {
-  const places = mountsOf(spec).map(({ Source = "", Target, VolumeOptions }, at) => {
-    const { [FOLDER_LABEL]: folder = "", ...others } = VolumeOptions?.Labels ?? {};
-    // `skep up` notes the project's folder, which the volume's name spells too.
-    const isSpelled =
-      Source === folderVolumeName(others[STACK_LABEL] ?? "", folder, Source.slice(-8));
+/** Returns each note's field, by a key that an unchanged note keeps. */
+function notesOf(kind: string, spec: ServiceSpec): ReadonlyMap<string, string> {
+  const notes = new Map<string, string>();
+  const add = (field: string, place: unknown, labels: object = {}): void => {
+    for (const [name, text] of Object.entries(labels).filter(([one]) =>
+      one.startsWith(LABEL_PREFIX),
+    ))
+      notes.set(JSON.stringify([place, name, text]), `${field}: ${show(name)}`);
+  };
+  // A service's own labels are settings, and ../needs/labels.ts has a rule for each.
+  if (kind !== "service") add("Labels", "", spec.Labels);
+  for (const [at, { Source = "", Target, VolumeOptions }] of mountsOf(spec).entries()) {
+    const { [FOLDER_LABEL]: _, ...others } = VolumeOptions?.Labels ?? {};
+    // `skep up` labels the volume of a project's folder, whose name says the same.
+    const isFolder = Source.startsWith(`${others[STACK_LABEL]}_folder-`);
     const field = `TaskTemplate.ContainerSpec.Mounts[${at}].VolumeOptions.Labels`;
-    return { field, place: [Source, Target], labels: isSpelled ? others : VolumeOptions?.Labels };
-  });
-  return (
-    kind === "service" ? places : [{ field: "Labels", place: [], labels: spec.Labels }]
-  ).flatMap(({ field, place, labels = {} }) =>
-    Object.entries(labels)
-      .filter(([name]) => name.startsWith(LABEL_PREFIX))
-      .map(([name, text]) => ({ field, name, key: JSON.stringify([place, name, text]) })),
-  );
+    add(field, [Source, Target], isFolder ? others : VolumeOptions?.Labels);
+  }
+  return notes;
 }
 
 /** Throws PERMISSION_DENIED, or returns the networks as the request names them. */
 export function checkWritten(tx: ReadTx, rights: Rights, asked: ClientWrite): readonly string[] {
-  const written = writtenSpecs(asked);
+  const { specJson } = asked;
+  const body = argumentsOf(specJson ? { ...asked, argumentsJson: specJson } : asked, REQUEST);
+  const { Services = [], Networks: network, Secrets: secret, Configs: config } = body.Spec ?? {};
+  const run = withMounts({}, [...(body.Mounts ?? []), ...(body.Run?.Mounts ?? [])]);
+  const written = { service: [...Services, run], network, secret, config, [asked.name]: [body] };
   for (const kind of MEMBER_KINDS) {
     for (const spec of written[kind] ?? []) {
       const stored = tx.by(kind, "name", spec.Name ?? "").find(({ owner }) => owns(rights, owner));
-      const had = new Set(notesIn(kind, stored?.spec ?? {}).map(({ key }) => key));
-      const added = notesIn(kind, spec).find(({ key }) => !had.has(key));
-      if (added === undefined) continue;
-      const { field, name } = added;
-      deny(
-        `${field}: ${show(name)}: only Skep sets that label: expected none, or the one that ${spec.Name ?? "the service"} has`,
-        field,
-      );
+      const had = notesOf(kind, stored?.spec ?? {});
+      const [, added] = [...notesOf(kind, spec)].find(([key]) => !had.has(key)) ?? [];
+      const expected = `expected none, or the one that ${spec.Name ?? "the service"} has`;
+      if (added !== undefined) deny(`${added}: only Skep sets that label: ${expected}`);
     }
   }
-  return (written["service"] ?? []).flatMap(networksOf);
+  return written.service.flatMap(networksOf);
 }
