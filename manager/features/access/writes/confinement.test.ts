@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { containerPlan } from "../../../../agent/runtime/docker/container-plan.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
 import { SpecSource } from "../../../dispatcher/spec-source.ts";
-import { app, ok, teamsForTest } from "./testing.ts";
+import { app, denied, ok, teamsForTest } from "./testing.ts";
 
 const PORT = { EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 8080 }] } };
 const decode = (bytes) => JSON.parse(new TextDecoder().decode(bytes));
@@ -49,4 +49,16 @@ test.for([
   expect(hostConfigOf(teams, spec.Name).CapDrop).toEqual(dropped);
   const stored = teams.named("service", spec.Name).spec;
   expect(stored.TaskTemplate.ContainerSpec).toEqual(spec.TaskTemplate.ContainerSpec);
+});
+
+test("a way into others' traffic needs a grant only on the ingress network", async () => {
+  const { jane } = await teamsForTest(["host=shop.example.com"]);
+  const site = { Labels: { "skep.http": "shop.example.com:80" } };
+  for (const [name, container, grant] of [
+    ["raw", { CapabilityAdd: ["net_raw"] }, "--capability NET_RAW"],
+    ["arp", { Sysctls: { "net.ipv4.conf.all.proxy_arp_pvlan": "1" } }, "--allow kernel"],
+  ]) {
+    await ok(jane.create(app(name, container)));
+    expect(await denied(jane.update(app(name, container, site)))).toContain(grant);
+  }
 });

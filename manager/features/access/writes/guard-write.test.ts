@@ -120,18 +120,6 @@ describe.each(Object.entries(WAYS_OUT))("%s", (name, [specOf, field, grant]) => 
   });
 });
 
-test("a way into others' traffic needs a grant only on the ingress network", async () => {
-  const { jane } = await teamsForTest(["host=shop.example.com"]);
-  const site = { Labels: { "skep.http": "shop.example.com:80" } };
-  for (const [name, container, grant] of [
-    ["raw", { CapabilityAdd: ["net_raw"] }, "--capability NET_RAW"],
-    ["arp", { Sysctls: { "net.ipv4.conf.all.proxy_arp_pvlan": "1" } }, "--allow kernel"],
-  ]) {
-    await ok(jane.create(app(name, container)));
-    expect(await denied(jane.update(app(name, container, site)))).toContain(grant);
-  }
-});
-
 test("a plan refuses the same", async () => {
   const teams = await withBackupSecrets();
   const { jane } = teams;
@@ -303,31 +291,6 @@ describe("names", () => {
         expect(message).toMatch(/in use|belongs to/);
         expect(message).not.toMatch(new RegExp(`ledger|${named("service", "ledger").id}`));
       }
-    }
-  });
-
-  test("of other stacks' networks are told only to a caller who has typed them", async () => {
-    const { admin, jane, login, named } = await teamsForTest();
-    const { id } = named("network", "billing_net");
-    const ways = (spec) => [() => jane.create(spec), () => jane.deploy({ Services: [spec] })];
-    for (const call of ways(onNetwork("billing_net")))
-      expect(await denied(call())).toContain("skep access update jane --network billing_net");
-    const byId = [];
-    for (const call of ways(onNetwork(id))) byId.push(await denied(call()));
-    await ok(admin.create(onNetwork("billing_net")));
-    await ok(jane.update({ ...onNetwork(id), Mode: { Replicated: { Replicas: 2 } } }));
-    const changed = { ...onNetwork(id), Labels: { team: "a" } };
-    const run = () => jane.post("/skep/v1/runs?service=shop_web", { End: "day" });
-    byId.push(await denied(jane.update(changed)), await denied(run()));
-    await ok(admin.update(app("web")));
-    byId.push(await denied(jane.update(app("web"), "&rollback=previous")));
-    for (const message of byId) {
-      expect(message).toContain(`skep access update jane --network ${id}`);
-      expect(message).not.toContain("billing");
-    }
-    for (const grant of [id, "billing_net"]) {
-      await login("jane", "deploy", ["shop"], [`network=${grant}`]);
-      await ok(jane.update(changed));
     }
   });
 

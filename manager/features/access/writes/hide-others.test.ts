@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { app, file, inStack, ok, teamsForTest, volume } from "./testing.ts";
+import { app, denied, file, inStack, ok, teamsForTest, volume } from "./testing.ts";
 
 const GRANTS = [
   "port=80",
@@ -169,4 +169,30 @@ test("a refused removal names only the team's own users of a secret or a network
   expect(await hiddenIn(teams, jane.send("DELETE", "/networks/shop_net"))).toContain(
     "in use by service [hidden]",
   );
+});
+
+test("a denial names another stack's network only to a caller who has typed that name", async () => {
+  const { admin, jane, login, named } = await teamsForTest();
+  const onNetwork = (Target) => app("web", {}, { TaskTemplate: { Networks: [{ Target }] } });
+  const { id } = named("network", "billing_net");
+  const ways = (spec) => [() => jane.create(spec), () => jane.deploy({ Services: [spec] })];
+  for (const call of ways(onNetwork("billing_net")))
+    expect(await denied(call())).toContain("skep access update jane --network billing_net");
+  const byId = [];
+  for (const call of ways(onNetwork(id))) byId.push(await denied(call()));
+  await ok(admin.create(onNetwork("billing_net")));
+  await ok(jane.update({ ...onNetwork(id), Mode: { Replicated: { Replicas: 2 } } }));
+  const changed = { ...onNetwork(id), Labels: { team: "a" } };
+  const run = () => jane.post("/skep/v1/runs?service=shop_web", { End: "day" });
+  byId.push(await denied(jane.update(changed)), await denied(run()));
+  await ok(admin.update(app("web")));
+  byId.push(await denied(jane.update(app("web"), "&rollback=previous")));
+  for (const message of byId) {
+    expect(message).toContain(`skep access update jane --network ${id}`);
+    expect(message).not.toContain("billing");
+  }
+  for (const grant of [id, "billing_net"]) {
+    await login("jane", "deploy", ["shop"], [`network=${grant}`]);
+    await ok(jane.update(changed));
+  }
 });
