@@ -1,3 +1,6 @@
+import { storeRecord } from "./records.ts";
+import { updateInParts } from "../../store/update-in-parts.ts";
+import { fullAuditFindings } from "../problems/full-audit.ts";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { CALLER_HEADER, formatApiCaller } from "../../../shared/domain/api/api-caller.ts";
 import { AGENT_HEADER } from "../../../shared/domain/api/docker-api.ts";
@@ -10,7 +13,7 @@ import { type GatewayForTest, gatewayForTest } from "../../gateway/testing/gatew
 import { listen, type TestClient } from "../../gateway/testing/http-client.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { DutyViews } from "../../topics/duty-views.ts";
-import { leavingRecords } from "./expiry.ts";
+import { bytesOf, MAX_AUDIT_BYTES, planCuts } from "./expiry.ts";
 import { expireRecords } from "./expiry-loop.ts";
 import { NOTES, NOTES_PER_WINDOW, Notes, WINDOW_MS } from "./notes-loop.ts";
 
@@ -207,12 +210,64 @@ test("removes the records whose time is over", async () => {
   expect(await records()).toEqual([]);
 });
 
-test("makes room at the cost of the caller with the most records", () => {
-  const record = (who, atMs) => ({ id: `${atMs}`, who, atMs, stacks: [], changes: [] });
-  const all = [record("quiet", 1), ...Array.from({ length: 99 }, (_, i) => record("loud", 2 + i))];
-  const leaving = leavingRecords(all, 0, 10_000);
-  expect(leaving.length).toBeGreaterThan(60);
-  expect(leaving).toEqual(all.slice(1, 1 + leaving.length));
+const LONG_FIELDS = Array.from({ length: 200 }, (_, at) => `Labels.${at}`.padEnd(160, "x"));
+
+function recordsOf(who, count, { first = 0, fields = ["Image"], owner = "shop-owner" } = {}) {
+  return Array.from({ length: count }, (_, at) => ({
+    id: `${first + at}`.padStart(8, "0") + who,
+    who,
+    from: "",
+    action: "update service",
+    atMs: clock.now(),
+    stacks: [],
+    owners: [owner],
+    changes: [{ verb: "update", kind: "service", name: "shop_web", fields }],
+  }));
+}
+
+test("a flood of long records loses only its details, and that is a problem for a day", async () => {
+  await turnOn();
+  await addJane();
+  const { store } = gateway;
+  const earlier = [...recordsOf("jane", 3, { fields: LONG_FIELDS }), ...recordsOf("max", 3, { fields: LONG_FIELDS })];
+  const flood = recordsOf("jane", 1_000, { first: 10, fields: LONG_FIELDS });
+  await updateInParts(store, [...earlier, ...flood], undefined, storeRecord, 100);
+  const problems = (now) => store.view((tx) => fullAuditFindings({ tx, now }));
+  expect(problems(clock.now())).toEqual([]);
+  expireRecords({ store, clock, logger: silentLogger }, life.signal);
+  const stored = () => store.view((tx) => [...tx.all("auditRecord")]);
+  const size = () => stored().reduce((sum, record) => sum + bytesOf(record), 0);
+  await passes(0);
+  await expect.poll(size).toBeLessThan(MAX_AUDIT_BYTES);
+  expect(stored().slice(0, earlier.length)).toMatchObject(earlier.toSorted((a, b) => (a.id < b.id ? -1 : 1)));
+  expect(stored().filter(({ who }) => who === "jane")).toHaveLength(1_003);
+  expect((await records("", JANE)).at(-1)).toMatchObject({
+    Action: "trim-audit",
+    Subject: "jane",
+    Changes: [{ Verb: "shorten" }],
+  });
+  expect(problems(clock.now())).toMatchObject([{ cause: expect.stringContaining("jane") }]);
+  expect(problems(clock.now() + DAY_MS)).toEqual([]);
+}, 60_000);
+
+test("no number of floods removes what came before, or the records of smaller shares", () => {
+  const earlier = [
+    ...recordsOf("jane", 1, { fields: LONG_FIELDS.slice(0, 20) }),
+    ...recordsOf("max", 2, { fields: LONG_FIELDS.slice(0, 20) }),
+  ];
+  const others = [];
+  let all = earlier;
+  for (let round = 1; round <= 20; round++) {
+    const first = round * 1_000;
+    const fields = LONG_FIELDS.slice(0, round % 2 === 0 ? 50 : 1);
+    const later = recordsOf("jane", 1, { first: first + 500, owner: "blog-owner" });
+    others.push(...later);
+    all = [...all, ...recordsOf("jane", 300, { first, fields }), ...later];
+    const cuts = new Map(planCuts(all, 100_000).map(({ record, shorter }) => [record, shorter]));
+    all = all.flatMap((record) => (cuts.has(record) ? (cuts.get(record) ?? []) : record));
+    expect(all.reduce((sum, record) => sum + bytesOf(record), 0)).toBeLessThanOrEqual(100_000);
+  }
+  expect(all).toEqual(expect.arrayContaining([...earlier, ...others]));
 });
 
 test.each(["limit=0", "limit=x", "since=yesterday", "refused=maybe"])(

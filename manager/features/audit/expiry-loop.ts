@@ -1,8 +1,8 @@
 /** On the leader: removes the records whose time is over, or for which there is no room. */
 import { type DutyOptions, runDuty } from "../../store/duty.ts";
 import { updateInParts } from "../../store/update-in-parts.ts";
-import { bytesOf, leavingRecords, MAX_AUDIT_BYTES } from "./expiry.ts";
-import { keepMsOf } from "./records.ts";
+import { bytesOf, type Cut, lossesOf, MAX_AUDIT_BYTES, planCuts } from "./expiry.ts";
+import { keepMsOf, storeRecord } from "./records.ts";
 
 const PASS_EVERY_MS = 3_600_000;
 
@@ -24,11 +24,18 @@ export function expireRecords(options: DutyOptions, signal: AbortSignal): void {
     },
     plan: (tx) => {
       const keepMs = keepMsOf(tx);
-      return keepMs && leavingRecords([...tx.all("auditRecord")], clock.now() - keepMs);
+      if (keepMs === undefined) return undefined;
+      const [all, oldestMs] = [[...tx.all("auditRecord")], clock.now() - keepMs];
+      const expired = all.flatMap((record): Cut[] => (record.atMs < oldestMs ? [{ record }] : []));
+      return { expired, early: planCuts(all.filter(({ atMs }) => atMs >= oldestMs)) };
     },
-    execute: async (leaving) => {
-      if (!leaving) return null;
-      await updateInParts(store, leaving, signal, (tx, { id }) => tx.remove("auditRecord", id));
+    execute: async (cuts) => {
+      if (cuts === undefined) return null;
+      // The loss is stored first, so that no election hides it.
+      await updateInParts(store, lossesOf(cuts.early, clock.now()), signal, storeRecord);
+      await updateInParts(store, [...cuts.expired, ...cuts.early], signal, (tx, { record, shorter }) =>
+        shorter ? tx.update("auditRecord", shorter) : tx.remove("auditRecord", record.id),
+      );
       return clock.now() + PASS_EVERY_MS;
     },
     failure: "cannot remove old records of the audit yet",

@@ -1,5 +1,8 @@
-/** Chooses the records that leave the audit. */
+/** Chooses what leaves a full audit, and words the record that says so. */
+import { headOf, type NewRecord } from "./records.ts";
+import { SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import type { AuditRecord } from "../../../shared/domain/objects.ts";
+import { TRIM_ACTION } from "../../../shared/features/audit/api.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 
@@ -7,6 +10,13 @@ import { groupBy } from "../../../shared/util/group-by.ts";
 export const MAX_AUDIT_BYTES: number = 32 * 1024 * 1024;
 /** A full audit makes room for many records at once. */
 const TRIMMED_SHARE = 0.9;
+const LONG_BYTES = 2_000;
+
+/** Removes a record, or puts a shorter one in its place. */
+export interface Cut {
+  readonly record: AuditRecord;
+  readonly shorter?: AuditRecord;
+}
 
 /** Estimates the record's memory. */
 export function bytesOf({ subject = "", refusal = "", stacks, changes }: AuditRecord): number {
@@ -20,33 +30,61 @@ export function bytesOf({ subject = "", refusal = "", stacks, changes }: AuditRe
 }
 
 /**
- * Returns the records before `oldestMs`. In a full audit it adds the oldest ones of the callers who
- * take the most room, so that a flood of one caller does not erase the others' records.
+ * Makes room at the cost of the caller who takes the most in one stack. The long records in the
+ * newer half of its share lose their details, and then its newest records go. So a flood erases
+ * neither what came before it, nor the records of those who take less.
  * @param records oldest first
  */
-export function leavingRecords(
-  records: readonly AuditRecord[],
-  oldestMs: Instant,
-  maxBytes: number = MAX_AUDIT_BYTES,
-): readonly AuditRecord[] {
-  const leaving = records.filter(({ atMs }) => atMs < oldestMs);
-  const kept = records.filter(({ atMs }) => atMs >= oldestMs);
-  let total = kept.reduce((sum, record) => sum + bytesOf(record), 0);
-  if (total <= maxBytes) return leaving;
-  // A record's depth is the size of it and of its caller's newer records.
-  const deepestFirst = [...groupBy(kept, ({ who }) => who).values()]
-    .flatMap((own) => {
-      let depth = 0;
-      return own.toReversed().map((record) => {
-        depth += bytesOf(record);
-        return { record, depth };
-      });
-    })
-    .sort((a, b) => b.depth - a.depth || a.record.atMs - b.record.atMs);
-  for (const { record } of deepestFirst) {
+export function planCuts(records: readonly AuditRecord[], maxBytes: number = MAX_AUDIT_BYTES): readonly Cut[] {
+  let total = sizeOf(records);
+  if (total <= maxBytes) return [];
+  const steps = [...groupBy(records, shareOf).values()].flatMap(stepsOf);
+  const cuts = new Map<string, Cut>();
+  for (const step of steps.sort((a, b) => b.held - a.held)) {
     if (total <= maxBytes * TRIMMED_SHARE) break;
-    leaving.push(record);
-    total -= bytesOf(record);
+    cuts.set(step.record.id, step);
+    total -= step.freed;
   }
-  return leaving;
+  return [...cuts.values()];
+}
+
+const sizeOf = (all: readonly AuditRecord[]): number => all.reduce((sum, one) => sum + bytesOf(one), 0);
+const shareOf = ({ who, owners }: AuditRecord): string => `${owners} ${who}`;
+
+/** Returns all cuts of one share in their order, each with the size of the share before it. */
+function stepsOf(own: readonly AuditRecord[]): (Cut & { held: number; freed: number })[] {
+  const [size, newestFirst] = [sizeOf(own), own.toReversed()];
+  let [held, passed] = [size, 0];
+  const shortened = newestFirst.map((record) => {
+    const isLong = passed < size / 2 && bytesOf(record) > LONG_BYTES;
+    passed += bytesOf(record);
+    return { record, shorter: isLong ? withoutDetails(record) : record };
+  });
+  const step = (cut: Cut, freed: number) => {
+    held -= freed;
+    return { ...cut, freed, held: held + freed };
+  };
+  return [
+    ...shortened.map((cut) => step(cut, bytesOf(cut.record) - bytesOf(cut.shorter))),
+    ...shortened.map(({ record, shorter }) => step({ record }, bytesOf(shorter))),
+  ].filter(({ freed }) => freed > 0);
+}
+
+function withoutDetails(record: AuditRecord): AuditRecord {
+  const first = record.changes.slice(0, 3).map((change) => ({ ...change, fields: [] }));
+  const rest = { verb: "and", kind: "details that the full audit has dropped", name: "", fields: [] };
+  return { ...record, changes: [...first, rest] };
+}
+
+/** Returns a record of each share's loss. Its team reads it, and ../problems finds it. */
+export function lossesOf(cuts: readonly Cut[], now: Instant): readonly NewRecord[] {
+  return [...groupBy(cuts, ({ record }) => shareOf(record)).values()].flatMap((own) => {
+    const changes = [...groupBy(own, ({ shorter }) => (shorter ? "shorten" : "remove"))].map(
+      ([verb, { length }]) => ({ verb, kind: `${length} of the newest records`, name: "", fields: [] }),
+    );
+    return own.slice(0, 1).map(({ record: { id, who, stacks, owners } }) => {
+      const head = headOf(SKEPD, { action: TRIM_ACTION, subject: who }, now, id.slice(-12));
+      return { ...head, stacks, owners, changes };
+    });
+  });
 }

@@ -67,12 +67,13 @@ export function recordWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: Writ
 
 /** Stores the notes of a manager, which sends them again until it has an answer. No route calls it. */
 export const storeNotes: ClusterAction = (document) => (tx) => {
-  for (const record of document as readonly NewRecord[]) {
-    if (tx.get("auditRecord", record.id) !== undefined) continue;
-    tx.create("auditRecord", { ...record, meta: newMeta() });
-  }
+  for (const record of document as readonly NewRecord[]) storeRecord(tx, record);
   return [];
 };
+
+export function storeRecord(tx: WriteTx, record: NewRecord): void {
+  if (!tx.get("auditRecord", record.id)) tx.create("auditRecord", { ...record, meta: newMeta() });
+}
 
 const SETTING = object({ KeepSeconds: integer(DAY_SECONDS, 3_660 * DAY_SECONDS) });
 

@@ -1,5 +1,6 @@
 /** Runs all checks on the cluster's state, and keeps the ledger. It reads no clock and does no I/O. */
 
+import { fullAuditFindings } from "./full-audit.ts";
 import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import { isEdge } from "../../../shared/domain/nodes/edge-nodes.ts";
 import { isNearlyFull, type NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
@@ -263,6 +264,7 @@ export class Judge {
       ...stalledMoveFindings(scene, views.read(MOVES)),
       ...receiverFindings(scene),
       ...accessPortFindings(scene),
+      ...fullAuditFindings(scene),
       ...versionFindings(scene, nodes),
     ];
     this.#survey = { atMs: now, findings };

@@ -65,6 +65,7 @@ const ORDER: readonly ProblemKind[] = [
   "failed-backup",
   "notifications",
   "access-port",
+  "full-audit",
   "mixed-versions",
 ];
 

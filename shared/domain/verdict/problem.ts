@@ -30,6 +30,7 @@ export const PROBLEM_KINDS = [
   "notifications",
   "access-port",
   "closed-ports",
+  "full-audit",
 ] as const;
 export type ProblemKind = (typeof PROBLEM_KINDS)[number];
 

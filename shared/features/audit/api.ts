@@ -4,6 +4,9 @@ export const AUDIT_PATH = "/skep/v1/audit";
 /** skepd tells its manager here what no request of the manager shows. */
 export const AUDIT_NOTE_PATH = "/agent/audit";
 
+/** The action of the record that says whose records a full audit has cut. */
+export const TRIM_ACTION = "trim-audit";
+
 export const DEFAULT_AUDIT_KEEP_MS: number = 90 * 86_400_000;
 
 export interface AuditChangeReport {

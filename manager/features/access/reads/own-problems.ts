@@ -41,6 +41,7 @@ const TOLD: Readonly<Record<ProblemKind, "words" | "title" | "effect">> = {
   "mixed-versions": "effect",
   notifications: "effect",
   "access-port": "title",
+  "full-audit": "effect",
 };
 
 export function problemsFor(rights: Rights, problems: readonly Problem[]): readonly Problem[] {
