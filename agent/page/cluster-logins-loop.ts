@@ -8,7 +8,12 @@
 
 import { type Identity } from "../../shared/domain/api/api-caller.ts";
 import { ACCESS_ROLES, UI_ROLES, type UiRole } from "../../shared/domain/objects.ts";
-import { isReduced, type LoginRights, UNCONFIRMED_MS } from "../../shared/features/access/api.ts";
+import {
+  isReduced,
+  type LoginRights,
+  UNCONFIRMED_MS,
+  waitsText,
+} from "../../shared/features/access/api.ts";
 import type { Login, Logins } from "../../shared/node/page-server/logins.ts";
 import { digestOf } from "../../shared/node/page-server/one-time-logins.ts";
 import { sleep } from "../../shared/node/sleep.ts";
@@ -34,6 +39,7 @@ interface UiToken {
   readonly StackGrants?: LoginRights["StackGrants"];
   readonly Digest: string;
   readonly ExpiresAt: string;
+  readonly Waits?: boolean;
 }
 
 export interface ClusterLoginsOptions {
@@ -117,6 +123,8 @@ export class ClusterLogins implements Logins {
   readonly #options: ClusterLoginsOptions;
   /** By digest. */
   #logins: ReadonlyMap<string, ClusterLogin> = new Map();
+  /** These open nothing, and their holders are told why. */
+  #waiting: readonly UiToken[] = [];
   #confirmedMs: Instant = 0;
   /** One question at a time, so that an old answer never replaces a newer one. */
   readonly #questions = new SerialQueue();
@@ -135,6 +143,8 @@ export class ClusterLogins implements Logins {
   async find(session: string): Promise<Login | undefined> {
     const digest = digestOf(session);
     if (!this.#logins.has(digest)) await this.#refreshSoon();
+    const waiting = this.#waiting.find(({ Digest }) => Digest === digest);
+    if (waiting !== undefined) throw new ClusterError("UNAUTHENTICATED", waitsText(waiting.Name));
     return this.#logins.get(digest);
   }
 
@@ -162,8 +172,11 @@ export class ClusterLogins implements Logins {
       const { Confirmed, Tokens } = await list();
       if (Confirmed) this.#confirmedMs = clock.now();
       const known = new Map([...this.#logins.values()].map((login) => [login.id, login]));
+      this.#waiting = Tokens.filter(({ Waits }) => Waits);
       this.#keep(
-        Tokens.map((token) => known.get(token.ID)?.update(token) ?? new ClusterLogin(token)),
+        Tokens.filter(({ Waits }) => !Waits).map(
+          (token) => known.get(token.ID)?.update(token) ?? new ClusterLogin(token),
+        ),
       );
     } finally {
       const now = clock.now();

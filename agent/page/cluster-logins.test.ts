@@ -129,3 +129,13 @@ test("a role that this version does not know may only read", async () => {
   answer = { Confirmed: true, Tokens: [tokenOf("new", clock.now() + HOUR_MS, "owner")] };
   expect((await find("new"))?.role).toBe("read-only");
 });
+
+test("a token that waits ends its sessions, says why, and works once it is confirmed", async () => {
+  const login = await find("ops");
+  answer = { Confirmed: true, Tokens: [{ ...OPS, Waits: true }] };
+  await clock.advance(2_000);
+  expect(login?.over.aborted).toBe(true);
+  await expect(find("ops")).rejects.toThrow("skep access confirm");
+  answer = { Confirmed: true, Tokens: [OPS] };
+  expect(await find("ops")).toMatchObject({ name: "ops" });
+});

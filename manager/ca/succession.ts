@@ -2,15 +2,19 @@
  * Records that `--force-new-cluster` or a restore has replaced the cluster's managers, and which of
  * the former ones may still exist. ../features/succession acts on the record.
  */
+
 import type { Cluster, Node, Succession } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { RaftMember } from "../raft/consensus.ts";
+import { managersLevel } from "../store/managers-level.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 
 /** Nodes of an earlier level neither store a succession nor stop for one. */
 export const SUCCESSION_LEVEL = 4;
+/** A manager of an earlier level would let in the logins that wait for `skep access confirm`. */
+export const WAITING_LEVEL = 5;
 
 /** @param nodes as they were before the managers were replaced */
 export function nextSuccession(
@@ -47,7 +51,15 @@ export function recordForcedCluster(tx: WriteTx, founderId: NodeId, atMs: Instan
   const cluster = theCluster(tx);
   if (cluster === undefined) return;
   const succession = nextSuccession(cluster, tx.all("node"), { founderId, atMs, isRestore: false });
-  tx.update("cluster", { ...cluster, succession });
+  // This manager may have missed a removal. A former one of 0.4.0 could not return to level 5.
+  const waits = managersLevel(tx) >= WAITING_LEVEL;
+  tx.update("cluster", { ...(waits ? withWaitingTokens(cluster, atMs) : cluster), succession });
+  if (waits) for (const one of [...tx.all("access")]) tx.update("access", { ...one, waits });
+}
+
+export function withWaitingTokens(cluster: Cluster, now: Instant): Cluster {
+  const valid = cluster.uiTokens?.filter(({ expiresMs }) => expiresMs > now);
+  return valid ? { ...cluster, uiTokens: valid.map((one) => ({ ...one, waits: true })) } : cluster;
 }
 
 export function isFormerManager(cluster: Cluster | undefined, nodeId: NodeId): boolean {

@@ -32,12 +32,13 @@ const listTokens: Handler = async (request, ports) => {
   return json({ Confirmed: confirmed !== undefined, Tokens });
 };
 
-function renderToken({ id, name, role, digest, createdMs, expiresMs }: UiToken): object {
+function renderToken({ id, name, role, digest, createdMs, expiresMs, waits }: UiToken): object {
   return {
     ID: id,
     Name: name,
     Role: role,
     Digest: digest,
+    Waits: waits,
     CreatedAt: timestamp(createdMs),
     ExpiresAt: timestamp(expiresMs),
   };
@@ -54,6 +55,7 @@ function renderLogin(tx: ReadTx, access: Access): object {
     Grants: grants,
     StackGrants: stackGrantsOf(tx, access),
     Digest: tokenDigest,
+    Waits: access.waits,
     CreatedAt: timestamp(meta.createdMs),
     ExpiresAt: timestamp(expiresMs),
   };

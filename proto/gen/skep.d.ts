@@ -4054,6 +4054,8 @@ export namespace skep {
 
             expiresMs: number;
 
+            waits: boolean;
+
             static encode(message: skep.v1.UiToken.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UiToken & skep.v1.UiToken.$Shape;
@@ -4074,6 +4076,8 @@ export namespace skep {
                 createdMs?: (number|null);
 
                 expiresMs?: (number|null);
+
+                waits?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -4646,6 +4650,8 @@ export namespace skep {
 
             trust?: (skep.v1.AccessTrust.$Properties|null);
 
+            waits: boolean;
+
             static encode(message: skep.v1.Access.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Access & skep.v1.Access.$Shape;
@@ -4674,6 +4680,8 @@ export namespace skep {
                 tokenDigest?: (string|null);
 
                 trust?: (skep.v1.AccessTrust.$Properties|null);
+
+                waits?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

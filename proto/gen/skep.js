@@ -12315,6 +12315,8 @@ export const skep = $root.skep = (() => {
 
             UiToken.prototype.expiresMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
+            UiToken.prototype.waits = false;
+
             UiToken.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -12334,6 +12336,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).int64(message.createdMs);
                 if (message.expiresMs != null && $Object.hasOwnProperty.call(message, "expiresMs") && (typeof message.expiresMs === "object" ? message.expiresMs.low || message.expiresMs.high : message.expiresMs !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).int64(message.expiresMs);
+                if (message.waits != null && $Object.hasOwnProperty.call(message, "waits") && message.waits !== false)
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.waits);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -12419,6 +12423,15 @@ export const skep = $root.skep = (() => {
                                 message.expiresMs = value;
                             else
                                 delete message.expiresMs;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.waits = value;
+                            else
+                                delete message.waits;
                             continue;
                         }
                     }
@@ -14093,6 +14106,8 @@ export const skep = $root.skep = (() => {
 
             Access.prototype.trust = null;
 
+            Access.prototype.waits = false;
+
             Access.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -14122,6 +14137,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 9, wireType 2 =*/74).string(message.tokenDigest);
                 if (message.trust != null && $Object.hasOwnProperty.call(message, "trust"))
                     $root.skep.v1.AccessTrust.encode(message.trust, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
+                if (message.waits != null && $Object.hasOwnProperty.call(message, "waits") && message.waits !== false)
+                    writer.uint32(/* id 20, wireType 0 =*/160).bool(message.waits);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14235,6 +14252,15 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.trust = $root.skep.v1.AccessTrust.decode(reader, reader.size(), $undefined, _depth + 1, message.trust);
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.waits = value;
+                            else
+                                delete message.waits;
                             continue;
                         }
                     }

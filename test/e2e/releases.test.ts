@@ -234,6 +234,9 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
     wipe(manager);
     await manager.powerOn();
     await manager.skepOk("backup", "restore", backup, ...addressFlags(manager));
+    // The page's token has come back with the backup.
+    const confirmed = await manager.skepOk("access", "confirm");
+    expect(confirmed).toContain(release === "0.1.0" ? "Nothing waits" : "Confirmed: ");
     // The restored manager is a new node, and the lost one is a worker now.
     const withoutNodes = (all: object): object =>
       Object.fromEntries(Object.entries(all).filter(([path]) => !path.startsWith("/nodes/")));

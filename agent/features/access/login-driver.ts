@@ -5,7 +5,7 @@ import {
   CALLER_HEADER,
   parseApiCaller,
 } from "../../../shared/domain/api/api-caller.ts";
-import { type CheckedLogin, LOGINS_PATH } from "../../../shared/features/access/api.ts";
+import { type CheckedLogin, LOGINS_PATH, waitsText } from "../../../shared/features/access/api.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Api, ChooseApi, ProxyParts } from "../../engine-proxy/adapters/exchange.ts";
 import { callManager } from "../../engine-proxy/adapters/manager-call.ts";
@@ -50,5 +50,6 @@ export const choosePageApi: ChooseApi = async ({ headers }, whole) => {
   if (login === undefined || Date.parse(login.ExpiresAt) <= whole.parts.now()) {
     throw new ClusterError("UNAUTHENTICATED", "this login has expired or was removed");
   }
+  if (login.Waits) throw new ClusterError("UNAUTHENTICATED", waitsText(login.Name));
   return apiOf(whole, login, caller.from);
 };

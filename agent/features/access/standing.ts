@@ -3,6 +3,7 @@ import {
   type CheckedLogin,
   isReduced,
   UNCONFIRMED_MS,
+  waitsText,
 } from "../../../shared/features/access/api.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 
@@ -18,7 +19,7 @@ export function refusalOf(
   if (KeyDigest !== keyDigest) {
     return `the login ${Name} has a newer certificate. Give its file to \`skep login\``;
   }
-  if (Date.parse(ExpiresAt) > now) return undefined;
+  if (Date.parse(ExpiresAt) > now) return login.Waits ? waitsText(Name) : undefined;
   return `the login ${Name} has expired. An admin renews it: skep access update ${Name} --expires 90d`;
 }
 

@@ -1,12 +1,15 @@
 /** `skep access` manages who may use the cluster, and for what. */
+
 import type { Command } from "commander";
 import {
+  CONFIRM_PATH,
   grantTexts,
   LOGINS_PATH,
   type LoginReport,
   SELF_PATH,
   type SelfReport,
 } from "../../../shared/features/access/api.ts";
+import { type GuardOptions, guard } from "../../api/guard-driver.ts";
 import {
   type OutputOptions,
   type OutputRow,
@@ -68,6 +71,11 @@ export function registerAccess(program: Command, context: CliContext): void {
       }
     });
   access
+    .command("confirm")
+    .description("Show the logins that wait after a restore, and let them in again")
+    .option("--yes", "Don't ask on a terminal")
+    .action((options: GuardOptions) => confirm(context, options));
+  access
     .command("whoami")
     .description("Show your own role, stacks and grants")
     .option("--json", "Print them as JSON")
@@ -78,9 +86,22 @@ export function registerAccess(program: Command, context: CliContext): void {
   registerLogin(program, context);
 }
 
+async function confirm(context: CliContext, options: GuardOptions): Promise<void> {
+  const all = await context.api().call<readonly LoginReport[]>(LOGINS_PATH);
+  const logins = all.filter(({ Waits }) => Waits);
+  if (logins.length === 0) return context.write("Nothing waits to be confirmed.\n");
+  const rows = logins.map((login) => rowOf(login, context.now()));
+  context.write(renderRows(rows, COLUMNS, logins, {}));
+  const doubt =
+    "these logins get the rights and keys of the older state, also if they were removed or changed since";
+  await guard(context, options, [doubt], "Confirm them?");
+  await context.api().call(CONFIRM_PATH, { method: "POST" });
+  context.write(`Confirmed: ${logins.map(({ Name }) => Name).join(", ")}\n`);
+}
+
 function rowOf(login: LoginReport, now: number): OutputRow {
   const { ID, Name, Kind, Role, ExpiresAt } = login;
   const Grants = grantTexts(login).join(", ");
-  const Expires = expiryText(ExpiresAt, now);
+  const Expires = expiryText(ExpiresAt, now) + (login.Waits ? " (waits)" : "");
   return { ID, Name, Kind, Role, Stacks: stacksText(login), Grants, Expires };
 }

@@ -44,6 +44,11 @@ test("a restore names the logins that are valid again, and the next step", async
   );
 });
 
+test("a restore names the command for the logins that wait", async () => {
+  const logins = [{ ...login("jane", "deploy", 2_000), Waits: true }];
+  expect(await restore(async () => logins)).toMatch(/logins wait .*jane.*`skep access confirm`/);
+});
+
 test("a restore without logins, or at a skepd without their route, warns of none", async () => {
   expect(await restore(async () => [])).toBe("");
   expect(await restore(async () => undefined)).toBe("");

@@ -13,17 +13,18 @@ export async function warnOfRestoredLogins(context: CliContext): Promise<void> {
     .api()
     .find<readonly LoginReport[]>(LOGINS_PATH)
     .catch((error: unknown) => {
-      warn(
-        context,
-        `the backup's logins are valid again, but can't be listed: ${messageOf(error)}. ${NEXT_STEP}`,
-      );
+      warn(context, `the backup's logins can't be listed: ${messageOf(error)}. ${NEXT_STEP}`);
     });
   const valid = (logins ?? []).filter(({ ExpiresAt }) => Date.parse(ExpiresAt) > context.now());
   if (valid.length === 0) return;
   const names = valid.map(({ Name, Role }) => `${Name} (${Role})`).join(", ");
+  // A cluster of 0.4.0 lets them in at once.
+  const [state, last] = valid.some(({ Waits }) => Waits)
+    ? ["wait", ". Then let them in: `skep access confirm`"]
+    : ["are valid", ""];
   warn(
     context,
-    "these logins are valid with the rights and keys that they had in the backup, " +
-      `also if they were removed since: ${names}. ${NEXT_STEP}`,
+    `these logins ${state} with the rights and keys that they had in the backup, ` +
+      `also if they were removed since: ${names}. ${NEXT_STEP}${last}`,
   );
 }

@@ -2,7 +2,7 @@
 
 import type { ApiCaller } from "../../../shared/domain/api/api-caller.ts";
 import type { AccessRole } from "../../../shared/domain/objects.ts";
-import { hasRole } from "../../../shared/features/access/api.ts";
+import { hasRole, waitsText } from "../../../shared/features/access/api.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { stackGrantsOf } from "../../store/owners.ts";
@@ -41,7 +41,7 @@ export function allGrants({ grants, stackGrants }: Rights): readonly string[] {
 
 /**
  * Returns undefined for an admin, and for Skep itself.
- * @throws UNAUTHENTICATED if the caller has no record, or it has expired
+ * @throws UNAUTHENTICATED if the caller has no record, or it has expired or waits
  */
 export function rightsOf(
   tx: Pick<ReadTx, "get">,
@@ -55,6 +55,7 @@ export function rightsOf(
     const why = access === undefined ? "was removed" : "has expired";
     throw new ClusterError("UNAUTHENTICATED", `the login ${caller.name} ${why}`);
   }
+  if (access.waits) throw new ClusterError("UNAUTHENTICATED", waitsText(access.name));
   const { name, role, stacks, grants } = access;
   if (role === "admin") return undefined;
   const owned = stacks.flatMap((stack) => tx.get("ownedStack", stack) ?? []);

@@ -1,6 +1,3 @@
-import { storeRecord } from "./records.ts";
-import { updateInParts } from "../../store/update-in-parts.ts";
-import { fullAuditFindings } from "../problems/full-audit.ts";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { CALLER_HEADER, formatApiCaller } from "../../../shared/domain/api/api-caller.ts";
 import { AGENT_HEADER } from "../../../shared/domain/api/docker-api.ts";
@@ -12,10 +9,13 @@ import { createGateway } from "../../gateway/gateway-server.ts";
 import { type GatewayForTest, gatewayForTest } from "../../gateway/testing/gateway.ts";
 import { listen, type TestClient } from "../../gateway/testing/http-client.ts";
 import { newMeta } from "../../store/new-meta.ts";
+import { updateInParts } from "../../store/update-in-parts.ts";
 import { DutyViews } from "../../topics/duty-views.ts";
+import { fullAuditFindings } from "../problems/logins.ts";
 import { bytesOf, MAX_AUDIT_BYTES, planCuts } from "./expiry.ts";
 import { expireRecords } from "./expiry-loop.ts";
 import { NOTES, NOTES_PER_WINDOW, Notes, WINDOW_MS } from "./notes-loop.ts";
+import { storeRecord } from "./records.ts";
 
 const DAY_MS = 86_400_000;
 const ROOT = { kind: "admin", name: "ops", from: "192.0.2.9" };
@@ -229,7 +229,10 @@ test("a flood of long records loses only its details, and that is a problem for 
   await turnOn();
   await addJane();
   const { store } = gateway;
-  const earlier = [...recordsOf("jane", 3, { fields: LONG_FIELDS }), ...recordsOf("max", 3, { fields: LONG_FIELDS })];
+  const earlier = [
+    ...recordsOf("jane", 3, { fields: LONG_FIELDS }),
+    ...recordsOf("max", 3, { fields: LONG_FIELDS }),
+  ];
   const flood = recordsOf("jane", 1_000, { first: 10, fields: LONG_FIELDS });
   await updateInParts(store, [...earlier, ...flood], undefined, storeRecord, 100);
   const problems = (now) => store.view((tx) => fullAuditFindings({ tx, now }));
@@ -239,7 +242,9 @@ test("a flood of long records loses only its details, and that is a problem for 
   const size = () => stored().reduce((sum, record) => sum + bytesOf(record), 0);
   await passes(0);
   await expect.poll(size).toBeLessThan(MAX_AUDIT_BYTES);
-  expect(stored().slice(0, earlier.length)).toMatchObject(earlier.toSorted((a, b) => (a.id < b.id ? -1 : 1)));
+  expect(stored().slice(0, earlier.length)).toMatchObject(
+    earlier.toSorted((a, b) => (a.id < b.id ? -1 : 1)),
+  );
   expect(stored().filter(({ who }) => who === "jane")).toHaveLength(1_003);
   expect((await records("", JANE)).at(-1)).toMatchObject({
     Action: "trim-audit",

@@ -33,8 +33,12 @@ export function expireRecords(options: DutyOptions, signal: AbortSignal): void {
       if (cuts === undefined) return null;
       // The loss is stored first, so that no election hides it.
       await updateInParts(store, lossesOf(cuts.early, clock.now()), signal, storeRecord);
-      await updateInParts(store, [...cuts.expired, ...cuts.early], signal, (tx, { record, shorter }) =>
-        shorter ? tx.update("auditRecord", shorter) : tx.remove("auditRecord", record.id),
+      await updateInParts(
+        store,
+        [...cuts.expired, ...cuts.early],
+        signal,
+        (tx, { record, shorter }) =>
+          shorter ? tx.update("auditRecord", shorter) : tx.remove("auditRecord", record.id),
       );
       return clock.now() + PASS_EVERY_MS;
     },

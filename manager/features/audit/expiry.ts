@@ -1,10 +1,11 @@
 /** Chooses what leaves a full audit, and words the record that says so. */
-import { headOf, type NewRecord } from "./records.ts";
+
 import { SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import type { AuditRecord } from "../../../shared/domain/objects.ts";
 import { TRIM_ACTION } from "../../../shared/features/audit/api.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
+import { headOf, type NewRecord } from "./records.ts";
 
 /** Every manager holds all records in memory. */
 export const MAX_AUDIT_BYTES: number = 32 * 1024 * 1024;
@@ -35,7 +36,10 @@ export function bytesOf({ subject = "", refusal = "", stacks, changes }: AuditRe
  * neither what came before it, nor the records of those who take less.
  * @param records oldest first
  */
-export function planCuts(records: readonly AuditRecord[], maxBytes: number = MAX_AUDIT_BYTES): readonly Cut[] {
+export function planCuts(
+  records: readonly AuditRecord[],
+  maxBytes: number = MAX_AUDIT_BYTES,
+): readonly Cut[] {
   let total = sizeOf(records);
   if (total <= maxBytes) return [];
   const steps = [...groupBy(records, shareOf).values()].flatMap(stepsOf);
@@ -48,7 +52,8 @@ export function planCuts(records: readonly AuditRecord[], maxBytes: number = MAX
   return [...cuts.values()];
 }
 
-const sizeOf = (all: readonly AuditRecord[]): number => all.reduce((sum, one) => sum + bytesOf(one), 0);
+const sizeOf = (all: readonly AuditRecord[]): number =>
+  all.reduce((sum, one) => sum + bytesOf(one), 0);
 const shareOf = ({ who, owners }: AuditRecord): string => `${owners} ${who}`;
 
 /** Returns all cuts of one share in their order, each with the size of the share before it. */
@@ -72,7 +77,12 @@ function stepsOf(own: readonly AuditRecord[]): (Cut & { held: number; freed: num
 
 function withoutDetails(record: AuditRecord): AuditRecord {
   const first = record.changes.slice(0, 3).map((change) => ({ ...change, fields: [] }));
-  const rest = { verb: "and", kind: "details that the full audit has dropped", name: "", fields: [] };
+  const rest = {
+    verb: "and",
+    kind: "details that the full audit has dropped",
+    name: "",
+    fields: [],
+  };
   return { ...record, changes: [...first, rest] };
 }
 
@@ -80,7 +90,12 @@ function withoutDetails(record: AuditRecord): AuditRecord {
 export function lossesOf(cuts: readonly Cut[], now: Instant): readonly NewRecord[] {
   return [...groupBy(cuts, ({ record }) => shareOf(record)).values()].flatMap((own) => {
     const changes = [...groupBy(own, ({ shorter }) => (shorter ? "shorten" : "remove"))].map(
-      ([verb, { length }]) => ({ verb, kind: `${length} of the newest records`, name: "", fields: [] }),
+      ([verb, { length }]) => ({
+        verb,
+        kind: `${length} of the newest records`,
+        name: "",
+        fields: [],
+      }),
     );
     return own.slice(0, 1).map(({ record: { id, who, stacks, owners } }) => {
       const head = headOf(SKEPD, { action: TRIM_ACTION, subject: who }, now, id.slice(-12));

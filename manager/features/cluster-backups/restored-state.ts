@@ -7,7 +7,7 @@ import { DOWN_BECAUSE } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Cluster, Node } from "../../../shared/domain/objects.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
-import { nextSuccession } from "../../ca/succession.ts";
+import { nextSuccession, WAITING_LEVEL, withWaitingTokens } from "../../ca/succession.ts";
 import type { State } from "../../store/state.ts";
 import { doubtVolumes } from "../../volumes/restored.ts";
 import { rescheduled } from "../volume-backups/runs.ts";
@@ -49,7 +49,11 @@ export function adoptState(state: State, self: Node, now: Instant, backupMs: Ins
   for (const cluster of [...state.all("cluster")]) {
     const founding = { founderId: self.id, atMs: now, isRestore: true };
     const succession = nextSuccession(cluster, state.all("node"), founding);
-    state.put("cluster", Object.freeze({ ...cluster, succession }));
+    // The backup knows nothing of later removals. Expired logins wait too, since they can be renewed.
+    const [next, logins] = [withWaitingTokens(cluster, now), [...state.all("access")]];
+    state.put("cluster", Object.freeze({ ...next, succession }));
+    for (const login of logins) state.put("access", Object.freeze({ ...login, waits: true }));
+    if (logins[0] ?? next.uiTokens?.[0]) state.level = Math.max(state.level, WAITING_LEVEL);
   }
   for (const node of [...state.all("node")]) {
     const isManager = node.spec.Role === "manager" || node.role === "manager";

@@ -1,6 +1,5 @@
 /** Runs all checks on the cluster's state, and keeps the ledger. It reads no clock and does no I/O. */
 
-import { fullAuditFindings } from "./full-audit.ts";
 import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import { isEdge } from "../../../shared/domain/nodes/edge-nodes.ts";
 import { isNearlyFull, type NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
@@ -36,6 +35,7 @@ import { diskFindings } from "./full-disks.ts";
 import { type Ledger, record } from "./ledger.ts";
 import { leftDataFindings } from "./left-data.ts";
 import { localBackupFindings } from "./local-backups.ts";
+import { fullAuditFindings, waitingLoginFindings } from "./logins.ts";
 import { lostNodeFindings, untilNodeIsListed } from "./lost-nodes.ts";
 import { edgeFindings, engineFindings, versionFindings } from "./node-checks.ts";
 import { Patience } from "./patience.ts";
@@ -263,6 +263,7 @@ export class Judge {
       ...drillFindings(scene),
       ...stalledMoveFindings(scene, views.read(MOVES)),
       ...receiverFindings(scene),
+      ...waitingLoginFindings(scene),
       ...accessPortFindings(scene),
       ...fullAuditFindings(scene),
       ...versionFindings(scene, nodes),

@@ -64,6 +64,7 @@ const ORDER: readonly ProblemKind[] = [
   "failed-job",
   "failed-backup",
   "notifications",
+  "waiting-logins",
   "access-port",
   "full-audit",
   "mixed-versions",

@@ -37,6 +37,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Network.owner","level":4,"path":["owner"]},
   ],
   cluster: [
+    {"name":"the field UiToken.waits","level":5,"path":["uiTokens","waits"]},
     {"name":"the field Cluster.waitsForVolumes","level":3,"path":["waitsForVolumes"]},
     {"name":"the field Cluster.maxTasks","level":3,"path":["maxTasks"]},
     {"name":"the field Cluster.httpAccessLog","level":3,"path":["httpAccessLog"]},
@@ -102,6 +103,9 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field GoodBackup.place","level":4,"path":["last","place"]},
     {"name":"the field BackupSecrets.team","level":5,"path":["secrets","team"]},
     {"name":"the field ClusterBackup.servesTeams","level":5,"path":["servesTeams"]},
+  ],
+  access: [
+    {"name":"the field Access.waits","level":5,"path":["waits"]},
   ],
   ownedStack: [
     {"name":"the field OwnedStack.grants","level":5,"path":["grants"]},

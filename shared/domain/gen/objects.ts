@@ -1265,6 +1265,8 @@ export interface Access {
   readonly tokenDigest?: string;
   /** or else the CI jobs that may use it */
   readonly trust?: AccessTrust;
+  /** it has come back with an older state, and root has not confirmed it */
+  readonly waits?: boolean;
 }
 
 export function encodeAccess(value: Access): skep.v1.Access.$Properties {
@@ -1280,6 +1282,7 @@ export function encodeAccess(value: Access): skep.v1.Access.$Properties {
   if (value.keyDigest !== undefined) wire.keyDigest = value.keyDigest;
   if (value.tokenDigest !== undefined) wire.tokenDigest = value.tokenDigest;
   if (value.trust !== undefined) wire.trust = encodeAccessTrust(value.trust);
+  if (value.waits !== undefined) wire.waits = value.waits;
   return wire;
 }
 
@@ -1296,6 +1299,7 @@ export function decodeAccess(wire: skep.v1.Access.$Properties): Access {
   if (wire.keyDigest) value.keyDigest = wire.keyDigest;
   if (wire.tokenDigest) value.tokenDigest = wire.tokenDigest;
   if (wire.trust) value.trust = decodeAccessTrust(wire.trust);
+  if (wire.waits) value.waits = wire.waits;
   return value;
 }
 
@@ -2387,6 +2391,8 @@ export interface UiToken {
   readonly digest: string;
   readonly createdMs: Instant;
   readonly expiresMs: Instant;
+  /** see Access.waits */
+  readonly waits?: boolean;
 }
 
 export function encodeUiToken(value: UiToken): skep.v1.UiToken.$Properties {
@@ -2398,6 +2404,7 @@ export function encodeUiToken(value: UiToken): skep.v1.UiToken.$Properties {
     createdMs: value.createdMs,
     expiresMs: value.expiresMs,
   };
+  if (value.waits !== undefined) wire.waits = value.waits;
   return wire;
 }
 
@@ -2410,6 +2417,7 @@ export function decodeUiToken(wire: skep.v1.UiToken.$Properties): UiToken {
     createdMs: wire.createdMs ?? 0,
     expiresMs: wire.expiresMs ?? 0,
   };
+  if (wire.waits) value.waits = wire.waits;
   return value;
 }
 

@@ -38,6 +38,7 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "GET", path: "/services/:id/logs", answeredBy: "manager", access: "read", page: "read-only", plan: true },
   { method: "POST", path: "/services/:id/update", answeredBy: "service-write", access: "deploy", page: "operator", plan: true },
   { method: "*", path: "/services/*", answeredBy: "manager", access: "admin" },
+  { method: "POST", path: "/skep/v1/access/confirm", answeredBy: "manager", access: "admin" },
   { method: "GET", path: "/skep/v1/access/logins", answeredBy: "manager", access: "admin" },
   { method: "POST", path: "/skep/v1/access/logins", answeredBy: "manager", access: "admin" },
   { method: "DELETE", path: "/skep/v1/access/logins/:id", answeredBy: "manager", access: "admin" },

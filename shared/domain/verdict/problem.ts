@@ -31,6 +31,7 @@ export const PROBLEM_KINDS = [
   "access-port",
   "closed-ports",
   "full-audit",
+  "waiting-logins",
 ] as const;
 export type ProblemKind = (typeof PROBLEM_KINDS)[number];
 

@@ -3,6 +3,7 @@ import { ACCESS_ROLES, type AccessRole } from "../../domain/objects.ts";
 
 export const LOGINS_PATH = "/skep/v1/access/logins";
 export const STACK_GRANTS_PATH = "/skep/v1/access/stacks/:id/grants";
+export const CONFIRM_PATH = "/skep/v1/access/confirm";
 export const SELF_PATH = "/skep/v1/access/self";
 export const PORT_PATH = "/skep/v1/access/port";
 export const OIDC_PATH = "/skep/v1/access/oidc";
@@ -42,6 +43,12 @@ export interface LoginReport extends SelfReport {
   /** SHA-256 of the public key in its newest certificate. */
   readonly KeyDigest?: string | undefined;
   readonly Trust?: TrustSettings | undefined;
+  /** True while it is refused, until `skep access confirm`. */
+  readonly Waits?: boolean | undefined;
+}
+
+export function waitsText(name: string): string {
+  return `the login ${name} waits, since the cluster has gone back to an older state. Root confirms it on a manager: skep access confirm`;
 }
 
 export interface CheckedLogin extends LoginReport {

@@ -1,5 +1,6 @@
-/** The leader's actions for `skep access create`, `trust`, `update`, `grant` and `rm`. */
+/** The leader's actions for `skep access create`, `trust`, `update`, `grant`, `confirm` and `rm`. */
 import type { UiToken } from "../../../../shared/domain/objects.ts";
+import { waitsText } from "../../../../shared/features/access/api.ts";
 import { digestOfDer } from "../../../../shared/node/access-ca.ts";
 import { requestedKey } from "../../../../shared/node/pki.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
@@ -88,6 +89,7 @@ export const updateLogin: ClusterAction = (document) => {
     const rights = changedRights(before, given);
     tx.update("access", { ...before, ...rights, ...key, expiresMs });
     const warnings = [...claimStacks(tx, rights.stacks, newId)];
+    if (before.waits) warnings.push(waitsText(before.name));
     if (expiresMs <= now) warnings.push(`${before.name} has expired. --expires renews it`);
     if (rights.role !== "admin" && rights.stacks.length === 0) {
       warnings.push(`${before.name} has no stack. --stack adds one`);
@@ -114,6 +116,14 @@ export const changeStackGrants: ClusterAction = (document) => {
       tx.update("ownedStack", { ...stack, ...(grants.length > 0 && { grants }) });
     return { answer: { Stack: subject, Grants: grants } };
   };
+};
+
+export const confirmLogins: ClusterAction = () => (tx) => {
+  for (const { waits, ...login } of [...tx.all("access")]) if (waits) tx.update("access", login);
+  const cluster = onlyCluster(tx);
+  const uiTokens = (cluster.uiTokens ?? []).map(({ waits: _, ...token }) => token);
+  if (cluster.uiTokens?.some(({ waits }) => waits)) tx.update("cluster", { ...cluster, uiTokens });
+  return [];
 };
 
 export const removeLogin: ClusterAction =

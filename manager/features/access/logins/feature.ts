@@ -4,7 +4,13 @@ import { OIDC_ROUTE } from "../oidc/route.ts";
 import { closePort, openPort, showPort } from "../port/actions.ts";
 import { orderPorts } from "../port/port-loop.ts";
 import { PORT_ROUTES } from "../port/routes.ts";
-import { changeStackGrants, createLogin, removeLogin, updateLogin } from "./actions.ts";
+import {
+  changeStackGrants,
+  confirmLogins,
+  createLogin,
+  removeLogin,
+  updateLogin,
+} from "./actions.ts";
 import { removeExpiredLogins } from "./expiry-loop.ts";
 import { LOGIN_ROUTES } from "./routes.ts";
 import { TASK_ROUTE } from "./task-route.ts";
@@ -14,6 +20,7 @@ export const LOGINS: ManagerFeature = {
   clusterActions: {
     "create-login": createLogin,
     "update-login": updateLogin,
+    "confirm-logins": confirmLogins,
     "remove-login": removeLogin,
     "change-stack-grants": changeStackGrants,
     "open-access-port": openPort,

@@ -1,7 +1,13 @@
 import { X509Certificate } from "node:crypto";
 import { SignJWT, UnsecuredJWT } from "jose";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { LOGINS_PATH, OIDC_PATH, PORT_PATH } from "../../../../shared/features/access/api.ts";
+import { callerHeaders } from "../../../../shared/domain/api/api-caller.ts";
+import {
+  CONFIRM_PATH,
+  LOGINS_PATH,
+  OIDC_PATH,
+  PORT_PATH,
+} from "../../../../shared/features/access/api.ts";
 import { DEFAULT_AUDIT_KEEP_MS } from "../../../../shared/features/audit/api.ts";
 import { fingerprintOfCa } from "../../../../shared/node/access-ca.ts";
 import { createSigningRequest } from "../../../../shared/node/pki.ts";
@@ -12,9 +18,11 @@ import {
   startOidcServer,
 } from "../../../../test/features/access/oidc-server.ts";
 import { HandClock } from "../../../../test/lib/hand-clock.ts";
-import { gatewayForTest } from "../../../gateway/testing/gateway.ts";
+import { recordForcedCluster } from "../../../ca/succession.ts";
+import { gatewayForTest, NODE_ID, nodeForTest } from "../../../gateway/testing/gateway.ts";
 import { listen } from "../../../gateway/testing/http-client.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
+import { waitingLoginFindings } from "../../problems/logins.ts";
 import { removeExpiredLogins } from "./expiry-loop.ts";
 
 const DAY_MS = 86_400_000;
@@ -99,9 +107,56 @@ test("an expired login is removed after 30 days", async () => {
   expect([await countAt(29), await countAt(31)]).toEqual([1, 0]);
 });
 
+describe("after --force-new-cluster", () => {
+  const force = (store) => store.update((tx) => recordForcedCluster(tx, NODE_ID, 1));
+
+  test("logins and tokens wait until root confirms them", async () => {
+    const { ask, create, update, store, now } = await start();
+    const { ID } = (await create({ CSR, Role: "admin", Stacks: [] })).json.Login;
+    const token = { Name: "ops", Role: "operator", LifetimeSeconds: 60, Digest: "0".repeat(64) };
+    await ask("POST", "/skep/v1/ui/tokens", token);
+    await force(store);
+    const fresh = (await create({ CSR, Name: "new", Role: "admin", Stacks: [] })).json.Login.ID;
+    const as = (accessId) => callerHeaders({ kind: "login", name: "x", from: "", accessId });
+    const problems = () => store.view((tx) => waitingLoginFindings({ tx, now: now() }));
+    const read = () => ask("GET", "/services", undefined, as(ID));
+    expect(await read()).toMatchObject({
+      status: 401,
+      text: expect.stringContaining("skep access confirm"),
+    });
+    expect((await ask("GET", `${LOGINS_PATH}/jane`)).json.Waits).toBe(true);
+    expect((await ask("GET", "/skep/v1/ui/tokens")).json.Tokens).toMatchObject([{ Waits: true }]);
+    expect((await update({ LifetimeSeconds: 600 })).json.Login.Waits).toBe(true);
+    expect((await ask("POST", CONFIRM_PATH, {}, as(ID))).status).toBe(401);
+    expect((await ask("POST", CONFIRM_PATH, {}, as(fresh))).status).toBe(403);
+    expect(problems()).toMatchObject([{ cause: expect.stringContaining("jane and ops") }]);
+
+    await ask("POST", CONFIRM_PATH);
+    expect((await read()).status).toBe(200);
+    expect(problems()).toEqual([]);
+  });
+
+  test("nothing of level 5 is stored while a manager has 0.4.0", async () => {
+    const { create, store } = await start();
+    await create({ CSR });
+    const old = nodeForTest("old", { role: "manager", spec: { Role: "manager" } });
+    const description = { ...old.description, skepVersion: "0.4.0" };
+    await store.update((tx) => tx.create("node", { ...old, description }));
+    await force(store);
+    expect(store.view((tx) => tx.level)).toBe(4);
+  });
+});
+
+test("a caller that has proved nothing reaches only the public routes", async () => {
+  const { ask } = await start();
+  const nobody = callerHeaders({ kind: "nobody", name: "a CI job", from: "" });
+  expect((await ask("GET", "/services", undefined, nobody)).status).toBe(401);
+  expect((await ask("POST", OIDC_PATH, { CSR: "text" }, nobody)).status).toBe(400);
+});
+
 describe("a CI job's token", { timeout: 60_000 }, () => {
   async function trusting(Claims, claims) {
-    const [{ ask, create, now }, issuer] = await Promise.all([start(), startOidcServer()]);
+    const [{ ask, create, now, store }, issuer] = await Promise.all([start(), startOidcServer()]);
     onTestFinished(issuer.close);
     const Trust = { Issuer: issuer.url, Claims, CA: issuer.caPem };
     const aud = fingerprintOfCa((await create({ Name: "ci", Trust })).json.CA);
@@ -109,7 +164,7 @@ describe("a CI job's token", { timeout: 60_000 }, () => {
     const good = { ...claims, iss: issuer.url, aud, iat: at, nbf: at, exp: at + 300 };
     const send = (Token, Name) => ask("POST", OIDC_PATH, { Token, CSR, Name });
     const logIn = async (changes, Name) => send(await issuer.sign({ ...good, ...changes }), Name);
-    return { issuer, good, at, send, logIn, create, Trust };
+    return { issuer, good, at, send, logIn, create, Trust, store };
   }
   const ofGitHub = () => trusting(["repository_id=1234", "ref=refs/heads/main"], GITHUB_CLAIMS);
 
@@ -122,6 +177,15 @@ describe("a CI job's token", { timeout: 60_000 }, () => {
     await issuer.rotate();
     expect((await logIn({})).status).toBe(200);
     expect((await send(old)).status).toBe(401);
+  });
+
+  test("is refused while its trust waits", async () => {
+    const { logIn, store } = await ofGitHub();
+    await store.update((tx) => recordForcedCluster(tx, NODE_ID, 1));
+    expect(await logIn({})).toMatchObject({
+      status: 401,
+      text: expect.stringContaining("ci waits"),
+    });
   });
 
   test("is refused from any other job", async () => {

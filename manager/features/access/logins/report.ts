@@ -37,6 +37,7 @@ export function reportOf(tx: ReadTx, access: Access): LoginReport {
     CreatedAt: timestamp(meta.createdMs),
     ExpiresAt: timestamp(expiresMs),
     KeyDigest: keyDigest,
+    Waits: access.waits,
     Trust: trust && {
       Issuer: trust.issuer,
       Claims: trust.claims,
@@ -48,7 +49,14 @@ export function reportOf(tx: ReadTx, access: Access): LoginReport {
 }
 
 /** A token with the page's own roles has no record, and is shown with the role that is nearest. */
-export function reportOfToken({ id, name, role, createdMs, expiresMs }: UiToken): LoginReport {
+export function reportOfToken({
+  id,
+  name,
+  role,
+  createdMs,
+  expiresMs,
+  waits,
+}: UiToken): LoginReport {
   return {
     ID: id,
     Name: name,
@@ -57,6 +65,7 @@ export function reportOfToken({ id, name, role, createdMs, expiresMs }: UiToken)
     Grants: [],
     Kind: "page",
     CreatedAt: timestamp(createdMs),
+    Waits: waits,
     ExpiresAt: timestamp(expiresMs),
   };
 }

@@ -1,6 +1,7 @@
 /** The routes of the logins' records. */
 import {
   type CheckedLogin,
+  CONFIRM_PATH,
   LOGINS_PATH,
   SELF_PATH,
   type SelfReport,
@@ -9,8 +10,8 @@ import {
 } from "../../../../shared/features/access/api.ts";
 import { certifyLogin } from "../../../../shared/node/access-ca.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
-import { parseJson } from "../../../../shared/util/document.ts";
-import { asking, askLeader } from "../../../api/ask-leader.ts";
+import { parseJson, refuse } from "../../../../shared/util/document.ts";
+import { acting, asking, askLeader } from "../../../api/ask-leader.ts";
 import type { GatewayPorts } from "../../../api/ports.ts";
 import { type Handler, idOf, json, type Route, read } from "../../../api/route.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
@@ -70,6 +71,12 @@ async function certified(
   };
 }
 
+const confirmLogins: Handler = (request, ports) => {
+  const why = "no login can confirm logins: run this as root on a manager, or over ssh";
+  if (request.caller.kind === "login") refuse("", why, "PERMISSION_DENIED");
+  return acting("confirm-logins")(request, ports);
+};
+
 const showSelf: Handler = async ({ caller }, { store }) => {
   const { name } = caller;
   const admin: SelfReport = { Name: name, Role: "admin", Stacks: [], Grants: [] };
@@ -122,6 +129,13 @@ export const LOGIN_ROUTES: readonly Route[] = [
     access: "admin",
     handler: asking("change-stack-grants"),
     about: "Adds and removes a stack's grants, and answers with all of them (`skep access grant`).",
+  },
+  {
+    method: "POST",
+    path: CONFIRM_PATH,
+    access: "admin",
+    handler: confirmLogins,
+    about: "Lets in the logins that wait (`skep access confirm`). No login may call it.",
   },
   {
     method: "GET",

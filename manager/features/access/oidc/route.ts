@@ -1,6 +1,6 @@
 /** Trades the OIDC token of a CI job for a certificate. */
 import type { Access, AccessTrust } from "../../../../shared/domain/objects.ts";
-import { type JobLogin, OIDC_PATH } from "../../../../shared/features/access/api.ts";
+import { type JobLogin, OIDC_PATH, waitsText } from "../../../../shared/features/access/api.ts";
 import { certifyLogin, fingerprintOfCa } from "../../../../shared/node/access-ca.ts";
 import { requestedKey } from "../../../../shared/node/pki.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
@@ -109,6 +109,7 @@ function chooseLogin(
   if (named.length === 0) deny(`this job may log in as ${names}, not as ${show(wanted)}`);
   const [login, second] = named.filter(({ expiresMs }) => expiresMs > now);
   if (second !== undefined) deny(`this job may log in as ${names}: choose one with --as NAME`);
+  if (login?.waits) deny(waitsText(login.name));
   const renew = `skep access update ${named[0]?.name} --expires 365d`;
   return login ?? deny(`the login ${named[0]?.name} has expired. An admin renews it: ${renew}`);
 }

@@ -42,6 +42,7 @@ const TOLD: Readonly<Record<ProblemKind, "words" | "title" | "effect">> = {
   notifications: "effect",
   "access-port": "title",
   "full-audit": "effect",
+  "waiting-logins": "effect",
 };
 
 export function problemsFor(rights: Rights, problems: readonly Problem[]): readonly Problem[] {
