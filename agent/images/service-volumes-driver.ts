@@ -82,7 +82,7 @@ export class ServiceVolumes {
     const image = imageOf(survey.spec);
     if (image === "" || isHostImage(image)) return { Paths: [] };
     const task = await this.#taskOf(survey);
-    const seen = task && (await this.#inspect(task, signal));
+    const seen = task && (await this.inspect(task.ID, signal));
     const bounded = (): AbortSignal => withTimeout(signal, INSPECT_TIMEOUT_MS);
     const Paths =
       (await this.#read(undefined, image, bounded())) ??
@@ -112,8 +112,9 @@ export class ServiceVolumes {
     return running[0] ?? tasks.at(-1);
   }
 
-  async #inspect(
-    { ID }: ApiTask,
+  /** Returns undefined if the task's node does not answer. */
+  async inspect(
+    ID: string,
     signal: AbortSignal,
   ): Promise<{ readonly container: SeenContainer; readonly paths: Paths } | undefined> {
     const asked = this.#options.nodes.inspect(ID, withTimeout(signal, INSPECT_TIMEOUT_MS));

@@ -9,6 +9,7 @@ import type { LogLimit } from "../../shared/domain/specs/log-limit.ts";
 import type { PullReason } from "../../shared/domain/task-reasons/container.ts";
 import type { TaskReason } from "../../shared/domain/task-reasons/reason.ts";
 import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
+import type { VolumeOwner } from "../../shared/domain/volumes/volume-identity.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { PausableTask, Resume } from "./pause/pauses.ts";
@@ -30,8 +31,8 @@ export interface RunnableTask extends LogDefaults {
   readonly imageId?: string | undefined;
   readonly secrets: readonly RunnableFile[];
   readonly configs: readonly RunnableFile[];
-  /** The volumes that a team has claimed. Whatever else has such a name here is not the team's. */
-  readonly newVolumes?: readonly string[];
+  /** The owners of teams' volumes, by the indexes of their mounts. */
+  readonly volumeOwners?: Readonly<Record<number, VolumeOwner>>;
   /** Networks that the runtime creates itself. */
   readonly nodeLocalNetworks?: readonly NodeLocalNetwork[];
   /** Absent: the engine knows the spec's networks. */

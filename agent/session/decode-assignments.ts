@@ -8,16 +8,17 @@ import { type LogLimitSetting, logLimitOf } from "../../shared/domain/specs/log-
 import type { ConfigId, NodeId, SecretId, TaskId } from "../../shared/util/ids.ts";
 import type { ClusterUpdate, ManagerAddr } from "../membership/lifecycle.ts";
 import type { LogDefaults } from "../runtime/runtime.ts";
-import type { AssignedSpec, AssignmentChange } from "../task/assignment.ts";
+import type { AssignedSpec, AssignmentChange, MountOwners } from "../task/assignment.ts";
 
 export function decodeAssignments(wire: skep.v1.Assignments.$Properties): AssignmentChange {
   return {
     complete: wire.complete ?? false,
     ...(wire.keepsUnknownTasks === true && { keepsUnknownTasks: true }),
     specs: (wire.specs ?? []).map(decodeSpec),
-    tasks: (wire.tasks ?? []).map(({ task, specRevision }) => ({
+    tasks: (wire.tasks ?? []).map(({ task, specRevision, volumeOwnersJson: owners }) => ({
       task: decodeTask(task ?? {}),
       specRevision: specRevision ?? "",
+      ...(owners?.length && { volumeOwners: parseJsonBytes<MountOwners>(owners, "volume owners") }),
     })),
     removedTasks: (wire.removedTasks ?? []) as TaskId[],
     secrets: (wire.secrets ?? []).map(decodeSecret),

@@ -2,6 +2,7 @@
  * Holds the tasks that the managers assigned to this node, with their specs, secrets and configs.
  */
 
+import { stackOrRunsStack } from "../../shared/domain/labels/run-label.ts";
 import type { Config, NodeDescription, Secret, Task } from "../../shared/domain/objects.ts";
 import type { ContainerSpec, FileTarget, ServiceSpec } from "../../shared/domain/spec.ts";
 import {
@@ -11,6 +12,7 @@ import {
 } from "../../shared/domain/specs/expand-spec.ts";
 import { TemplateError } from "../../shared/domain/specs/template.ts";
 import { isLaterPart, partsAt } from "../../shared/domain/volumes/packed-folders.ts";
+import { ANY_MARKED, type VolumeOwner } from "../../shared/domain/volumes/volume-identity.ts";
 import { invariant } from "../../shared/util/errors.ts";
 import type { ConfigId, NodeId, SecretId, TaskId } from "../../shared/util/ids.ts";
 import type { NodeLocalNetwork, RunnableFile, RunnableTask } from "../runtime/runtime.ts";
@@ -22,14 +24,18 @@ export interface AssignedSpec {
   readonly registryAuth?: Uint8Array;
   /** Absent in files of older agents. */
   readonly networks?: readonly NodeLocalNetwork[];
-  /** The indexes of the mounts that may get only a volume which Skep has made. */
+  /** From a leader of 0.4.0: the indexes of the mounts that may get only a volume which Skep has made. */
   readonly newVolumeMounts?: readonly number[];
 }
+
+/** The owners of teams' volumes, by the indexes of their mounts. */
+export type MountOwners = Readonly<Record<number, VolumeOwner>>;
 
 export interface AssignedTask {
   readonly task: Task;
   /** Id of an AssignedSpec; empty for a task with its own spec. */
   readonly specRevision: string;
+  readonly volumeOwners?: MountOwners;
 }
 
 export interface AssignmentChange {
@@ -103,15 +109,23 @@ export class Assignment {
     const {
       registryAuth: auth,
       networks = [],
-      newVolumeMounts,
+      newVolumeMounts = [],
     } = this.specs.get(assigned.specRevision) ?? {};
     try {
       const spec = expandSpec(written, context);
       const files = this.#files(spec, context);
       const credentials = auth === undefined ? {} : { registryAuth: auth };
-      const mounts = spec.TaskTemplate?.ContainerSpec?.Mounts;
-      const newVolumes = newVolumeMounts?.flatMap((at) => mounts?.[at]?.Source || []);
-      const own = { ...credentials, ...(newVolumes && { newVolumes }) };
+      const older = {
+        stack: stackOrRunsStack(spec) ?? "STACK",
+        owner: "",
+        identities: [ANY_MARKED],
+      };
+      const owners =
+        assigned.volumeOwners ?? Object.fromEntries(newVolumeMounts.map((at) => [at, older]));
+      const own = {
+        ...credentials,
+        ...(Object.keys(owners).length > 0 && { volumeOwners: owners }),
+      };
       return { task, spec, nodeLocalNetworks: networks, ...own, ...files };
     } catch (error) {
       if (error instanceof Error) throw new TaskRejected(error.message, { cause: error });

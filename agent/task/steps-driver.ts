@@ -21,7 +21,7 @@ import { awaitMounts, explainSlowCall, hostPathsOf } from "./mounts-driver.ts";
 import type { EngineStep, Networking, Verdict } from "./next-step.ts";
 import { awaitOwnDevices, type DeviceHost } from "./own-devices-driver.ts";
 import type { TaskHooks } from "./task-hooks.ts";
-import { TaskVolumes, type VolumeHost, withNewVolumes } from "./volumes-driver.ts";
+import { TaskVolumes, type VolumeHost, withOwnedVolumes } from "./volumes-driver.ts";
 
 export interface TaskHost extends VolumeHost, DeviceHost {
   /** Absent in simulations. */
@@ -276,7 +276,7 @@ export class TaskSteps {
       inspect: () => runtime.inspect(this.#id, signal),
       prepare: async () => {
         const networking = this.#attached;
-        const written = await withNewVolumes(runtime, this.#host.runnable(this.#id), signal);
+        const written = await withOwnedVolumes(runtime, this.#host.runnable(this.#id), signal);
         const runnable = hooks === undefined ? written : await hooks.prepare(written, signal);
         const onProgress = (reason: PullReason): void => this.#showProgress(reason, signal);
         const prepared = { ...runnable, ...(networking && { networking }), onProgress };

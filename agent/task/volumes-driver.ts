@@ -4,19 +4,21 @@
  */
 
 import { isBind } from "../../shared/domain/labels/api-access.ts";
-import { stackOrRunsStack } from "../../shared/domain/labels/run-label.ts";
 import type { FoundVolume, Task, VolumeCheck } from "../../shared/domain/objects.ts";
 import type { Mount } from "../../shared/domain/spec.ts";
 import { type TaskError, taskError } from "../../shared/domain/task-reasons/words.ts";
 import { parseFolderName, shownName, titleOf } from "../../shared/domain/volumes/folders.ts";
+import { mountsOf, withMounts } from "../../shared/domain/volumes/kept-mounts.ts";
 import {
   AS_AT_HOME,
   CREATOR_LABEL,
   EXTERNAL,
   faultOf,
-  isMarked,
+  foreignText,
+  isForeign,
   isSameVolume,
   MISSING,
+  markOf,
   type VolumeFault,
 } from "../../shared/domain/volumes/volume-identity.ts";
 import { sleep } from "../../shared/node/sleep.ts";
@@ -215,39 +217,38 @@ export class TaskVolumes {
 }
 
 /**
- * The managers know nothing of a volume that somebody has made on this engine. It may hold another
- * program's data, or bind any folder. So a team's task gets only a volume with Skep's mark.
+ * The managers don't know all volumes of this engine. One with a team's name may hold another
+ * program's or stack's data, or bind any folder. So the task gets only the team's own.
  * @throws TaskRejected
  */
-export async function withNewVolumes(
+export async function withOwnedVolumes(
   runtime: Pick<Runtime, "name" | "volumeIdentity">,
   runnable: RunnableTask,
   signal: AbortSignal,
 ): Promise<RunnableTask> {
-  const { newVolumes = [], spec } = runnable;
   // The volumes of processes have no marks, and only tasks make them.
   if (runtime.name === "process") return runnable;
-  for (const name of newVolumes) {
+  const owned: string[] = [];
+  for (const [at, { Source: name }] of mountsOf(runnable.spec).entries()) {
+    const team = runnable.volumeOwners?.[at];
+    if (team === undefined || !name) continue;
     const identity = (await runtime.volumeIdentity?.(name, signal)) ?? MISSING;
-    if (identity === MISSING || isMarked(identity)) continue;
-    throw new TaskRejected(
-      `this node has a volume ${name} that Skep has not made. An admin gives it to the stack with: ` +
-        `skep access hand-over ${stackOrRunsStack(spec) ?? "STACK"} --volume ${name}`,
-    );
+    if (isForeign(team, identity))
+      throw new TaskRejected(`this node has ${foreignText(name, team)}`);
+    owned.push(name);
   }
-  return withMarks(runnable, newVolumes);
+  return withMarks(runnable, owned);
 }
 
 /** An engine gives a mount's labels to the volume only when it makes the volume. */
 function withMarks(runnable: RunnableTask, names: readonly string[]): RunnableTask {
-  const { spec, task } = runnable;
-  const container = spec.TaskTemplate?.ContainerSpec;
-  if (names.length === 0 || container?.Mounts === undefined) return runnable;
-  const Mounts = container.Mounts.map((mount): Mount => {
+  const { spec, task, volumeOwners } = runnable;
+  if (names.length === 0) return runnable;
+  const mounts = mountsOf(spec).map((mount, at): Mount => {
     if (mount.Type !== "volume" || !names.includes(mount.Source ?? "")) return mount;
-    const Labels = { ...mount.VolumeOptions?.Labels, [CREATOR_LABEL]: task.id };
+    const mark = markOf(task.id, volumeOwners?.[at]);
+    const Labels = { ...mount.VolumeOptions?.Labels, [CREATOR_LABEL]: mark };
     return { ...mount, VolumeOptions: { ...mount.VolumeOptions, Labels } };
   });
-  const TaskTemplate = { ...spec.TaskTemplate, ContainerSpec: { ...container, Mounts } };
-  return { ...runnable, spec: { ...spec, TaskTemplate } };
+  return { ...runnable, spec: withMounts(spec, mounts) };
 }

@@ -19,7 +19,12 @@ import { isEngineName } from "../../shared/domain/volumes/image-volumes.ts";
 import {
   CREATOR_LABEL,
   EXTERNAL,
+  foreignText,
+  isForeign,
   isSameVolume,
+  markedIdentity,
+  markOf,
+  type VolumeOwner,
 } from "../../shared/domain/volumes/volume-identity.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import {
@@ -46,6 +51,7 @@ export interface VolumeFolder extends RuntimeVolume {
 export interface Transfer {
   readonly transferId: string;
   readonly volume: string;
+  readonly team?: VolumeOwner;
 }
 
 export interface Adoption extends Transfer {
@@ -132,13 +138,28 @@ export class VolumeStore {
     return this.#disk.flush(path, signal);
   }
 
-  /** Throws what would keep `adopt` from its work once the tasks have ended. */
-  async checkAdoption(
-    { volume, replaces, copy }: Omit<Adoption, "labels">,
+  /** Throws unless the volume, or this old copy of it, is missing or its team's. */
+  async requireOwners(
+    { volume, team }: Transfer,
     signal: AbortSignal,
+    name: string = volume,
   ): Promise<void> {
+    if (team === undefined) return;
+    const { transferId = "" } = parseCopyName(name) ?? {};
+    const old = name === volume ? undefined : await this.records.read("old", transferId);
+    const mark = old?.settings?.labels[CREATOR_LABEL];
+    const found =
+      name === volume ? (await this.find(name, signal))?.identity : mark && markedIdentity(mark);
+    if (found && isForeign(team, found)) throw refusal(`it has ${foreignText(volume, team)}`);
+  }
+
+  /** Throws what would keep `adopt` from its work once the tasks have ended. */
+  async checkAdoption(adoption: Omit<Adoption, "labels">, signal: AbortSignal): Promise<void> {
+    const { volume, replaces, copy } = adoption;
     if (copy !== undefined) await this.open(copy.name, copy.identity, signal);
     if (copy?.name === volume) return;
+    if (copy !== undefined) await this.requireOwners(adoption, signal, copy.name);
+    if (replaces) await this.requireOwners(adoption, signal);
     if (!replaces) await this.requireFreeName(volume, signal);
     else if ((await this.#inspect(volume, signal))?.identity === EXTERNAL)
       await this.open(volume, "", signal);
@@ -216,7 +237,8 @@ export class VolumeStore {
         await this.#removeVacated(volume, signal);
         await this.records.write("staging", transferId, { ...record, isAdopting: true });
       }
-      const labels = { ...adoption.labels, ...settings.labels, [CREATOR_LABEL]: transferId };
+      const mark = markOf(transferId, adoption.team);
+      const labels = { ...adoption.labels, ...settings.labels, [CREATOR_LABEL]: mark };
       await this.#requireUnused(volume, signal);
       await this.#rename(staging, volume, { ...settings, labels }, signal);
     }
@@ -242,7 +264,7 @@ export class VolumeStore {
 
   /** Returns the old copy's name, or undefined if this node does not have that volume. */
   async setAside(
-    { transferId, volume }: Transfer,
+    { transferId, volume, team }: Transfer,
     identity: string,
     signal: AbortSignal,
   ): Promise<string | undefined> {
@@ -251,7 +273,8 @@ export class VolumeStore {
     let record = await this.records.read("old", transferId);
     if (record === undefined) {
       if (present?.folderId === undefined || present.identity === EXTERNAL) return undefined;
-      if (!isSameVolume(identity, present.identity)) return undefined;
+      if (!isSameVolume(identity, present.identity) || isForeign(team, present.identity))
+        return undefined;
       if (await this.#isVacated(present)) return undefined;
       const { folderId, labels, options } = present;
       record = { volume, folderId, settings: { labels, options } };

@@ -27,6 +27,8 @@ export interface AssignmentSource {
   config(id: ConfigId): Config | undefined;
   /** Encoded once for all agents. */
   spec(id: SpecRevisionId): SourceSpec | undefined;
+  /** They go with each task, because they may change while the node has its spec. */
+  volumeOwners?(task: Task, spec: ServiceSpec): Uint8Array | undefined;
 }
 
 export interface SourceSpec {
@@ -158,7 +160,9 @@ export class AssignmentSet {
       // The agent takes bound ports from the spec. One that was downgraded meanwhile opens none.
       const endpointPorts = withoutBoundHostPorts(spec ?? {}, task.endpointPorts);
       const sent = endpointPorts === task.endpointPorts ? task : { ...task, endpointPorts };
-      tasks.push({ task: encodeTask(sent), specRevision: after.revision ?? "" });
+      const volumeOwnersJson = spec && source.volumeOwners?.(task, spec);
+      const owners = volumeOwnersJson && { volumeOwnersJson };
+      tasks.push({ task: encodeTask(sent), specRevision: after.revision ?? "", ...owners });
     }
     if (before === undefined) return;
     this.#releaseFiles(before);

@@ -31,7 +31,7 @@ import {
   type LogSubscription,
   type SessionSource,
 } from "./session-loop.ts";
-import { SpecSource } from "./spec-source.ts";
+import { SpecSource, volumeOwnersOf } from "./spec-source.ts";
 
 type TaskStreamRequest = skep.v1.TaskStreamRequest.$Properties;
 
@@ -415,6 +415,7 @@ export class LeaderLoop {
       secret: (id) => tx.get("secret", id),
       config: (id) => tx.get("config", id),
       spec: (id) => this.#specs.get(tx, id),
+      volumeOwners: (task, spec) => volumeOwnersOf(tx, task, spec),
       isRestored: () => [...tx.all("cluster")].some(({ restored }) => restored !== undefined),
       networkRows: (networkHost) => this.#networks.rowsOf(networkHost),
       now: this.#options.clock.now(),

@@ -1,9 +1,10 @@
 /** Encodes tasks' specs, once for all agents. */
+
 import type { skep } from "../../proto/messages.ts";
 import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
 import { isNodeLocal, nodeLocalId } from "../../shared/domain/network/node-local.ts";
-import type { SpecRevision } from "../../shared/domain/objects.ts";
+import type { SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
@@ -12,6 +13,7 @@ import type { Logger } from "../../shared/util/logger.ts";
 import { joinsIngress, networksOf } from "../allocator/needs.ts";
 import type { ReadTx } from "../store/types.ts";
 import { patternOf, recordOfVolume } from "../store/volume-patterns.ts";
+import { volumeOwnerOn } from "../volumes/owner.ts";
 import type { SourceSpec } from "./assignment-set.ts";
 
 const STACK_BRIDGE = { Name: "skep-stack", Driver: "bridge" };
@@ -45,7 +47,22 @@ function withoutRawSockets(spec: ServiceSpec): ServiceSpec {
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } };
 }
 
-/** Returns the indexes of the mounts whose volumes a team has claimed, and no admin has seen. */
+/**
+ * Returns the owners of a task's volumes, by the indexes of their mounts. An admin's own service
+ * gets whatever has the name, and only marks a new volume for the team.
+ */
+export function volumeOwnersOf(tx: ReadTx, task: Task, spec: ServiceSpec): Uint8Array | undefined {
+  if (tx.count("ownedVolume") === 0) return undefined;
+  const isAdmins = tx.get("service", task.serviceId)?.owner === undefined;
+  const owners = mountsOf(spec).flatMap(({ Type, Source = "" }, at) => {
+    const name = Type === "volume" ? patternOf(Source, spec.Name) : undefined;
+    const team = name && volumeOwnerOn(tx, name, task.nodeId);
+    return team ? [[at, isAdmins ? { ...team, identities: [""] } : team]] : [];
+  });
+  return jsonBytes(Object.fromEntries(owners));
+}
+
+/** A node of 0.4.0 accepts only what Skep has made for the mounts with these indexes. */
 function newVolumeMounts(tx: ReadTx, spec: ServiceSpec): number[] {
   return mountsOf(spec).flatMap(({ Type, Source = "" }, at) => {
     const name = Type === "volume" ? patternOf(Source, spec.Name) : undefined;

@@ -23,6 +23,13 @@ export function stackGrantsOf(
   return shared.length > 0 ? Object.fromEntries(shared) : undefined;
 }
 
+export function stackOfOwner(
+  tx: Pick<ReadTx, "all">,
+  owner: string | undefined,
+): string | undefined {
+  return [...tx.all("ownedStack")].find((stack) => stack.owner === owner)?.id;
+}
+
 /** A host whose paths belong to several owners has none. */
 export function ownerOfHost(tx: Pick<ReadTx, "by">, host: string): string | undefined {
   const isOfHost = (place: string): boolean => place === host || place.startsWith(`${host}/`);

@@ -4,6 +4,7 @@
  * INVARIANT: a report never makes or moves a home. It concerns only the volumes that the managers
  * gave the task, and only the home's node can describe a volume.
  */
+
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type {
   FoundVolume,
@@ -24,6 +25,7 @@ import type { WriteTx } from "../store/types.ts";
 import { newVolumeWarning } from "./current-home.ts";
 import { binds, engineOf, hasRun, isAt } from "./home.ts";
 import { endSpread } from "./mounts/records.ts";
+import { bindOwner } from "./owner.ts";
 
 export function noteVolumes(
   tx: WriteTx,
@@ -51,6 +53,8 @@ export function noteVolumes(
     if (!isSameHome(home, next)) tx.update("volumeHome", next);
     const service = hasRun(after) && tx.get("service", after.serviceId);
     if (service && hasOneTask(service.spec)) endSpread(tx, check.name);
+    // The node checks the volumes of a team's task. Podman and processes can't mark a new one.
+    if (service && isHome && volume && (service.owner || volume.isNew)) bindOwner(tx, next);
   }
 }
 

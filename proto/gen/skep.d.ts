@@ -958,6 +958,8 @@ export namespace skep {
 
             owner: string;
 
+            confined: string[];
+
             static encode(message: skep.v1.Service.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Service & skep.v1.Service.$Shape;
@@ -1026,6 +1028,8 @@ export namespace skep {
                 imageVolumes?: (skep.v1.ImageVolumes.$Properties[]|null);
 
                 owner?: (string|null);
+
+                confined?: (string[]|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -4864,6 +4868,10 @@ export namespace skep {
 
             hasOptions: boolean;
 
+            identities: string[];
+
+            olderNodeIds: string[];
+
             static encode(message: skep.v1.OwnedVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OwnedVolume & skep.v1.OwnedVolume.$Shape;
@@ -4882,6 +4890,10 @@ export namespace skep {
                 isNew?: (boolean|null);
 
                 hasOptions?: (boolean|null);
+
+                identities?: (string[]|null);
+
+                olderNodeIds?: (string[]|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -8171,6 +8183,8 @@ export namespace skep {
 
             specRevision: string;
 
+            volumeOwnersJson: Uint8Array;
+
             static encode(message: skep.v1.AssignedTask.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AssignedTask & skep.v1.AssignedTask.$Shape;
@@ -8183,6 +8197,8 @@ export namespace skep {
                 task?: (skep.v1.Task.$Properties|null);
 
                 specRevision?: (string|null);
+
+                volumeOwnersJson?: (Uint8Array|null);
 
                 $unknowns?: Uint8Array[];
             }

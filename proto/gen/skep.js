@@ -2732,6 +2732,7 @@ export const skep = $root.skep = (() => {
                 this.httpPlaces = [];
                 this.files = [];
                 this.imageVolumes = [];
+                this.confined = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -2797,6 +2798,8 @@ export const skep = $root.skep = (() => {
             Service.prototype.imageVolumes = $util.emptyArray;
 
             Service.prototype.owner = "";
+
+            Service.prototype.confined = $util.emptyArray;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
@@ -2883,6 +2886,9 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.ImageVolumes.encode(message.imageVolumes[i], writer.uint32(/* id 78, wireType 2 =*/626).fork(), _depth + 1).ldelim();
                 if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
                     writer.uint32(/* id 90, wireType 2 =*/722).string(message.owner);
+                if (message.confined != null && message.confined.length)
+                    for (let i = 0; i < message.confined.length; ++i)
+                        writer.uint32(/* id 95, wireType 2 =*/762).string(message.confined[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3160,6 +3166,14 @@ export const skep = $root.skep = (() => {
                                 message.owner = value;
                             else
                                 delete message.owner;
+                            continue;
+                        }
+                    case 95: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.confined && message.confined.length))
+                                message.confined = [];
+                            message.confined.push(reader.stringVerify());
                             continue;
                         }
                     }
@@ -14759,6 +14773,8 @@ export const skep = $root.skep = (() => {
         v1.OwnedVolume = (function() {
 
             const OwnedVolume = function (properties) {
+                this.identities = [];
+                this.olderNodeIds = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -14774,6 +14790,10 @@ export const skep = $root.skep = (() => {
             OwnedVolume.prototype.isNew = false;
 
             OwnedVolume.prototype.hasOptions = false;
+
+            OwnedVolume.prototype.identities = $util.emptyArray;
+
+            OwnedVolume.prototype.olderNodeIds = $util.emptyArray;
 
             OwnedVolume.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -14792,6 +14812,12 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.isNew);
                 if (message.hasOptions != null && $Object.hasOwnProperty.call(message, "hasOptions") && message.hasOptions !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.hasOptions);
+                if (message.identities != null && message.identities.length)
+                    for (let i = 0; i < message.identities.length; ++i)
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.identities[i]);
+                if (message.olderNodeIds != null && message.olderNodeIds.length)
+                    for (let i = 0; i < message.olderNodeIds.length; ++i)
+                        writer.uint32(/* id 7, wireType 2 =*/58).string(message.olderNodeIds[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14865,6 +14891,22 @@ export const skep = $root.skep = (() => {
                                 message.hasOptions = value;
                             else
                                 delete message.hasOptions;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.identities && message.identities.length))
+                                message.identities = [];
+                            message.identities.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.olderNodeIds && message.olderNodeIds.length))
+                                message.olderNodeIds = [];
+                            message.olderNodeIds.push(reader.stringVerify());
                             continue;
                         }
                     }
@@ -24396,6 +24438,8 @@ export const skep = $root.skep = (() => {
 
             AssignedTask.prototype.specRevision = "";
 
+            AssignedTask.prototype.volumeOwnersJson = $util.newBuffer([]);
+
             AssignedTask.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -24407,6 +24451,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Task.encode(message.task, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.specRevision != null && $Object.hasOwnProperty.call(message, "specRevision") && message.specRevision !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.specRevision);
+                if (message.volumeOwnersJson != null && $Object.hasOwnProperty.call(message, "volumeOwnersJson") && message.volumeOwnersJson.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.volumeOwnersJson);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24453,6 +24499,15 @@ export const skep = $root.skep = (() => {
                                 message.specRevision = value;
                             else
                                 delete message.specRevision;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.volumeOwnersJson = value;
+                            else
+                                delete message.volumeOwnersJson;
                             continue;
                         }
                     }

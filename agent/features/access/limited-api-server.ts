@@ -8,7 +8,7 @@ import { noRoute } from "../../../shared/domain/api/refusals.ts";
 import type { Answerer } from "../../../shared/domain/routes/route-facts.ts";
 import { routeOf } from "../../../shared/domain/routes/route-of.ts";
 import { hasRole, type SelfReport } from "../../../shared/features/access/api.ts";
-import { refuse } from "../../../shared/util/document.ts";
+import { conform, map, object, refuse, show, string } from "../../../shared/util/document.ts";
 import {
   type Api,
   type Exchange,
@@ -83,6 +83,7 @@ async function answer(parts: ProxyParts, exchange: Exchange, login: SelfReport):
     const why = `${login.Name} has the role ${login.Role}, expected ${least}${engine}`;
     return deny(parts, `${method} ${path.slice(0, 100)}`, why);
   }
+  if (method === "POST" && path.endsWith("/keep-volumes")) return keepVolumes(parts, exchange);
   const trimmed = DAEMON_ANSWERS.get(path);
   return trimmed === undefined ? answerer(parts, exchange) : trimmed(parts, exchange, login);
 }
@@ -93,4 +94,18 @@ async function createNetwork(parts: ProxyParts, exchange: Exchange): Promise<voi
   if (isSwarmNetwork(document)) return toManager(parts, exchange, bytes);
   const why = "Driver: a network of one engine needs the role admin, expected overlay";
   deny(parts, "POST /networks/create", why);
+}
+
+const KEPT = object({ TaskID: string, Volumes: map(string) });
+
+/** The leader would give the stack any anonymous volume that the request names. */
+async function keepVolumes(parts: ProxyParts, exchange: Exchange): Promise<void> {
+  const { bytes, document } = await readDocument(exchange.incoming);
+  const { TaskID = "", Volumes = {} } = conform(document, KEPT, "");
+  if (!/^[a-z0-9]+$/.test(TaskID)) refuse("TaskID", `${show(TaskID)}: expected the id of a task`);
+  const seen = await parts.images?.()?.volumes.inspect(TaskID, exchange.signal);
+  const other = Object.entries(Volumes).find(([at, name]) => seen?.container.Volumes[at] !== name);
+  if (other === undefined) return toManager(parts, exchange, bytes);
+  const why = "expected a volume that the task's node reports of its container";
+  refuse(`Volumes[${show(other[0])}]`, `${show(other[1])}: ${why}`, "FAILED_PRECONDITION");
 }

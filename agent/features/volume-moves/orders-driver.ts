@@ -48,9 +48,13 @@ export class OrderExecutor {
   }
 
   readonly #executors: Executors = {
-    measure: (order, { signal }) => this.#senderOf(order).measure(order, signal),
+    measure: async (order, { signal }) => {
+      await this.#ports.store.requireOwners(order, signal);
+      return this.#senderOf(order).measure(order, signal);
+    },
     send: async (order, { signal }) => {
       const { store, clock } = this.#ports;
+      await store.requireOwners(order, signal);
       if (order.isLast) await store.noteCopied(order, clock.now());
       return this.#senderOf(order).send(order, signal);
     },

@@ -1,5 +1,7 @@
 /** Records who changed what, who entered a task, and who was refused. */
+
 import type { ManagerFeature } from "../../api/feature.ts";
+import { noteDeeds } from "./deeds-loop.ts";
 import { expireRecords } from "./expiry-loop.ts";
 import { noteRequest } from "./note-requests.ts";
 import { NOTES, Notes } from "./notes-loop.ts";
@@ -10,7 +12,10 @@ import { AUDIT_ROUTES } from "./routes.ts";
 export const AUDIT: ManagerFeature = {
   aroundRequest: noteRequest,
   aroundWrite: recordWrite,
-  actingDuty: expireRecords,
+  actingDuty: (ports, signal) => {
+    expireRecords(ports, signal);
+    noteDeeds(ports, signal);
+  },
   standingDuty: (ports, signal) => ports.views.publish(NOTES, new Notes(ports, signal), signal),
   routes: AUDIT_ROUTES,
   clusterActions: { "set-audit": setAuditKeep, "store-audit-notes": storeNotes },

@@ -17,7 +17,10 @@ export type Reporter =
   /** Without a task, the leader asks. */
   { readonly question: Question; readonly task?: Task } | { readonly problem: string };
 
-export function chooseReporter(tx: ReadTx, spec: ServiceSpec, query: Query): Reporter {
+type Asker = Pick<Service, "spec" | "owner" | "confined">;
+
+export function chooseReporter(tx: ReadTx, service: Asker, query: Query): Reporter {
+  const { spec } = service;
   const secret = query.secret === undefined ? undefined : secretOf(tx, spec, query.secret);
   if (query.secret !== undefined && secret === undefined) {
     return { problem: `the secret ${query.secret} does not exist` };
@@ -29,7 +32,7 @@ export function chooseReporter(tx: ReadTx, spec: ServiceSpec, query: Query): Rep
   const password = secret && new TextDecoder().decode(secret.data).replace(/\r?\n$/, "");
   const question = { ...query.question, ...(password && { password }) };
   const { host } = question.url;
-  const server = serverOf(tx, spec, host);
+  const server = serverOf(tx, service, host);
   if (server === undefined) {
     return isOutside(host) ? { question } : { problem: `the service ${host} does not exist` };
   }
@@ -50,9 +53,23 @@ function secretOf(tx: ReadTx, spec: ServiceSpec, name: string): Secret | undefin
   return fullNamesOf(spec, name).flatMap((one) => tx.by("secret", "name", one))[0];
 }
 
-function serverOf(tx: ReadTx, spec: ServiceSpec, host: string): Service | undefined {
+/** As a grant and `Service.confined` name it. */
+export function signalOf(host: string): string {
+  return `signal=${host.toLowerCase()}`;
+}
+
+/** Another stack's service may have got the name since a login has set the signal up. */
+function serverOf(tx: ReadTx, { spec, owner, confined }: Asker, host: string): Service | undefined {
   const names = fullNamesOf(spec, host.replace(/^tasks\.(?=[^.]+$)/, ""));
-  return names.flatMap((name) => tx.by("service", "name", name))[0];
+  const servers = names.flatMap((name) => tx.by("service", "name", name));
+  return servers.find((one) => one.owner === owner || !confined?.includes(signalOf(host)));
+}
+
+/** Returns the other stacks' services that the signals of a team's service ask. */
+export function foreignServersOf(tx: ReadTx, service: Asker): readonly Service[] {
+  const { queries = [] } = (service.owner !== undefined && policyOf(service.spec)) || {};
+  const servers = queries.flatMap(({ question }) => serverOf(tx, service, question.url.host) ?? []);
+  return servers.filter(({ owner }) => owner !== service.owner);
 }
 
 /** A mistyped service's name must not send the password to whatever the leader's DNS finds. */
@@ -79,7 +96,7 @@ export function checkServers(
       );
     }
     // The docker CLI creates a stack's services in any order.
-    if (isInStack(spec) || isOutside(url.host) || serverOf(tx, spec, url.host)) return [];
+    if (isInStack(spec) || isOutside(url.host) || serverOf(tx, { spec }, url.host)) return [];
     return [
       `Labels[${show(urlLabel)}]: the service ${url.host} does not exist yet. ` +
         "A server outside the cluster needs its full name or its address",

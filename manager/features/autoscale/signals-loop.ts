@@ -86,7 +86,7 @@ export class LeaderSignals implements Reports {
       }
       for (const query of queries) {
         const key = questionKey(service.id, query.question.signal);
-        const assignment = this.#assign(key, chooseReporter(tx, service.spec, query));
+        const assignment = this.#assign(key, chooseReporter(tx, service, query));
         assignments.set(key, assignment);
         const { id, reporter } = assignment;
         if ("problem" in reporter) continue;

@@ -58,7 +58,7 @@ export function beginVolumeMove(
   const name = volumeOf(move);
   // Another service of the volume has begun its move in the same round.
   if (tx.by("volumeMove", "volume", name).some(isUnderWay)) return undefined;
-  const request = { name, target: move.to, cause: "rebalance" } as const;
+  const request = { name, target: move.to, cause: "rebalance", causers: [[move.service]] } as const;
   const context = { now, newId: () => newId(rng) };
   const planned = planMove(tx, SchedulerView.of(tx, now), request, context);
   if (typeof planned === "string") return `cannot move volume ${name}: ${planned}`;

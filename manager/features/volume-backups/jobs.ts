@@ -14,6 +14,7 @@ import {
   localVolumesOf,
   withPlainVolumes,
 } from "../../../shared/domain/volumes/local-volumes.ts";
+import { foreignText, isForeign } from "../../../shared/domain/volumes/volume-identity.ts";
 import type { BackupOrder } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { dumpsOf } from "../../../shared/features/volume-backups/dumps.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
@@ -24,6 +25,7 @@ import type { ReadTx } from "../../store/types.ts";
 import { isLive } from "../../volumes/current-home.ts";
 import { binds, hasRun, isAt, isOnEveryNode, isReachable } from "../../volumes/home.ts";
 import { lastBackupOf } from "../../volumes/last-backup.ts";
+import { mayTouch, volumeOwnerOn } from "../../volumes/owner.ts";
 import { needsHome } from "../../volumes/policy.ts";
 import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
@@ -89,7 +91,9 @@ export function jobsOf(
     if (!tasks.has(1)) slots.push({ slot: 1, task: undefined });
     slots.sort((a, b) => Number(!a.task) - Number(!b.task) || a.slot - b.slot);
     return slots.flatMap(({ slot, task }) => {
-      const names = volumesToBackUp(service, slot).filter((name) => !taken.has(name));
+      const names = volumesToBackUp(service, slot).filter(
+        (name) => !taken.has(name) && mayTouch(tx, [service], [name]),
+      );
       const homes = names.flatMap((name) => {
         const rivals = (): readonly Service[] =>
           wanting
@@ -141,10 +145,13 @@ export function homeObstacle(tx: ReadTx, job: BackupJob): string | undefined {
 }
 
 /** The snapshot of an outdated copy would count as the newest one, and push out those with newer data. */
-function refuseOutdated(tx: ReadTx, { task, homes }: BackupJob): void {
+function refuseOutdated(tx: ReadTx, { service, task, homes }: BackupJob): void {
   const deny = (why: string): never => refuse("", why, "FAILED_PRECONDITION");
   for (const home of homes) {
     const title = titleOf(home.id);
+    const team = service.owner === undefined ? undefined : volumeOwnerOn(tx, home.id, home.nodeId);
+    if (team && !home.isBound && isForeign(team, home.identity))
+      deny(`${home.hostname} has ${foreignText(home.id, team)}`);
     const rival = tx.by("volumeCopy", "volume", home.id).find(({ isDisputed }) => isDisputed);
     if (rival !== undefined) {
       const remedy = "Choose one first; `skep volume ls` says how";

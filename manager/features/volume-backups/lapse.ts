@@ -16,6 +16,7 @@ import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
 import { BACKUP_LABEL_NAME } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { mayTouch } from "../../volumes/owner.ts";
 import { needsHome } from "../../volumes/policy.ts";
 import { volumesToBackUp } from "./jobs.ts";
 import { settingsOf } from "./labels.ts";
@@ -36,7 +37,9 @@ export function askedFor(tx: ReadTx, services: Iterable<Service>): ReadonlyMap<s
     if (settingsOf(service.spec) === undefined) return [];
     const slots = new Set([1, ...tx.by("task", "service", service.id).map(({ slot }) => slot)]);
     const names = [...slots].flatMap((slot) => volumesToBackUp(service, slot));
-    return names.map((name) => [name, service] as const);
+    return names.flatMap((name) =>
+      mayTouch(tx, [service], [name]) ? [[name, service] as const] : [],
+    );
   });
   return new Map(rows);
 }

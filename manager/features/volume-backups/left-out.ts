@@ -6,6 +6,7 @@ import { isSystemPath } from "../../../shared/domain/volumes/folders.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isAt } from "../../volumes/home.ts";
+import { mayTouch } from "../../volumes/owner.ts";
 import { needsHome } from "../../volumes/policy.ts";
 import { isBound } from "./bound.ts";
 import { type BackupJob, findJob, jobsOf, volumeOfMount } from "./jobs.ts";
@@ -62,6 +63,8 @@ function whyLeftOut(tx: ReadTx, service: Described, mount: Mount): string | unde
   if (volume !== undefined) {
     if (!needsHome(service.spec, volume)) return severalTasks(service.spec.Name);
     if (isNotLocal(tx, volume.name)) return NOT_LOCAL;
+    const stored = tx.get("service", service.id);
+    if (stored && !mayTouch(tx, [stored], [volume.name])) return "it is in another stack";
     const owner = isBound(tx, service, 1, volume.name) && findJob(tx, volume.name)?.service;
     if (!owner || owner.id === service.id) return undefined;
     return `it binds a folder, which is backed up only on the node of ${shown(tx, "service", owner.spec.Name)}`;

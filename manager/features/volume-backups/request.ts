@@ -11,6 +11,7 @@ import { object, refuse, type Shape, show, string } from "../../../shared/util/d
 import { lookUpNode } from "../../api/lookup.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { mayTouch } from "../../volumes/owner.ts";
 import { secretsOfService } from "../../volumes/repository-access.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { findJob } from "./jobs.ts";
@@ -46,7 +47,8 @@ export function secretsOf(tx: ReadTx, name: string, given: BackupSecrets = {}): 
     findJob(tx, name)?.service ??
     VolumeView.of(tx)
       .usersOf(name)
-      .find((user) => settingsOf(user.service.spec) !== undefined)?.service;
+      .find(({ service: one }) => settingsOf(one.spec) !== undefined && mayTouch(tx, [one], [name]))
+      ?.service;
   const own = SECRET_ROLES.flatMap((role) => (given[role] ? [[role, given[role]]] : []));
   const user = service ?? { spec: {}, owner: ownerOfVolume(tx, name) };
   const secrets = secretsOfService(tx, user, Object.fromEntries(own));

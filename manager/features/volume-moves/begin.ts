@@ -5,6 +5,7 @@ import type {
   MoveCause,
   MovedVolume,
   Node,
+  Service,
   VolumeHome,
   VolumeMove,
 } from "../../../shared/domain/objects.ts";
@@ -29,6 +30,7 @@ import { returnObstacle } from "../../volumes/awaited.ts";
 import { hasNamesake, hasOtherData, isDisputed } from "../../volumes/copies.ts";
 import { currentHome, isLive } from "../../volumes/current-home.ts";
 import { binds, isAt, isReachable } from "../../volumes/home.ts";
+import { mayTouch } from "../../volumes/owner.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { folderObstacle, groupOf, sharersOf, sharingObstacle, tasksOf } from "./group.ts";
@@ -49,6 +51,8 @@ export interface MoveRequest {
    */
   readonly given?: ReadonlyMap<string, Partial<Pick<MovedVolume, "snapshot" | "copy" | "bytes">>>;
   readonly isDryRun?: boolean;
+  /** For a move that nobody has asked for. In each list, one service must be entitled to it. */
+  readonly causers?: readonly (readonly Service[])[];
 }
 
 export interface MoveContext {
@@ -130,6 +134,7 @@ export function planMove(
     isCancelled: false,
   };
   return (
+    teamObstacle(tx, volumes, move, request) ??
     busyObstacle(volumes, move) ??
     (isSourceLost ? undefined : agentObstacle(source)) ??
     agentObstacle(target) ??
@@ -168,6 +173,21 @@ function targetOf(
 /** A volume that is lost too stays behind, until it gets a restore or a copy of its own. */
 function hasItsData(view: VolumeView, { id, fault }: VolumeHome): boolean {
   return fault === undefined && !isDisputed(view, id);
+}
+
+function teamObstacle(
+  tx: ReadTx,
+  view: VolumeView,
+  move: VolumeMove,
+  { causers = [] }: MoveRequest,
+): string | undefined {
+  const names = namesOf(move);
+  const isEntitled = (causer: Service): boolean => {
+    const sharers = sharersOf(view, names).map(({ service }) => service);
+    return mayTouch(tx, [causer, ...sharers.filter(({ owner }) => owner === causer.owner)], names);
+  };
+  if (causers.every((some) => some.some(isEntitled))) return undefined;
+  return "a team's service would move another stack's volume. An admin moves it with `skep volume move`";
 }
 
 function busyObstacle(view: VolumeView, { volumes }: VolumeMove): string | undefined {

@@ -1,7 +1,7 @@
 /** Decides which volumes of services with `skep.volume=follow` must leave their home, and for where. */
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
-import type { Node, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
+import type { Node, Service, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
 import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
@@ -22,6 +22,8 @@ export interface Departure {
   readonly home: VolumeHome;
   readonly source: Node;
   readonly cause: "drain" | "constraint";
+  /** The services that the volume follows, and those whose constraints exclude its home. */
+  readonly causers: readonly (readonly Service[])[];
 }
 
 /** Returns the volumes whose home is up but must give them away, and that are not on their way. */
@@ -39,14 +41,16 @@ export function departureOf(view: VolumeView, name: string): Departure | undefin
   const source = binds(home) && home.used ? view.nodeOf(home.nodeId) : undefined;
   if (home === undefined || !isReachable(source)) return undefined;
   if (view.movesOf(name).some(isUnderWay)) return undefined;
-  if (!view.usersOf(name).some(({ service }) => view.followers.has(service.id))) return undefined;
-  if (source.spec.Availability === "drain") return { home, source, cause: "drain" };
-  const isExcluded = view
-    .usersOf(name)
-    .some(
-      ({ service }) => !nodeMeets(servedSpec(service).TaskTemplate?.Placement?.Constraints, source),
-    );
-  return isExcluded ? { home, source, cause: "constraint" } : undefined;
+  const users = view.usersOf(name).map(({ service }) => service);
+  const followers = users.filter(({ id }) => view.followers.has(id));
+  if (followers.length === 0) return undefined;
+  if (source.spec.Availability === "drain")
+    return { home, source, cause: "drain", causers: [followers] };
+  const excluded = users.filter(
+    (service) => !nodeMeets(servedSpec(service).TaskTemplate?.Placement?.Constraints, source),
+  );
+  if (excluded.length === 0) return undefined;
+  return { home, source, cause: "constraint", causers: [followers, excluded] };
 }
 
 /** The failures since somebody last changed the home's node or one of the volume's services. */
@@ -66,7 +70,7 @@ export function planDeparture(
   departure: Departure,
   context: MoveContext,
 ): VolumeMove | string {
-  const { home, source, cause } = departure;
+  const { home, source, cause, causers } = departure;
   const { volumes } = view;
   const why = cause === "drain" ? "it is drained" : "the constraints exclude it";
   const stays = (reason: string): string =>
@@ -84,6 +88,6 @@ export function planDeparture(
     !isAt(home, id, volumes.nodeOf) && !failures.some(({ targetId }) => targetId === id);
   const choice = chooseTarget(tx, view, groupOf(volumes, home).sharers, isNew);
   if (choice.node === undefined) return gaveUp ?? stays(`no node can take it (${choice.refusal})`);
-  const move = planMove(tx, view, { name: home.id, target: choice.node, cause }, context);
+  const move = planMove(tx, view, { name: home.id, target: choice.node, cause, causers }, context);
   return typeof move === "string" ? stays(move) : move;
 }

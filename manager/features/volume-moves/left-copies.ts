@@ -13,6 +13,7 @@ import {
   shortCopyId,
   transferIdOf,
 } from "../../volumes/copies.ts";
+import { bindOwner } from "../../volumes/owner.ts";
 import { recordsOf } from "../../volumes/records.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import type { MoveFacts } from "./facts.ts";
@@ -70,6 +71,7 @@ function noteReturnedVolumes(tx: WriteTx, { move, done }: MoveFacts): void {
     if (!identity || !isReturned || home.fault !== undefined || identity === home.identity)
       continue;
     tx.update("volumeHome", { ...home, identity });
+    bindOwner(tx, { ...home, identity });
     passHolding(tx, home, { ...home, identity });
   }
 }

@@ -17,6 +17,7 @@ import type { ReadTx } from "../../store/types.ts";
 import { hasNamesake, hasOtherData, transferIdOf } from "../../volumes/copies.ts";
 import { binds, isAt } from "../../volumes/home.ts";
 import { hasOutdatedCopy } from "../../volumes/moving.ts";
+import { volumeOwnerOn } from "../../volumes/owner.ts";
 import { accessOf } from "../../volumes/repository-access.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { recordsCopiesOn } from "./aftermath.ts";
@@ -150,7 +151,12 @@ export function transferOrders(
       const [order, nodeId] = [pair[role], move[`${role}Id`]];
       if (!order || tx.get("node", nodeId) === undefined) return [];
       const key = transferKey(transfer.transferId, role);
-      return [{ nodeId, hostname: move[`${role}Hostname`], key, order }];
+      // An identity or the last pass has told which volume the old home had, and its owner has another by now.
+      const isKnown =
+        order.action === "set-aside" && (volume.identity !== "" || !hasOtherData(volume));
+      const team = !isKnown && volumeOwnerOn(tx, volume.name, nodeId);
+      const hostname = move[`${role}Hostname`];
+      return [{ nodeId, hostname, key, order: { ...order, ...(team && { team }) } }];
     });
   });
 }

@@ -21,6 +21,7 @@ import { isLive } from "../../volumes/current-home.ts";
 import { homeAt, writeHome } from "../../volumes/home.ts";
 import { noteRestore } from "../../volumes/last-backup.ts";
 import { endSpread } from "../../volumes/mounts/records.ts";
+import { bindOwner } from "../../volumes/owner.ts";
 import { recordsOf } from "../../volumes/records.ts";
 import { isTheVolume } from "../../volumes/recovery.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
@@ -117,6 +118,7 @@ function changeHomes(tx: WriteTx, { move, view, now, done }: MoveFacts): void {
       !hasOtherData(volume) ||
       records.recordedCopiesOf(name).some((one) => isTaken(one) && isTheVolume(records, one));
     writeHome(tx, before, after);
+    bindOwner(tx, after);
     endSpread(tx, name);
     if (before !== undefined) passHolding(tx, before, losesNothing ? after : undefined);
     for (const { id, nodeId, name: own } of tx.by("volumeCopy", "volume", name)) {

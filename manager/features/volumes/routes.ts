@@ -32,7 +32,7 @@ export const VOLUME_ROUTES: readonly Route[] = [
   {
     method: "POST",
     path: "/skep/v1/volumes/forget",
-    access: "admin",
+    access: "deploy",
     handler: acting("forget-volumes"),
     about: "Forgets where volumes have their homes (`skep volume forget`).",
   },

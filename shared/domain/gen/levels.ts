@@ -24,6 +24,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Service.files","level":5,"path":["files"]},
     {"name":"the field Service.imageVolumes","level":5,"path":["imageVolumes"]},
     {"name":"the field Service.owner","level":4,"path":["owner"]},
+    {"name":"the field Service.confined","level":5,"path":["confined"]},
   ],
   task: [
     {"name":"the field TaskStatus.reasonJson","level":5,"path":["status","reason"]},
@@ -109,5 +110,9 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   ],
   ownedStack: [
     {"name":"the field OwnedStack.grants","level":5,"path":["grants"]},
+  ],
+  ownedVolume: [
+    {"name":"the field OwnedVolume.identities","level":5,"path":["identities"]},
+    {"name":"the field OwnedVolume.olderNodeIds","level":5,"path":["olderNodeIds"]},
   ],
 };

@@ -128,6 +128,8 @@ export interface Service {
   readonly imageVolumes?: readonly ImageVolumes[];
   /** OwnedStack.owner, if a team has its stack */
   readonly owner?: string;
+  /** The volumes, and each signal=HOST, that a login has set up and no admin. For their sake Skep touches only the team's own objects. */
+  readonly confined?: readonly string[];
 }
 
 export function encodeService(value: Service): skep.v1.Service.$Properties {
@@ -163,6 +165,7 @@ export function encodeService(value: Service): skep.v1.Service.$Properties {
   if (value.files !== undefined) wire.files = value.files.slice();
   if (value.imageVolumes !== undefined) wire.imageVolumes = value.imageVolumes.map(encodeImageVolumes);
   if (value.owner !== undefined) wire.owner = value.owner;
+  if (value.confined !== undefined) wire.confined = value.confined.slice();
   return wire;
 }
 
@@ -199,6 +202,7 @@ export function decodeService(wire: skep.v1.Service.$Properties): Service {
   if (wire.files?.length) value.files = decodeList(wire.files);
   if (wire.imageVolumes?.length) value.imageVolumes = decodeList(wire.imageVolumes, decodeImageVolumes);
   if (wire.owner) value.owner = wire.owner;
+  if (wire.confined?.length) value.confined = decodeList(wire.confined);
   return value;
 }
 
@@ -1353,6 +1357,10 @@ export interface OwnedVolume {
   readonly isNew?: boolean;
   /** a mount has had a driver or options, which engines keep */
   readonly hasOptions?: boolean;
+  /** The team's volumes of this name, besides those that Skep has made for it. Empty: as is_new says. See manager/volumes/owner.ts. */
+  readonly identities?: readonly string[];
+  /** At the claim, these nodes could not mark a volume for its owner. */
+  readonly olderNodeIds?: readonly NodeId[];
 }
 
 export function encodeOwnedVolume(value: OwnedVolume): skep.v1.OwnedVolume.$Properties {
@@ -1363,6 +1371,8 @@ export function encodeOwnedVolume(value: OwnedVolume): skep.v1.OwnedVolume.$Prop
   };
   if (value.isNew !== undefined) wire.isNew = value.isNew;
   if (value.hasOptions !== undefined) wire.hasOptions = value.hasOptions;
+  if (value.identities !== undefined) wire.identities = value.identities.slice();
+  if (value.olderNodeIds !== undefined) wire.olderNodeIds = value.olderNodeIds.slice();
   return wire;
 }
 
@@ -1374,6 +1384,8 @@ export function decodeOwnedVolume(wire: skep.v1.OwnedVolume.$Properties): OwnedV
   };
   if (wire.isNew) value.isNew = wire.isNew;
   if (wire.hasOptions) value.hasOptions = wire.hasOptions;
+  if (wire.identities?.length) value.identities = decodeList(wire.identities);
+  if (wire.olderNodeIds?.length) value.olderNodeIds = decodeList(wire.olderNodeIds);
   return value;
 }
 

@@ -3,6 +3,7 @@
  * the first task that runs, and checks it for each later one.
  *
  * - `task:ID`: Skep made the volume for this task, and marked it with a label.
+ * - `task:ID.OWNER`: likewise, while its name belonged to this team.
  * - `created:MS`: somebody else made it, at this time.
  * - `unmarked`: somebody else made it, and the node does not know when.
  * - `external`: somebody made it with a plugin or with mount options, so it needs no home.
@@ -23,6 +24,9 @@ export const CREATOR_LABEL = "skep.created-for";
 export const SHARED = "shared";
 /** Only in a check: the task has left its home, and needs a node that has the folder too. */
 export const AS_AT_HOME = "as-at-home";
+/** Only among an owner's identities: every volume that Skep has made, and no volume. */
+export const ANY_MARKED = "task:*";
+export const NO_VOLUME = "task:none";
 const MARKED = "task:";
 const EMPTY = "empty:";
 const FILLED = "filled:";
@@ -61,6 +65,34 @@ export function isSameVolume(expected: string, found: string): boolean {
   // A newer engine knows the time of a volume that was unmarked before.
   const both = [expected, found];
   return both.includes(UNMARKED) && !both.some(isMarked);
+}
+
+/** Tells a team's volume from any other one of that name. */
+export interface VolumeOwner {
+  readonly stack: string;
+  /** Empty from a leader of 0.4.0. */
+  readonly owner: string;
+  /** The volumes that are the team's without its mark. An empty one stands for any. */
+  readonly identities: readonly string[];
+}
+
+/** Returns the value of `CREATOR_LABEL` for a volume that a task or a transfer makes. */
+export function markOf(id: string, team: VolumeOwner | undefined): string {
+  return team?.owner ? `${id}.${team.owner}` : id;
+}
+
+/** True if the name is a team's, and the volume that has it is not. */
+export function isForeign(team: VolumeOwner | undefined, found: string): boolean {
+  if (team === undefined || found === MISSING || found.endsWith(`.${team.owner}`)) return false;
+  if (isMarked(found) && team.identities.includes(ANY_MARKED)) return false;
+  return !team.identities.some((one) => isSameVolume(one, found));
+}
+
+export function foreignText(name: string, { stack }: VolumeOwner): string {
+  return (
+    `a volume ${name} that Skep has not made for ${stack}. An admin gives it to the stack with: ` +
+    `skep access hand-over ${stack} --volume ${name}`
+  );
 }
 
 export type VolumeFault = "missing" | "replaced";

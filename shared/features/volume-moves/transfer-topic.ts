@@ -20,6 +20,7 @@
 
 import type { ChosenCopy } from "../../domain/objects.ts";
 import type { Topic } from "../../domain/topic.ts";
+import type { VolumeOwner } from "../../domain/volumes/volume-identity.ts";
 import { choice, conform, integer, object, refuse, string } from "../../util/document.ts";
 import { plainLine } from "../../util/plain-text.ts";
 import type { RepositoryAccess } from "../volume-backups/repository.ts";
@@ -28,6 +29,8 @@ interface Transfer {
   /** Consists of lower-case letters, digits and a dash, so that it can be part of a name. */
   readonly transferId: string;
   readonly volume: string;
+  /** Set for a team's volume. No order reads or renames another one of its name. */
+  readonly team?: VolumeOwner;
 }
 
 /** What restic needs to read a snapshot. */

@@ -114,6 +114,14 @@ function checkReadable(guard: Guard, asked: ClientWrite, typed: string | undefin
   refuseLacking(rights, lacking, `reading ${name} is refused, because ${spec.Name} has `);
 }
 
+/** For the requests that give tasks other data. A path stands for the folders of all stacks. */
+const ofHomes: Check = (guard, asked) => {
+  const { Names = [] } = argumentsOf(asked, object({ Names: list(string) }));
+  if (Names.some(meansFolder)) deny("only an admin gives a folder another home");
+  const names = Names.map((name) => ownVolume(guard, name));
+  requireWritable(guard.tx, guard.rights, names);
+};
+
 const RESTORED = object({ Volumes: list(object({ Name: string, From: string })) });
 
 const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
@@ -148,13 +156,8 @@ const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
     }
     requireWritable(guard.tx, guard.rights, names);
   },
-  "use-copies": (guard, asked) => {
-    const { Names = [] } = argumentsOf(asked, object({ Names: list(string) }));
-    // A path stands for the folders of all stacks.
-    if (Names.some(meansFolder)) deny("only an admin gives a folder another home");
-    const names = Names.map((name) => ownVolume(guard, name));
-    requireWritable(guard.tx, guard.rights, names);
-  },
+  "use-copies": ofHomes,
+  "forget-volumes": ofHomes,
   "move-volume": ofNamedVolume,
   "cancel-volume-move": (guard, { subject }) => {
     const { volumes = [{ name: subject }] } = guard.tx.get("volumeMove", subject) ?? {};

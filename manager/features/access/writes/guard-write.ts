@@ -26,9 +26,11 @@ import { judgeService, originOf, withoutStoredLogin } from "./services.ts";
 import {
   carriedWarnings,
   checkNewVersion,
+  checkOwnVolumes,
   claimVolumes,
   ownerByLabel,
   sharingWarnings,
+  withConfined,
   withOwner,
 } from "./stamps.ts";
 import { requireWritableObject } from "./tables.ts";
@@ -81,13 +83,19 @@ function admitService(tx: WriteTx, guard: Guard | undefined, given: Service): Se
   if (guard === undefined) {
     const known = before ?? originOf(tx, spec);
     const service = withOwner(given, given.owner ?? (known ? known.owner : ownerByLabel(tx, spec)));
-    if (spec !== before?.spec) claimVolumes(tx, service, false);
-    return service;
+    if (spec === before?.spec) return service;
+    checkOwnVolumes(tx, service, known?.spec);
+    claimVolumes(tx, service, false);
+    return withConfined(tx, undefined, service);
   }
   const original = guard.originals.get(given.id);
   const service = withOwner(given, judgeService(guard, spec, original));
   for (const name of claimVolumes(tx, service, true)) guard.claimed.add(name);
-  return withoutStoredLogin(service, original ?? originOf(tx, spec));
+  return withConfined(
+    tx,
+    guard.rights,
+    withoutStoredLogin(service, original ?? originOf(tx, spec)),
+  );
 }
 
 function admitMember(

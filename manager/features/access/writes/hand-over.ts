@@ -17,8 +17,10 @@ import type { Route } from "../../../api/route.ts";
 import { FILE_KINDS, versionsOf } from "../../../control/file-versions.ts";
 import { managersLevel } from "../../../store/managers-level.ts";
 import { newMeta } from "../../../store/new-meta.ts";
+import { stackOfOwner } from "../../../store/owners.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import { mayBeSame, recordOfVolume } from "../../../store/volume-patterns.ts";
+import { bindOwner } from "../../../volumes/owner.ts";
 import { nameOf } from "../../stacks/members.ts";
 import { checkStackName } from "../../stacks/parse-deploy.ts";
 import { forgetVersions } from "../../stacks/version-writes.ts";
@@ -26,7 +28,6 @@ import { specsInEffect } from "../needs/entry.ts";
 import { isNameOfStack, isStackInUse } from "../needs/names.ts";
 import { needsOfService } from "../needs/needs.ts";
 import { hasOptions, knownVolumes, reachedVolumes, volumesOf } from "../needs/volumes.ts";
-import { stackOfOwner } from "./stamps.ts";
 
 type Given = HandOverReport["Given"];
 type Stack = Pick<OwnedStack, "id" | "owner">;
@@ -127,6 +128,9 @@ function giveVolumes(
     const record = { id, owner, ...((hasOwnOptions || keepsOptions) && { hasOptions: true }) };
     if (before === undefined) tx.create("ownedVolume", { ...record, meta: newMeta() });
     else tx.update("ownedVolume", { ...record, meta: before.meta });
+    // An admin who names the stack's own volume means one that a node has refused.
+    const home = before?.owner === owner ? undefined : tx.get("volumeHome", id);
+    if (home !== undefined) bindOwner(tx, home, managersLevel(tx));
     return { Kind: "volume", Name: id };
   });
 }

@@ -1,18 +1,28 @@
 /** Gives new objects and volumes their owner, also when an admin writes them. */
 
 import { stackOrRunsStack } from "../../../../shared/domain/labels/run-label.ts";
-import type { Config, Secret, Service } from "../../../../shared/domain/objects.ts";
+import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
+import type { Config, OwnedVolume, Secret, Service } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isEngineName, isLasting } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { isKept, targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
+import { isGranted } from "../../../../shared/features/access/grants.ts";
 import { refuse } from "../../../../shared/util/document.ts";
+import { isSame } from "../../../../shared/util/is-same.ts";
+import { managersLevel } from "../../../store/managers-level.ts";
 import { newMeta } from "../../../store/new-meta.ts";
+import { ownerOfVolume, stackOfOwner } from "../../../store/owners.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import { mayBeSame, recordOfVolume } from "../../../store/volume-patterns.ts";
+import { newClaim, OWNER_LEVEL } from "../../../volumes/owner.ts";
+import { policyOf } from "../../autoscale/policy.ts";
+import { signalOf } from "../../autoscale/reporter.ts";
 import { stackOf } from "../../stacks/members.ts";
 import { reachesNode } from "../needs/entry.ts";
+import { owns } from "../needs/lacking.ts";
 import { needsOfService } from "../needs/needs.ts";
 import { hasOptions, isClaimable, reachedVolumes, volumesOf } from "../needs/volumes.ts";
+import { grantsFor, type Rights } from "../rights.ts";
 
 export function withOwner<Of extends { readonly owner?: string }>(
   object: Of,
@@ -24,10 +34,6 @@ export function withOwner<Of extends { readonly owner?: string }>(
 /** Returns the owner of what an admin creates with this spec's label. */
 export function ownerByLabel(tx: ReadTx, spec: ServiceSpec): string | undefined {
   return tx.get("ownedStack", stackOrRunsStack(spec) ?? "")?.owner;
-}
-
-export function stackOfOwner(tx: ReadTx, owner: string | undefined): string | undefined {
-  return [...tx.all("ownedStack")].find((stack) => stack.owner === owner)?.id;
 }
 
 /**
@@ -50,10 +56,48 @@ export function claimVolumes(
     if (record && options && !record.hasOptions)
       tx.update("ownedVolume", { ...record, ...options });
     if (record || owner === undefined || !isClaimable(scene, volume)) return [];
-    const isChecked = isNew && !isEngineName(id) && { isNew };
+    const isChecked = isNew && !isEngineName(id) && newClaim(tx);
     tx.create("ownedVolume", { id, meta: newMeta(), owner, ...isChecked, ...options });
     return id;
   });
+}
+
+/**
+ * Notes the volumes and signals that a login sets up. A rollback may bring them back in nobody's
+ * name, so they stay noted until an admin changes the labels of the volumes, or grants the signal.
+ * @param rights undefined for an admin
+ */
+export function withConfined(
+  tx: ReadTx,
+  rights: Rights | undefined,
+  { confined: _, ...service }: Service,
+): Service {
+  const { spec: old = {}, confined: had = [] } = tx.get("service", service.id) ?? {};
+  const [before, after] = [setUpBy(old), setUpBy(service.spec)];
+  const isAnew = !isSame(before.labels, after.labels);
+  let confined = isAnew ? had.filter((one) => one.startsWith(signalOf(""))) : had;
+  if (rights !== undefined && managersLevel(tx) >= OWNER_LEVEL) {
+    const volumes = after.volumes.filter((name) => {
+      const owner = ownerOfVolume(tx, name);
+      const isOfOtherOwnStack = owner !== service.owner && owns(rights, owner);
+      return (isAnew || !before.volumes.includes(name)) && !isOfOtherOwnStack;
+    });
+    const signals = after.signals.filter((one) => !before.signals.includes(one));
+    const all = new Set([...had, ...volumes, ...signals]);
+    confined = [...all].filter(
+      (one) => !(after.signals.includes(one) && isGranted(grantsFor(rights, service.owner), one)),
+    );
+  }
+  return confined.length > 0 ? { ...service, confined } : service;
+}
+
+function setUpBy(spec: ServiceSpec): Record<"labels" | "volumes" | "signals", readonly string[]> {
+  const labels = Object.entries(spec.Labels ?? {}).map((label) => label.join("="));
+  return {
+    labels: labels.filter((label) => /^skep\.(?:backup|volume=)/.test(label)).sort(),
+    volumes: volumesOf(spec).map(({ name }) => name),
+    signals: (policyOf(spec)?.queries ?? []).map(({ question }) => signalOf(question.url.host)),
+  };
 }
 
 /** A team may have taken a name first. Another stack's deploy must not give it that stack's data. */
@@ -62,6 +106,24 @@ export function checkNewVersion(tx: ReadTx, file: Secret | Config): void {
   if (stack === undefined || label === undefined || label === stack) return;
   const message = `${file.spec.Name} belongs to the stack ${stack}, whose logins could read the new data`;
   refuse("", `${message}: remove it or choose another name`, "ALREADY_EXISTS");
+}
+
+/**
+ * `store` may have named a volume `staging_data` before an admin deploys `store_staging` with a
+ * volume `data`. Neither an external volume nor one with a name of its own is such an accident.
+ */
+export function checkOwnVolumes(tx: ReadTx, service: Service, before: ServiceSpec = {}): void {
+  const had = volumesOf(before).map(({ name }) => name);
+  for (const { name, mount } of volumesOf(service.spec)) {
+    const declarer = mount.VolumeOptions?.Labels?.[STACK_LABEL];
+    if (had.includes(name) || !(isLasting(mount) || name.startsWith(`${declarer}_`))) continue;
+    const isIt = ({ id }: OwnedVolume): boolean => mayBeSame(id, name);
+    const { owner } = recordOfVolume(tx, name) ?? [...tx.all("ownedVolume")].find(isIt) ?? {};
+    const stack = owner === service.owner ? undefined : stackOfOwner(tx, owner);
+    if (stack === undefined) continue;
+    const message = `the volume ${name} belongs to the stack ${stack}, whose logins could read its data`;
+    refuse("", `${message}: choose another name, or declare it external`, "ALREADY_EXISTS");
+  }
 }
 
 /** Tells an admin that a team can read and write a volume which another stack's service gets. */

@@ -1,10 +1,10 @@
 /** Says which stored objects a limited caller's write may create, change or remove. */
-import { isMarked } from "../../../../shared/domain/volumes/volume-identity.ts";
-import type { ServiceId } from "../../../../shared/util/ids.ts";
+import { foreignText, isForeign } from "../../../../shared/domain/volumes/volume-identity.ts";
+import type { NodeId, ServiceId } from "../../../../shared/util/ids.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import { KINDS } from "../../../store/schema.ts";
 import type { TableName, Tables } from "../../../store/types.ts";
-import { recordOfVolume } from "../../../store/volume-patterns.ts";
+import { volumeOwnerOn } from "../../../volumes/owner.ts";
 import { deny, owns } from "../needs/lacking.ts";
 import type { Guard } from "./guard.ts";
 
@@ -23,20 +23,16 @@ function hasVolume({ tx, rights }: Guard, name: string): boolean {
 }
 
 /**
- * A node may have a volume of the name that somebody made by hand. A team must not read it, by a
- * backup or a move, and must not delete it.
- * @param identity of the volume on a node; empty if that is unknown
+ * A node may have somebody else's volume of the name. A team must not read it, by a backup or a
+ * move, and must not delete it.
+ * @param identity of the volume on the node; empty if that is unknown
  */
-function hasVolumeThere(guard: Guard, name: string, identity: string): boolean {
-  const record = recordOfVolume(guard.tx, name);
-  if (record?.isNew !== true || isMarked(identity)) return hasVolume(guard, name);
-  const stack = guard.rights.owners.get(record.owner);
-  return (
-    stack !== undefined &&
-    deny(
-      `Skep has not made the volume ${name} of that node. An admin gives it to the stack with: skep access hand-over ${stack} --volume ${name}`,
-    )
-  );
+function hasVolumeThere(guard: Guard, name: string, nodeId: NodeId, identity: string): boolean {
+  if (!hasVolume(guard, name)) return false;
+  const team = volumeOwnerOn(guard.tx, name, nodeId);
+  if (team === undefined || team.identities.includes("")) return true;
+  if (identity !== "" && !isForeign(team, identity)) return true;
+  return deny(`that node has ${foreignText(name, team)}`);
 }
 
 const MAY_WRITE: {
@@ -52,19 +48,21 @@ const MAY_WRITE: {
   ownedStack: (stack, guard, isCreated) => !isCreated && byOwner(stack, guard),
   stackOrigin: ({ id }, guard) => byOwner(guard.tx.get("ownedStack", id) ?? {}, guard),
   uploadedImage: byOwner,
-  // Only a deploy's word of what it has found creates a home.
-  volumeHome: ({ id }, guard, isCreated) =>
-    isCreated ? hasVolumeThere(guard, id, "") : hasVolume(guard, id),
-  volumeCopy: ({ volume, role, identity, fate }, guard) =>
+  // Only a deploy's word of what it has found creates a home on a node.
+  volumeHome: ({ id, nodeId }, guard, isCreated) =>
+    isCreated && nodeId !== "" ? hasVolumeThere(guard, id, nodeId, "") : hasVolume(guard, id),
+  volumeCopy: ({ volume, role, nodeId, identity, fate }, guard) =>
     role === "other" && fate === "delete"
-      ? hasVolumeThere(guard, volume, identity)
+      ? hasVolumeThere(guard, volume, nodeId, identity)
       : hasVolume(guard, volume),
-  volumeMove: ({ volumes }, guard, isCreated) =>
-    volumes.every(({ name, copy }) =>
-      isCreated && copy?.name === name
-        ? hasVolumeThere(guard, name, copy.identity)
-        : hasVolume(guard, name),
-    ),
+  volumeMove: ({ volumes, sourceId, targetId }, guard, isCreated) =>
+    volumes.every(({ name, identity, copy }) => {
+      if (isCreated && copy?.name === name)
+        return hasVolumeThere(guard, name, targetId, copy.identity);
+      return isCreated && identity
+        ? hasVolumeThere(guard, name, sourceId, identity)
+        : hasVolume(guard, name);
+    }),
   volumeBackup: (record, guard) => hasVolume(guard, record.id) || byService(record, guard),
   // The removal of a service writes it, under that service's name.
   lastingVolume: () => true,

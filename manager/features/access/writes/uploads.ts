@@ -4,11 +4,11 @@ import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { imageOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { isGranted } from "../../../../shared/features/access/grants.ts";
 import { refuse } from "../../../../shared/util/document.ts";
+import { stackOfOwner } from "../../../store/owners.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { isPower } from "../needs/entry.ts";
 import { needsOfService } from "../needs/needs.ts";
 import type { Need } from "../needs/rules.ts";
-import { stackOfOwner } from "./stamps.ts";
 
 /**
  * Any login of the stack may have uploaded an image under a name like `traefik:v3`. An admin who

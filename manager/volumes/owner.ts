@@ -1,0 +1,90 @@
+/**
+ * Says which of the volumes with a team's name are the team's. Those that Skep makes while the team
+ * has the name always are, because their identity has the owner. The record names the others:
+ *
+ * | the record                       | the other volumes that are the team's                        |
+ * |----------------------------------|--------------------------------------------------------------|
+ * | of a login's claim               | none, except what Skep has made on the nodes that ran 0.4.0  |
+ * | of a claim that 0.4.0 has stored | the home's, and all that Skep has made                       |
+ * | of a hand-over or an admin's use | any, until it is bound: then the home's, and what Skep made  |
+ */
+
+import { levelOf } from "../../shared/domain/feature-level.ts";
+import type { OwnedVolume, Service, VolumeHome } from "../../shared/domain/objects.ts";
+import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
+import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
+import {
+  ANY_MARKED,
+  isForeign,
+  NO_VOLUME,
+  type VolumeOwner,
+} from "../../shared/domain/volumes/volume-identity.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import { managersLevel } from "../store/managers-level.ts";
+import { ownerOfVolume, stackOfOwner } from "../store/owners.ts";
+import type { ReadTx, WriteTx } from "../store/types.ts";
+import { mayBeSame, patternOf, recordOfVolume } from "../store/volume-patterns.ts";
+import { clusterWaits, needsHome, waitsForHome } from "./policy.ts";
+
+export const OWNER_LEVEL = 5;
+const MAX_IDENTITIES = 100;
+
+/** Returns undefined if no team has the name, or if its options say where its data are. */
+export function volumeOwnerOn(tx: ReadTx, name: string, nodeId: NodeId): VolumeOwner | undefined {
+  const record = recordOfVolume(tx, name);
+  const stack = record && !record.hasOptions ? stackOfOwner(tx, record.owner) : undefined;
+  if (record === undefined || stack === undefined) return undefined;
+  const atHome = tx.get("volumeHome", name)?.identity || NO_VOLUME;
+  const { owner, isNew, identities = isNew ? [ANY_MARKED, atHome] : [""], olderNodeIds } = record;
+  const isOlder = olderNodeIds?.includes(nodeId);
+  return { stack, owner, identities: isOlder ? [ANY_MARKED, ...identities] : identities };
+}
+
+/** Returns the fields of the record for a name that a login claims. */
+export function newClaim(tx: ReadTx): Pick<OwnedVolume, "isNew" | "identities" | "olderNodeIds"> {
+  if (managersLevel(tx) < OWNER_LEVEL) return { isNew: true };
+  const older = [...tx.all("node")].flatMap((node) => (levelOf(node) < OWNER_LEVEL ? node.id : []));
+  return { isNew: true, identities: [NO_VOLUME], ...(older.length > 0 && { olderNodeIds: older }) };
+}
+
+/**
+ * Notes that the home's volume is its team's. A record that stands for any volume is bound to that
+ * one, unless a task may need another node's.
+ * @param level by default the one in use, so that a task's start does not end the way back
+ */
+export function bindOwner(tx: WriteTx, home: VolumeHome, level: number = tx.level): void {
+  const { id, nodeId, identity } = home;
+  const [record, team] = [recordOfVolume(tx, id), volumeOwnerOn(tx, id, nodeId)];
+  if (record === undefined || team === undefined || identity === "" || level < OWNER_LEVEL) return;
+  const mayLeave = ({ id: serviceId, spec }: Service): boolean =>
+    localVolumesOf(spec, serviceId, 1).some(
+      (one) => one.name === id && !(needsHome(spec, one) && waitsForHome(spec, clusterWaits(tx))),
+    );
+  const isOpen = team.identities.includes("");
+  if (
+    isOpen ? record.id !== id || [...tx.all("service")].some(mayLeave) : !isForeign(team, identity)
+  )
+    return;
+  const [first = ANY_MARKED, ...others] = record.identities ?? [];
+  const identities = [first, ...others.slice(-MAX_IDENTITIES), identity];
+  tx.update("ownedVolume", { ...record, identities });
+}
+
+/**
+ * True if Skep may move or back up these volumes because of these services of one stack. What a
+ * login has set up reaches no further than `skep volume move` and `backup` would take that login.
+ */
+export function mayTouch(
+  tx: ReadTx,
+  services: readonly Service[],
+  names: readonly string[],
+): boolean {
+  const isConfined = (name: string): boolean =>
+    services.some(({ confined = [] }) => confined.some((one) => mayBeSame(one, name)));
+  const isGiven = (name: string): boolean =>
+    services.some(({ spec }) =>
+      mountsOf(spec).some(({ Source = "" }) => mayBeSame(patternOf(Source, spec.Name) ?? "", name)),
+    );
+  const foreign = names.filter((name) => ownerOfVolume(tx, name) !== services[0]?.owner);
+  return !names.some(isConfined) || foreign.every((name) => isGiven(name) && !isConfined(name));
+}
