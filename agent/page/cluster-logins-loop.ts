@@ -6,7 +6,7 @@
  * after a restart.
  */
 
-import { type Identity } from "../../shared/domain/api/api-caller.ts";
+import type { Identity } from "../../shared/domain/api/api-caller.ts";
 import { ACCESS_ROLES, UI_ROLES, type UiRole } from "../../shared/domain/objects.ts";
 import {
   isReduced,

@@ -5,8 +5,8 @@ import { withTimeout } from "../../shared/node/with-timeout.ts";
 import { timestamp } from "../api/json.ts";
 import { NO_BYTES } from "../api/requests.ts";
 import { empty, type Handler, idOf, json, type Route, read, write } from "../api/route.ts";
-import { onlyCluster } from "../store/the-cluster.ts";
 import { stackGrantsOf } from "../store/owners.ts";
+import { onlyCluster } from "../store/the-cluster.ts";
 import type { ReadTx } from "../store/types.ts";
 
 /** skepd asks every few seconds while somebody uses the page. */

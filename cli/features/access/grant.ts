@@ -1,6 +1,6 @@
 /** `skep access grant` gives, lists and takes the grants that all logins of a stack share. */
 import type { Command } from "commander";
-import { STACK_GRANTS_PATH, type LoginRights } from "../../../shared/features/access/api.ts";
+import { type LoginRights, STACK_GRANTS_PATH } from "../../../shared/features/access/api.ts";
 import { rootWarning } from "../../../shared/features/access/grants.ts";
 import { joinLines, type OutputOptions, renderObject } from "../../base/output.ts";
 import { type CliContext, warn } from "../../context/context.ts";

@@ -32,7 +32,7 @@ describe("a volume's repository", () => {
   });
 
   test("has a name of its own for each folder", () => {
-    const names = ["db:/srv/pg", "db:/srv-pg", "../up"].map(repositoryName);
+    const names = ["db:/srv/pg", "db:/srv-pg", "../up"].map((name) => repositoryName(name));
     expect(new Set(names).size).toBe(3);
     for (const name of names) expect(name).toMatch(/^\w[\w-]*$/);
   });

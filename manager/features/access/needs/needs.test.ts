@@ -219,7 +219,7 @@ test("a field that Skep does not know needs an admin, at any depth, unless it is
       lacked(withField(app("web"), `${parent}Later`, value, items)),
     );
     const field = `${parent.replaceAll("[]", "[0]")}Later`;
-    expect([set, empty]).toEqual([[{ field, value: '"/"', grant: undefined }], []]);
+    expect([set, empty]).toEqual([[{ field, value: '"/"', grant: undefined, stack: "shop" }], []]);
   }
 });
 
