@@ -23,3 +23,14 @@ test.each([
   const removal = handlers.get(controlService.remove)(request, { signal, skepVersion });
   await expect(removal).rejects.toThrow(answer);
 });
+
+test("a write of a follower of 0.4.0 keeps the defaults of its decoded message", async () => {
+  const { control, consensus } = await gatewayForTest();
+  const handlers = new Map();
+  serveControl({ unary: (method, handler) => handlers.set(method, handler) }, control, consensus);
+  const defaults = { argumentsJson: new Uint8Array(), subject: "", caller: "", guard: "" };
+  const request = Object.assign(Object.create(defaults), { action: "confirm-logins" });
+  const context = { signal: new AbortController().signal, skepVersion: "0.4.0" };
+  const answer = await handlers.get(controlService.actOnCluster)(request, context);
+  expect(answer.warnings).toEqual([]);
+});

@@ -72,7 +72,8 @@ export function serveControl(
 function signed<Request extends Signed>(request: Request, { skepVersion }: CallContext): Request {
   if (levelOfVersion(skepVersion) >= 5) return request;
   const caller = request.caller === "" ? SKEPD : parseApiCaller(request.caller, true);
-  return { ...request, caller: formatApiCaller(caller) };
+  // A copy would lack the defaults, which a decoded message has in its prototype.
+  return Object.assign(request, { caller: formatApiCaller(caller) });
 }
 
 /** A worker speaks for itself; a manager may forward a worker's request. */
