@@ -113,7 +113,8 @@ const OF_SERVICES: readonly Trouble[] = [
       const create = (port: number) =>
         world.create(
           ...[`proxy-${port}`, "--constraint=node.hostname==host-1"],
-          ...[`--publish=mode=host,published=${port},target=80`, ...failing("true")],
+          ...[`--publish=mode=host,published=${port},target=80`, ...QUICKLY],
+          ...[IMAGE, "sh", "-c", `httpd; ${IDLE}`],
         );
       await Promise.all(PORTS.map(create));
     },
