@@ -8,7 +8,8 @@ export function asSkepByDefault(control) {
   for (const target of [control, control.writes]) {
     for (const name of ["create", "update", "remove", "actOnService", "actOnCluster"]) {
       const write = target[name].bind(target);
-      target[name] = (request, signal) => write({ caller, ...request }, signal);
+      target[name] = (request, signal) =>
+        write(request.caller === undefined ? { ...request, caller } : request, signal);
     }
   }
   return control;
