@@ -49,6 +49,7 @@ export interface EngineContainer {
 
 export interface EngineListItem {
   readonly Id: string;
+  readonly NetworkSettings?: { readonly Networks?: object | null } | null;
   readonly Labels?: Readonly<Record<string, string>> | null;
 }
 
@@ -104,6 +105,7 @@ export interface EnginePlugin {
 export interface EngineNetwork {
   readonly Name: string;
   readonly Created?: string;
+  readonly Options?: Readonly<Record<string, string>> | null;
   readonly IPAM?: { readonly Config?: readonly { readonly Subnet?: string }[] | null };
 }
 

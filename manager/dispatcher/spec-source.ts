@@ -3,7 +3,7 @@
 import type { skep } from "../../proto/messages.ts";
 import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
-import { isNodeLocal, nodeLocalId } from "../../shared/domain/network/node-local.ts";
+import { isNodeLocal, nodeLocalId, STACK_BRIDGE } from "../../shared/domain/network/node-local.ts";
 import type { SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
@@ -15,8 +15,6 @@ import type { ReadTx } from "../store/types.ts";
 import { patternOf, recordOfVolume } from "../store/volume-patterns.ts";
 import { volumeOwnerOn } from "../volumes/owner.ts";
 import type { SourceSpec } from "./assignment-set.ts";
-
-const STACK_BRIDGE = { Name: "skep-stack", Driver: "bridge" };
 
 /**
  * What agents need to create node-local networks. An engine puts a container without a network on

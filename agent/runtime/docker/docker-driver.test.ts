@@ -1,5 +1,7 @@
 /** Counts a task's requests to the engine. test/conformance/runtime tests the driver with real engines. */
+import { json } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
+import { STACK_BRIDGE } from "../../../shared/domain/network/node-local.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
@@ -7,6 +9,7 @@ import { engine, engineAddress } from "../../engine/testing.ts";
 import { PartRemoved, type RunnableTask } from "../runtime.ts";
 import { TASK_LABEL } from "./container-plan.ts";
 import { DockerRuntime } from "./docker-driver.ts";
+import { NodeLocalNetworks } from "./node-local-networks-driver.ts";
 import { ImagePuller } from "./pull-driver.ts";
 
 const { signal } = new AbortController();
@@ -94,4 +97,49 @@ test.each([
   const request = { image: "app:1", imageId: "sha256:old" };
   const got = new ImagePuller(client, Date.now, undefined).ensureFor(request, signal);
   expect(await got.then(({ name }) => name, String)).toContain(outcome);
+});
+
+const BRIDGE_ID = `local-${"0".repeat(19)}`;
+const BRIDGE = `skep-stack.${BRIDGE_ID}`;
+
+test("a stack's bridge gets the default bridge's options, and another network does not", async () => {
+  const kept = {
+    "com.docker.network.driver.mtu": "1400",
+    "com.docker.network.bridge.host_binding_ipv4": "127.0.0.1",
+  };
+  const Options = {
+    ...kept,
+    "com.docker.network.bridge.name": "docker0",
+    "com.docker.network.bridge.default_bridge": "true",
+  };
+  const created: unknown[] = [];
+  const client = await engine(async (request, response) => {
+    if (request.method === "POST") created.push(Object(await json(request)).Options);
+    response.end(JSON.stringify({ Options }));
+  });
+  const wanted = [STACK_BRIDGE, { Name: "lan" }].map((spec) => ({ id: BRIDGE_ID, spec }));
+  await new NodeLocalNetworks(client).ensure(taskOf("t1").task.id, wanted as never, signal);
+  expect(created).toEqual([kept, undefined]);
+});
+
+test("a node-local network goes with its last task, also after a restart of skepd", async () => {
+  const NetworkSettings = { Networks: { [BRIDGE]: {}, lan: {} } };
+  const listed = ["t1", "t2"].map((Id) => ({ Id, Labels: { [TASK_LABEL]: Id }, NetworkSettings }));
+  const removed: string[] = [];
+  const address = await engineAddress(({ url = "", method }, response) => {
+    const network = /\/networks\/(.*)/.exec(url)?.[1];
+    if (method === "DELETE" && network) removed.push(network);
+    const isList = url.includes("/containers/json");
+    if (!isList && method === "GET") response.statusCode = 404;
+    response.end(JSON.stringify(isList ? listed : {}));
+  });
+  const files = { keepOnly: async () => {}, remove: async () => {} } as never;
+  const options = { engine: address, files, clock: systemClock, logger: silentLogger };
+  const runtime = new DockerRuntime(options);
+  onTestFinished(() => runtime.close());
+  await runtime.list("n1" as never, signal);
+  await runtime.remove(taskOf("t1").task.id, signal);
+  expect(removed).toEqual([]);
+  await runtime.remove(taskOf("t2").task.id, signal);
+  expect(removed).toEqual([BRIDGE]);
 });

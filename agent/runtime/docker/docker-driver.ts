@@ -364,7 +364,9 @@ export class DockerRuntime implements Runtime {
     signal: AbortSignal,
     onSilent?: (taskId: TaskId) => void,
   ): Promise<readonly Observed[]> {
-    const tasks = await this.#containers.list(nodeId, signal);
+    const tasks = await this.#containers.list(nodeId, signal, (taskId, name) =>
+      this.#networks.note(taskId, name),
+    );
     await this.#options.files.keepOnly(new Set([...tasks, ...this.#preparing]));
     return askOfEach(tasks, signal, (taskId) =>
       bounded(this.#options.clock, HUNG_CALL_MS, signal, (bound) =>

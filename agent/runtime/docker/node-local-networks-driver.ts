@@ -1,22 +1,36 @@
 /**
  * Creates the swarm's node-local networks for their first task, and removes them after the last.
  */
+import {
+  parseNodeLocalEngineName,
+  STACK_BRIDGE,
+} from "../../../shared/domain/network/node-local.ts";
 import { Slots } from "../../../shared/node/slots.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
+import type { EngineNetwork } from "../../engine/engine-types.ts";
 import type { NodeLocalNetwork } from "../runtime.ts";
 import { engineNameOf } from "./container-plan.ts";
 import { asRejection } from "./rejection.ts";
 
+/** These options make a network the default bridge itself. */
+const IDENTITY_OPTION = /^com\.docker\.network\.bridge\.(?:name|default_bridge)$/;
+
 export class NodeLocalNetworks {
   readonly #client: Pick<EngineClient, "call">;
-  /** By the engine's name. After a restart of skepd, networks of older tasks stay in the engine. */
+  /** By the engine's name. */
   readonly #users = new Map<string, Set<TaskId>>();
   /** Engines before Docker 25 answer two requests at once with two networks of one name. */
   readonly #turn = new Slots(1);
 
   constructor(client: Pick<EngineClient, "call">) {
     this.#client = client;
+  }
+
+  /** Each network holds one of the engine's few subnets, so the tasks of an earlier skepd count too. */
+  note(taskId: TaskId, name: string): void {
+    if (parseNodeLocalEngineName(name) === undefined) return;
+    this.#users.set(name, (this.#users.get(name) ?? new Set<TaskId>()).add(taskId));
   }
 
   /** @throws TaskRejected */
@@ -27,10 +41,10 @@ export class NodeLocalNetworks {
   ): Promise<void> {
     for (const network of networks) {
       const name = engineNameOf(network);
-      const users = this.#users.get(name) ?? new Set();
-      this.#users.set(name, users.add(taskId));
+      this.note(taskId, name);
       const { Scope: _swarm, ...spec } = network.spec;
-      const body = { ...spec, Name: name, CheckDuplicate: true };
+      const inherited = spec.Name === STACK_BRIDGE.Name && (await this.#ofDefaultBridge(signal));
+      const body = { ...inherited, ...spec, Name: name, CheckDuplicate: true };
       try {
         // 409: it exists.
         const request = { body, expected: [409] };
@@ -42,6 +56,14 @@ export class NodeLocalNetworks {
         throw asRejection(new EngineError(error.status, `network ${spec.Name}: ${error.message}`));
       }
     }
+  }
+
+  /** dockerd applies `--mtu`, `--ip`, `--icc` and `--ip-masq` to its default bridge alone. */
+  async #ofDefaultBridge(signal: AbortSignal): Promise<Pick<EngineNetwork, "Options">> {
+    const [path, request] = ["/networks/bridge", { expected: [404] }];
+    const bridge = await this.#client.call<EngineNetwork | undefined>("GET", path, request, signal);
+    const all = Object.entries(bridge?.Options ?? {});
+    return { Options: Object.fromEntries(all.filter(([name]) => !IDENTITY_OPTION.test(name))) };
   }
 
   async release(taskId: TaskId, signal: AbortSignal): Promise<void> {

@@ -80,12 +80,17 @@ export class TaskContainers {
   }
 
   /** Returns the tasks of this node that have a container. */
-  async list(nodeId: NodeId, signal: AbortSignal): Promise<readonly TaskId[]> {
+  async list(
+    nodeId: NodeId,
+    signal: AbortSignal,
+    onNetwork: (taskId: TaskId, name: string) => void,
+  ): Promise<readonly TaskId[]> {
     const items = await this.#listByLabels([`${NODE_LABEL}=${nodeId}`, TASK_LABEL], signal);
-    const tasks = items.flatMap(({ Id, Labels }) => {
+    const tasks = items.flatMap(({ Id, Labels, NetworkSettings }) => {
       const taskId = taskOfLabels(Labels);
       if (taskId === undefined) return [];
       this.#ids.set(taskId, Id);
+      for (const name of Object.keys(NetworkSettings?.Networks ?? {})) onNetwork(taskId, name);
       return [taskId];
     });
     if (this.#knownIds === "some") this.#knownIds = "all";

@@ -8,6 +8,9 @@ import type { NetworkId } from "../../util/ids.ts";
 
 export const NODE_LOCAL_DRIVERS: ReadonlySet<string> = new Set(["bridge", "macvlan", "ipvlan"]);
 
+/** A team's stack has one for its tasks that name no network, in place of the engine's default bridge. */
+export const STACK_BRIDGE = { Name: "skep-stack", Driver: "bridge" } as const;
+
 const PREFIX = "local-";
 
 export function nodeLocalId(id: string): NetworkId {
