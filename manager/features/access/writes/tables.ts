@@ -32,7 +32,8 @@ function hasVolumeThere(guard: Guard, name: string, nodeId: NodeId, identity: st
   const team = volumeOwnerOn(guard.tx, name, nodeId);
   if (team === undefined || team.identities.includes("")) return true;
   if (identity !== "" && !isForeign(team, identity)) return true;
-  return deny(`that node has ${foreignText(name, team)}`);
+  const unlisted = `listed no such volume (\`skep volume ls\` has the nodes look again), or has `;
+  return deny(`that node has ${identity === "" ? unlisted : ""}${foreignText(name, team)}`);
 }
 
 const MAY_WRITE: {

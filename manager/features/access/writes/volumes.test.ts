@@ -91,6 +91,13 @@ test("a login can't delete a volume of its name that Skep has made for another",
   expect(await denied(removal)).toContain("hand-over shop --volume shop_data");
 });
 
+test("a login that uses a copy which no node has listed is told to have the nodes look", async () => {
+  const { jane } = await start();
+  await ok(jane.create(db("shop", volume("shop_data"))));
+  const use = jane.post("/skep/v1/volumes/use", { Names: ["shop_data"], Node: NODE_ID });
+  expect(await denied(use)).toContain("skep volume ls");
+});
+
 describe("what a login sets up", () => {
   test("of volumes is noted until an admin changes their labels", async () => {
     const { admin, jane, named } = await start(["volume=billing_data"]);
