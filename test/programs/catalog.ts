@@ -47,6 +47,14 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/access/scenario.ts",
       "lets two teams and a CI job deploy beside an admin, and tries their ways to the host and to each other",
     ],
+    "team-sequences": [
+      "features/access/sequences/scenario.ts",
+      "plays commands by which a team could get more than it was given, or less",
+    ],
+    "teams-model": [
+      "features/access/model/scenario.ts",
+      "plays random commands of two teams and an admin, and checks that each gets only what it was given",
+    ],
     autoscale: [
       "features/autoscale/scenario.ts",
       "lets each signal scale a service under real load, down to zero",

@@ -35,7 +35,7 @@ const FORMATS = ["manager/store/", "proto/"];
 export const FEATURES: Readonly<Record<string, Feature>> = {
   access: {
     onHosts: "a login deploys its stack",
-    scenarios: ["teams"],
+    scenarios: ["teams", "team-sequences", "teams-model"],
     tests: [...e2e("access-routes"), ...page("team")],
   },
   addresses: { onHosts: "skep.publish.address", tests: e2e("networks") },

@@ -38,6 +38,10 @@ export class Terminal {
   swarm: Swarm | undefined;
   /** Gets each request in place of the manager. */
   skepd: { readonly call: Call } | undefined;
+  /** Name the caller of each request. */
+  headers: Readonly<Record<string, string>> = { [CALLER_HEADER]: AS_SKEPD[CALLER_HEADER] };
+  /** Hears each request to the manager, with its status if it is refused. */
+  onAnswer: (method: string, path: string, refusal?: number) => void = () => {};
   readonly #cluster: DataCluster;
   readonly #context: CliContext;
   #program: Command | undefined;
@@ -98,11 +102,12 @@ export class Terminal {
     const bytes = body === undefined ? new Uint8Array() : jsonBytes(body);
     try {
       const request = {
-        header: (name: string) => (name === CALLER_HEADER ? AS_SKEPD[name] : undefined),
+        header: (name: string) => this.headers[name],
         body: bytes,
         signal: new AbortController().signal,
       };
       const answer = await this.#cluster.route(method, url)(request);
+      this.onAnswer(method, path);
       if (answer.kind === "list") return JSON.parse([...answer.parts].join(""));
       if (answer.kind !== "json") return "";
       if (answer.status < 400) return JSON.parse(JSON.stringify(answer.value));
@@ -111,7 +116,9 @@ export class Terminal {
     } catch (error) {
       if (error instanceof RefusalError) throw error;
       if (error instanceof TypeError || error?.cause instanceof TypeError) throw error;
-      throw errorOf(refusalOf(error));
+      const refusal = refusalOf(error);
+      this.onAnswer(method, path, refusal.status);
+      throw errorOf(refusal);
     }
   }
 
