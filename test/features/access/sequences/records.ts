@@ -9,9 +9,10 @@ import { colleague, prints, refuses, TEAM_IMAGE, team } from "./people.ts";
 
 /** A record names 200 fields with 160 characters each, so these would fill the audit's 32 MiB. */
 const UPDATES = 1_100;
+const UPDATES_PER_COMMAND = 100;
 const LABELS = 100;
 
-/** Deploys two sets of long labels in turn, over one connection. Returns each answer's status. */
+/** Deploys two sets of long labels in turn. Returns each answer's status. */
 async function flood(joan: Person, address: string): Promise<readonly string[]> {
   for (const letter of ["a", "b"]) {
     const long = Array.from({ length: LABELS }, (_, at) => [`${at}`.padEnd(200, letter), "1"]);
@@ -24,7 +25,7 @@ async function flood(joan: Person, address: string): Promise<readonly string[]> 
     joan.write(`${letter}.json`, { Spec: { Services: [spec] } });
   }
   const keys = `${await joan.ok("docker context inspect -f '{{.Storage.TLSPath}}'")}/docker`;
-  const requests = Array.from({ length: UPDATES }, (_, at) =>
+  const requests = Array.from({ length: UPDATES_PER_COMMAND }, (_, at) =>
     [
       `url = "https://${address}:2378/skep/v1/stacks/t5/deploy"`,
       `json = "@${"ab"[at % 2]}.json"`,
@@ -32,9 +33,12 @@ async function flood(joan: Person, address: string): Promise<readonly string[]> 
       ...['noproxy = "*"', 'output = "answer"', 'write-out = "%{http_code} "'],
     ].join("\n"),
   );
-  return (await joan.write("requests", requests.join("\nnext\n")).ok("curl -s -K requests")).split(
-    " ",
-  );
+  joan.write("requests", requests.join("\nnext\n"));
+  const statuses: string[] = [];
+  while (statuses.length < UPDATES) {
+    statuses.push(...(await joan.ok("curl -sS -K requests")).split(" "));
+  }
+  return statuses;
 }
 
 export const RECORDS: Sequences = {
