@@ -195,6 +195,7 @@ export class DockerRuntime implements Runtime {
     });
     return this.#inTurn(signal, async () => {
       await runnable.beforeCreate?.();
+      await this.#volumes.markOwned(runnable, signal);
       // Can't be aborted: the engine would create the container anyway.
       const { containerId, isNew } = await this.#containers.createOrAdopt(
         id,

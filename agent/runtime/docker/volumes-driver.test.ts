@@ -50,3 +50,27 @@ test.each([
   const volumes = await volumesOf([[container(state, TASK)]]);
   expect(await volumes.users("data", signal)).toHaveLength(count);
 });
+
+test.each([
+  ["Podman", true, ["new"]],
+  ["Docker", false, []],
+])(
+  "only Podman gets a team's new volume ahead of its container: %s",
+  async (_, isPodman, names) => {
+    const made = [];
+    const call = async (method, path, { body }) => {
+      if (method === "POST") made.push([body.Name, body.Labels]);
+      return path === "/volumes/there" ? { Labels } : undefined;
+    };
+    const Labels = { "skep.created-for": "t.own" };
+    const Mounts = ["new", "there", "nobodys"].map((Source) => ({
+      Type: "volume",
+      Source,
+      VolumeOptions: { Labels },
+    }));
+    const spec = { TaskTemplate: { ContainerSpec: { Mounts } } };
+    const volumes = new EngineVolumes({ call, isPodman: async () => isPodman }, {});
+    await volumes.markOwned({ spec, volumeOwners: { 0: {}, 1: {} } }, signal);
+    expect(made).toEqual(names.map((name) => [name, Labels]));
+  },
+);

@@ -6,6 +6,7 @@ import type { Task } from "../../../shared/domain/objects.ts";
 import { predecessorIdOf } from "../../../shared/domain/tasks/successor.ts";
 import { parseCopyName } from "../../../shared/domain/volumes/copy-names.ts";
 import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
+import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { boundFolderOf, isLocalDriver } from "../../../shared/domain/volumes/local-volumes.ts";
 import {
   CREATOR_LABEL,
@@ -128,6 +129,17 @@ export class EngineVolumes implements RuntimeVolumes {
       if (!(error instanceof EngineError)) throw error;
       // The route has limits that a start does not have, such as with read-only mounts.
       if (MOUNT_FAILED.test(error.message)) throw new TaskRejected(error.message, { cause: error });
+    }
+  }
+
+  /** Podman ignores a mount's labels, and a team's next task would refuse a volume without its mark. */
+  async markOwned({ spec, volumeOwners }: RunnableTask, signal: AbortSignal): Promise<void> {
+    if (volumeOwners === undefined || !(await this.#client.isPodman(signal))) return;
+    for (const [at, { Source, VolumeOptions = {} }] of mountsOf(spec).entries()) {
+      const { Labels: labels = {}, DriverConfig: { Name, Options: options = {} } = {} } =
+        VolumeOptions;
+      if (Source && volumeOwners[at] && isLocalDriver(Name, options))
+        await this.create(Source, { labels, options }, signal);
     }
   }
 
