@@ -13,7 +13,7 @@ import type { Logger } from "../../shared/util/logger.ts";
 import { joinsIngress, networksOf } from "../allocator/needs.ts";
 import type { ReadTx } from "../store/types.ts";
 import { patternOf, recordOfVolume } from "../store/volume-patterns.ts";
-import { volumeOwnerOn } from "../volumes/owner.ts";
+import { recordNamesOf, volumeOwnerOn } from "../volumes/owner.ts";
 import type { SourceSpec } from "./assignment-set.ts";
 
 /**
@@ -52,9 +52,8 @@ function withoutRawSockets(spec: ServiceSpec): ServiceSpec {
 export function volumeOwnersOf(tx: ReadTx, task: Task, spec: ServiceSpec): Uint8Array | undefined {
   if (tx.count("ownedVolume") === 0) return undefined;
   const isAdmins = tx.get("service", task.serviceId)?.owner === undefined;
-  const owners = mountsOf(spec).flatMap(({ Type, Source = "" }, at) => {
-    const name = Type === "volume" ? patternOf(Source, spec.Name) : undefined;
-    const team = name && volumeOwnerOn(tx, name, task.nodeId);
+  const owners = recordNamesOf(tx, task, spec).flatMap((name, at) => {
+    const team = volumeOwnerOn(tx, name, task.nodeId);
     return team ? [[at, isAdmins ? { ...team, identities: [""] } : team]] : [];
   });
   return jsonBytes(Object.fromEntries(owners));

@@ -8,6 +8,7 @@ import { isSameStatus } from "../../shared/domain/tasks/same-status.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { CHANGES_A_WRITE, type WriteTx } from "../store/types.ts";
+import { noteUnmarked } from "../volumes/owner.ts";
 import { noteVolumes } from "../volumes/reports.ts";
 
 export interface ReportedStatus {
@@ -80,6 +81,7 @@ export function applyStatuses(
     if (milestones.length > 0) after.milestonesMs = milestones;
     tx.update("task", after);
     if (task.volumes !== undefined) noteVolumes(tx, task, after, volumes);
+    noteUnmarked(tx, after);
   }
 }
 

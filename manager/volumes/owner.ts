@@ -7,10 +7,13 @@
  * | of a login's claim               | none, except what Skep has made on the nodes that ran 0.4.0  |
  * | of a claim that 0.4.0 has stored | the home's, and all that Skep has made                       |
  * | of a hand-over or an admin's use | any, until it is bound: then the home's, and what Skep made  |
+ *
+ * A replica's volume has no home. Where it may lack the mark, the record names its node.
  */
 
 import { levelOf } from "../../shared/domain/feature-level.ts";
-import type { OwnedVolume, Service, VolumeHome } from "../../shared/domain/objects.ts";
+import type { OwnedVolume, Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import {
@@ -19,7 +22,7 @@ import {
   NO_VOLUME,
   type VolumeOwner,
 } from "../../shared/domain/volumes/volume-identity.ts";
-import type { NodeId } from "../../shared/util/ids.ts";
+import { type NodeId, specRevisionId } from "../../shared/util/ids.ts";
 import { managersLevel } from "../store/managers-level.ts";
 import { ownerOfVolume, stackOfOwner } from "../store/owners.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
@@ -28,6 +31,28 @@ import { clusterWaits, needsHome, waitsForHome } from "./policy.ts";
 
 export const OWNER_LEVEL = 5;
 const MAX_IDENTITIES = 100;
+const SLOT = /\{\{\s*\.Task\.Slot\s*\}\}/g;
+
+function isOpen({ isNew, identities }: OwnedVolume): boolean {
+  return !isNew && identities === undefined;
+}
+
+/**
+ * Returns the names under which a task's volumes have their records, by the indexes of the mounts.
+ * A slot's volume may have had a record of its own before the template got one.
+ */
+export function recordNamesOf(tx: ReadTx, { slot }: Task, spec: ServiceSpec): readonly string[] {
+  return mountsOf(spec).map(({ Type, Source = "" }) => {
+    if (Type !== "volume") return "";
+    const [all = "", own = ""] = [Source, Source.replace(SLOT, `${slot}`)].map((one) =>
+      patternOf(one, spec.Name),
+    );
+    const record = recordOfVolume(tx, all);
+    return record && (record.hasOptions || record.owner !== recordOfVolume(tx, own)?.owner)
+      ? all
+      : own;
+  });
+}
 
 /** Returns undefined if no team has the name, or if its options say where its data are. */
 export function volumeOwnerOn(tx: ReadTx, name: string, nodeId: NodeId): VolumeOwner | undefined {
@@ -36,8 +61,8 @@ export function volumeOwnerOn(tx: ReadTx, name: string, nodeId: NodeId): VolumeO
   if (record === undefined || stack === undefined) return undefined;
   const atHome = tx.get("volumeHome", name)?.identity || NO_VOLUME;
   const { owner, isNew, identities = isNew ? [ANY_MARKED, atHome] : [""], olderNodeIds } = record;
-  const isOlder = olderNodeIds?.includes(nodeId);
-  return { stack, owner, identities: isOlder ? [ANY_MARKED, ...identities] : identities };
+  const older = olderNodeIds?.includes(nodeId) ? [isNew ? ANY_MARKED : ""] : [];
+  return { stack, owner, identities: [...older, ...identities] };
 }
 
 /** Returns the fields of the record for a name that a login claims. */
@@ -45,6 +70,26 @@ export function newClaim(tx: ReadTx): Pick<OwnedVolume, "isNew" | "identities" |
   if (managersLevel(tx) < OWNER_LEVEL) return { isNew: true };
   const older = [...tx.all("node")].flatMap((node) => (levelOf(node) < OWNER_LEVEL ? node.id : []));
   return { isNew: true, identities: [NO_VOLUME], ...(older.length > 0 && { olderNodeIds: older }) };
+}
+
+/**
+ * Keeps the volumes of a team's replica the team's, if they may lack its mark: the record stands for
+ * any volume so far, or the node runs 0.4.0, to which it may have gone back since the claim.
+ */
+export function noteUnmarked(tx: WriteTx, task: Task): void {
+  const { nodeId, serviceId, specVersion, volumes = [] } = task;
+  const node = tx.get("service", serviceId)?.owner && tx.get("node", nodeId);
+  if (!node || tx.level < OWNER_LEVEL) return;
+  const { spec = {} } = tx.get("specRevision", specRevisionId(serviceId, specVersion)) ?? {};
+  for (const name of recordNamesOf(tx, task, spec)) {
+    const record = recordOfVolume(tx, name);
+    if (record === undefined || !(isOpen(record) || levelOf(node) < OWNER_LEVEL)) continue;
+    const { olderNodeIds = [] } = record;
+    const isHomed =
+      volumes.some((one) => one.name === name) || tx.get("volumeHome", name)?.nodeId === nodeId;
+    if (isHomed || olderNodeIds.includes(nodeId)) continue;
+    tx.update("ownedVolume", { ...record, olderNodeIds: [...olderNodeIds, nodeId] });
+  }
 }
 
 /**
@@ -60,9 +105,10 @@ export function bindOwner(tx: WriteTx, home: VolumeHome, level: number = tx.leve
     localVolumesOf(spec, serviceId, 1).some(
       (one) => one.name === id && !(needsHome(spec, one) && waitsForHome(spec, clusterWaits(tx))),
     );
-  const isOpen = team.identities.includes("");
   if (
-    isOpen ? record.id !== id || [...tx.all("service")].some(mayLeave) : !isForeign(team, identity)
+    isOpen(record)
+      ? record.id !== id || [...tx.all("service")].some(mayLeave)
+      : !isForeign(team, identity)
   )
     return;
   const [first = ANY_MARKED, ...others] = record.identities ?? [];

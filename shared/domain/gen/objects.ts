@@ -1359,7 +1359,7 @@ export interface OwnedVolume {
   readonly hasOptions?: boolean;
   /** The team's volumes of this name, besides those that Skep has made for it. Empty: as is_new says. See manager/volumes/owner.ts. */
   readonly identities?: readonly string[];
-  /** At the claim, these nodes could not mark a volume for its owner. */
+  /** On these nodes, the team's volume may lack its owner's mark. */
   readonly olderNodeIds?: readonly NodeId[];
 }
 

@@ -105,6 +105,51 @@ test("a volume from before the upgrade is bound to its data at a start, and thro
   expect(isTeams(cluster.machine("b").volumes.get("data"))).toBe(true);
 });
 
+describe("the unmarked volume of a team's replica stays the team's", () => {
+  const isTeams = ({ store }, nodeId, identity) =>
+    store.view((tx) => !isForeign(volumeOwnerOn(tx, "data", nodeId), identity));
+  async function start(fields) {
+    const cluster = await MoveCluster.withServices({
+      db: inStack("shop", ["data"], { "skep.volume": "shared" }),
+    });
+    await give(cluster, ["data"], ["data"]);
+    await cluster.setAvailability("c", "pause");
+    await cluster.store.update((tx) =>
+      tx.update("ownedVolume", { ...tx.get("ownedVolume", "data"), ...fields }),
+    );
+    return cluster;
+  }
+  async function scale(cluster, count) {
+    await cluster.scale("db", count);
+    await cluster.run(30);
+  }
+
+  test("when the record is bound while the service has one replica", async () => {
+    const cluster = await start({});
+    await scale(cluster, 2);
+    expect(cluster.machine("b").volumes.has("data")).toBe(true);
+    await scale(cluster, 1);
+    await cluster.restart("db");
+    await cluster.run(30);
+    expect(["a", "b", "other"].map((id) => isTeams(cluster, id, "created:9"))).toEqual([
+      false,
+      true,
+      false,
+    ]);
+  });
+
+  test("when its node has gone back to 0.4.0 since the claim", async () => {
+    const cluster = await start({ isNew: true, identities: ["task:none"] });
+    await cluster.store.update((tx) => {
+      const node = tx.get("node", "b");
+      tx.update("node", { ...node, description: { ...node.description, skepVersion: "0.4.0" } });
+    });
+    await scale(cluster, 2);
+    expect(["task:t", "created:9"].map((one) => isTeams(cluster, "b", one))).toEqual([true, false]);
+    expect(isTeams(cluster, "a", "task:t")).toBe(false);
+  });
+});
+
 describe("a team's service with skep.volume=follow", () => {
   async function drained(services, confined) {
     const cluster = await MoveCluster.withServices(services);

@@ -59,6 +59,18 @@ test("a hand-over gives the home's volume, and the others of its name when it na
   expect(given()).toEqual(["created:1", "created:2"]);
 });
 
+test("a slot keeps the handed-over volume that a template names later", async () => {
+  const { admin, jane, store, named } = await start();
+  await ok(admin.post("/skep/v1/stacks/shop/hand-over", { Volumes: ["shop_data_1"] }));
+  await ok(jane.create(db("shop", volume("shop_data_{{.Task.Slot}}"))));
+  const { id: serviceId, spec } = named("service", "shop_db");
+  const gets = (slot) => {
+    const bytes = store.view((tx) => volumeOwnersOf(tx, { serviceId, slot }, spec));
+    return !isForeign(JSON.parse(Buffer.from(bytes).toString())[0], "created:1");
+  };
+  expect([1, 2].map(gets)).toEqual([true, false]);
+});
+
 test("an admin's deploy is refused if a team has taken the name of its volume", async () => {
   const { admin, jane } = await start();
   await ok(jane.create(db("shop", declared("shop", "shop_staging_data"))));
