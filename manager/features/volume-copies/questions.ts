@@ -94,6 +94,7 @@ export function isSameBasis(a: readonly unknown[], b: readonly unknown[]): boole
 
 /** A home and another copy may have one name on one node. A key has at most 300 characters. */
 function keyOf(request: CopyRequest): string {
-  if ("name" in request) return `${request.action}/${request.name} ${request.identity.slice(-30)}`;
+  if ("name" in request)
+    return `${request.action}/${request.name} ${request.identity.slice(0, 30)}`;
   return `${request.action}/${"volume" in request ? request.volume : ""}`;
 }
