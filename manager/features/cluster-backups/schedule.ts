@@ -1,5 +1,6 @@
 /** Sets, shows and removes the schedule of the cluster's backups. */
 
+import { utf8Text } from "../../../shared/domain/api/json-bytes.ts";
 import type { Label } from "../../../shared/domain/labels/service-labels.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { BackupSecrets, ClusterBackup } from "../../../shared/domain/objects.ts";
@@ -20,6 +21,7 @@ import { TIMEZONE_LABEL } from "../cron/labels.ts";
 import { zoneIn } from "../cron/respell-cron.ts";
 import { dueMs, partsOf, scheduleOf } from "../volume-backups/due.ts";
 import { BACKUP_LABEL, DEFAULT_KEEP, KEEP_LABEL, MANUAL } from "../volume-backups/labels.ts";
+import { placeOf } from "../volume-backups/place.ts";
 import { SECRETS } from "../volume-backups/request.ts";
 import { rescheduled } from "../volume-backups/runs.ts";
 import { mayBeOnCluster } from "./coverage.ts";
@@ -105,7 +107,9 @@ export const setSchedule: ClusterAction = (document) => {
     const record = (given.Teams ?? servesTeams) ? { ...rest, servesTeams: true } : rest;
     if (stored === undefined) tx.create("clusterBackup", record);
     else tx.update("clusterBackup", record);
-    return { answer: { ...reportOf(tx, record, now), Warnings: warningsOf(tx, secrets) } };
+    const isNewKey = stored && passwordOf(tx, stored.secrets) !== passwordOf(tx, secrets);
+    const Warnings = [...warningsOf(tx, secrets), ...(isNewKey ? teamsAtStake(tx, secrets) : [])];
+    return { answer: { ...reportOf(tx, record, now), Warnings } };
   };
 };
 
@@ -117,6 +121,23 @@ function warningsOf(tx: ReadTx, secrets: BackupSecrets): readonly string[] {
   return [
     ...(mayBeOnCluster(tx, secrets) ? [ON_CLUSTER] : []),
     ...(sharer && hasWorkers ? [`${sharer.spec.Name} ${SAME_PASSWORD}`] : []),
+  ];
+}
+
+function passwordOf(tx: ReadTx, { password = "" }: BackupSecrets): string {
+  return utf8Text(tx.by("secret", "name", password)[0]?.data ?? new Uint8Array()).trim();
+}
+
+/** Says which stacks have repositories in the place, if any. */
+function teamsAtStake(tx: ReadTx, secrets: BackupSecrets): readonly string[] {
+  const prefix = placeOf(tx, { ...secrets, team: "" });
+  const stacks = [...tx.all("backupRepository")].flatMap(({ place }) =>
+    place.startsWith(prefix) ? place.slice(prefix.length) : [],
+  );
+  if (stacks.length === 0) return [];
+  return [
+    `a new password changes those of the teams' backups too (${[...new Set(stacks)].sort().join(", ")}). ` +
+      "Only the old one opens them until each repository has its new one, by `restic key add`",
   ];
 }
 
@@ -159,10 +180,20 @@ export function reportOf(tx: ReadTx, record: ClusterBackup, now: Instant): Sched
   };
 }
 
-export function checkSecret(tx: ReadTx, { kind, stored }: SecretWrite): void {
-  const { Name } = stored.spec;
-  const names = Object.values(backupOf(tx)?.secrets ?? {}).map(nameKey);
-  if (kind !== "remove" || !names.includes(nameKey(Name))) return;
+/** New data would erase the password, which may be the only key to the teams' backups. */
+export function checkSecret(tx: ReadTx, write: SecretWrite): void {
+  const { Name } = write.stored.spec;
+  const { secrets = {} } = backupOf(tx) ?? {};
+  if (!Object.values(secrets).map(nameKey).includes(nameKey(Name))) return;
+  if (write.kind !== "remove") {
+    const isNewKey =
+      nameKey(Name) === nameKey(secrets.password) &&
+      utf8Text(write.data).trim() !== passwordOf(tx, secrets);
+    const [risk] = isNewKey ? teamsAtStake(tx, secrets) : [];
+    const remedy = "So keep this secret, and name another: skep backup schedule --password SECRET";
+    if (risk) refuse("", `secret '${Name}': ${risk}. ${remedy}`, "FAILED_PRECONDITION");
+    return;
+  }
   const remedy = "Give `skep backup schedule` another one first, or remove the schedule";
   refuse("", `secret '${Name}' is in use by the cluster's backups. ${remedy}`);
 }

@@ -1,6 +1,8 @@
 /** Teams back up their volumes to the place of the cluster's backups. */
 import { expect, test } from "vitest";
+import { newMeta } from "../../../store/new-meta.ts";
 import { accessOf } from "../../../volumes/repository-access.ts";
+import { checkSecret } from "../../cluster-backups/schedule.ts";
 import { placeOf } from "../../volume-backups/place.ts";
 import { secretsOf } from "../../volume-backups/request.ts";
 import { app, denied, file, ok, teamsForTest, volume } from "./testing.ts";
@@ -87,4 +89,28 @@ test("a later stack of the same name gets none of the earlier one's backups", as
   const later = await login("max", "deploy", ["shop"]);
   await denied(later.post("/skep/v1/volumes/snapshots", { Name: "shop_data" }));
   await denied(later.create(backedUp("shop")));
+});
+
+test("the password of the teams' backups is neither erased, nor changed without a word", async () => {
+  const { admin, jane, store, named, repositoryOf } = await start();
+  await ok(jane.create(backedUp("shop")));
+  const set = (name, text) => () =>
+    store.view((tx) =>
+      checkSecret(tx, { kind: "set", stored: named("secret", name), data: Buffer.from(text) }),
+    );
+  expect(set("password", "second")).not.toThrow();
+  const { place } = repositoryOf("shop_data");
+  const fields = { place, volume: "shop_data", series: "s", nodeId: "n", endedMs: 1 };
+  await store.update((tx) =>
+    tx.create("backupRepository", { id: `${place}/shop_data`, meta: newMeta(), ...fields }),
+  );
+  expect(set("password", "second")).toThrow(/\(shop\).*skep backup schedule --password/);
+  expect(set("password", "first")).not.toThrow();
+  expect(set("url", "rest:https://c.example.com/")).not.toThrow();
+  const warnings = async (password, text) => {
+    await ok(admin.post("/secrets/create", { Name: password, Data: btoa(text) }));
+    return (await ok(admin.post(SCHEDULE, { Secrets: { password } }))).Warnings;
+  };
+  expect(await warnings("same", "first")).toEqual([]);
+  expect(await warnings("next", "second")).toEqual([expect.stringContaining("restic key add")]);
 });
