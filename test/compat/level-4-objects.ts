@@ -114,7 +114,11 @@ const READINGS: Readonly<Record<string, (answer) => unknown>> = {
   "backup/drill": (all) => all,
   http: ({ Trust }) => Trust,
   "http/addresses": ({ Addresses }) => Addresses.map(({ Address }) => Address),
-  "audit?stack=early-team": (all) => all,
+  // After a restore, the confirmation of the logins adds a record.
+  "audit?stack=early-team": ({ Records, ...rest }) => ({
+    ...rest,
+    Records: Records.filter(({ Action }) => Action !== "confirm-logins"),
+  }),
 };
 
 export async function readLevel4(manager: TestNode): Promise<Record<string, unknown>> {
