@@ -220,7 +220,8 @@ export const EDITS: Sequences = {
       await stage.upgrade(stage.manager);
       assert.match(await careful(), /They stay in the volume earlier_data/);
       assert.match(await refused(stage.skepIn(file("pg", "data"), "up")), /--prune/);
-      await ok(stage.skepIn(file("db", "data", { A: "1" }), "up"));
+      // A deploy by the new skep would store its place in the order, which has level 5.
+      await ok(stage.releasedSkep("0.4.0", file("db", "data", { A: "1" }), "up"));
       await stage.upgrade(stage.manager, "0.4.0");
       await stage.upgrade(stage.manager);
       const said = await ok(stage.releasedSkep("0.4.0", file("db", "other"), "up"));
