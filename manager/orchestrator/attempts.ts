@@ -24,11 +24,11 @@ export const IF_IT_HANGS = "If it hangs, deploy or roll back with --end-steps";
 /** After this time a step may hang, and whatever waits for it says how to end it. */
 export const LONG_ATTEMPT_MS = 60_000;
 
-/** A node starts a prepared task before the managers can stop it, unless it names an obstacle. */
+/** A node may start any task that it has got before it hears of a stop, unless it names an obstacle. */
 export function hasBegun(task: Task): boolean {
   const { desiredState, status } = task;
   const isToRun = isWanted(task) && desiredState !== "ready";
-  return isAtWork(task) || (isToRun && status.state === "ready" && !status.err);
+  return isAtWork(task) || (isToRun && isOnNode(task) && !status.err);
 }
 
 /** A task that was told to stop counts for as long as its node can confirm its end. */

@@ -141,9 +141,26 @@ describe.each(KINDS)("the step is %s", (_, kind) => {
     expectOrder(cluster, "migrate:2 complete", "db:3 starting", "app:2 starting");
   });
 
-  test("an attempt that has not begun is given up", async () => {
+  test("an attempt that has no node is given up", async () => {
+    const cluster = await migrating("complete");
+    const unplaced = step(3);
+    const Placement = { Constraints: ["node.labels.absent==1"] };
+    const TaskTemplate = { ...unplaced.TaskTemplate, Placement };
+    await cluster.run(15);
+    await cluster.deploy([db(1), { ...unplaced, TaskTemplate }, app(3)]);
+    await cluster.run(5);
+    await cluster.deploy([db(1), step(4), app(4)]);
+    await cluster.run(15);
+    expect([cluster.starts("migrate:3"), cluster.images("app")]).toEqual([0, ["app:4"]]);
+  });
+
+  test("an attempt that its node prepares may start at any moment, so it is not stopped", async () => {
     const cluster = await migrating("pulling");
     await cluster.deploy([db(1), step(3), app(3)]);
+    await cluster.run(15);
+    expect(cluster.log).not.toContain("migrate:2 shutdown");
+    expect(cluster.why("app")).toMatch(/earlier attempt of s_migrate still runs.*--end-steps/);
+    await cluster.deploy([db(1), step(3), app(3)], { EndSteps: true });
     await cluster.run(15);
     expectOrder(cluster, "migrate:2 shutdown", "migrate:3 starting", "app:3 starting");
   });
