@@ -7,7 +7,7 @@ import { type AgentNote, AUDIT_NOTE_PATH } from "../../../shared/features/audit/
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import { containerCallOf } from "../../engine/container-calls.ts";
 import { readDocument } from "../../http/messages-driver.ts";
-import { type ProxyParts } from "./exchange.ts";
+import type { ProxyParts } from "./exchange.ts";
 import { callManager } from "./manager-call.ts";
 
 const NOTE_TIMEOUT_MS = 10_000;

@@ -6,7 +6,7 @@ import { forward } from "../../http/forward-driver.ts";
 import { openNodeStream } from "../../http/node-stream-driver.ts";
 import { Upstream } from "../../http/upstream-driver.ts";
 import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
-import { type Exchange, type NodeRoute, type ProxyParts } from "./exchange.ts";
+import type { Exchange, NodeRoute, ProxyParts } from "./exchange.ts";
 
 export const MIGRATION_ROUTE: NodeRoute = {
   method: "*",

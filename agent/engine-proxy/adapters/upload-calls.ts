@@ -6,7 +6,7 @@ import type { Uploads } from "../../images/teams/uploads-driver.ts";
 import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
 import { decodedName } from "../network-name.ts";
 import { notingRefusal } from "./audit-notes.ts";
-import { type Exchange, type NodeRoute, type ProxyParts } from "./exchange.ts";
+import type { Exchange, NodeRoute, ProxyParts } from "./exchange.ts";
 
 export const UPLOAD_ROUTES: readonly NodeRoute[] = [
   {

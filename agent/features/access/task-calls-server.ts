@@ -11,11 +11,7 @@ import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { TASKS_PATH } from "../../../shared/features/access/api.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { execIdOf } from "../../engine/container-calls.ts";
-import {
-  type Exchange,
-  type ProxyParts,
-  type Upgrade,
-} from "../../engine-proxy/adapters/exchange.ts";
+import type { Exchange, ProxyParts, Upgrade } from "../../engine-proxy/adapters/exchange.ts";
 import { callManager } from "../../engine-proxy/adapters/manager-call.ts";
 import {
   answerRemoteCall,

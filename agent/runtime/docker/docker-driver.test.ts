@@ -1,5 +1,5 @@
 /** Counts a task's requests to the engine. test/conformance/runtime tests the driver with real engines. */
-import { json } from "node:stream/consumers";
+import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import { STACK_BRIDGE } from "../../../shared/domain/network/node-local.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
@@ -113,9 +113,11 @@ test("a stack's bridge gets the default bridge's options, and another network do
     "com.docker.network.bridge.default_bridge": "true",
   };
   const created: unknown[] = [];
-  const client = await engine(async (request, response) => {
-    if (request.method === "POST") created.push(Object(await json(request)).Options);
-    response.end(JSON.stringify({ Options }));
+  const client = await engine((request, response) => {
+    void text(request).then((body) => {
+      if (request.method === "POST") created.push(JSON.parse(body).Options);
+      response.end(JSON.stringify({ Options }));
+    });
   });
   const wanted = [STACK_BRIDGE, { Name: "lan" }].map((spec) => ({ id: BRIDGE_ID, spec }));
   await new NodeLocalNetworks(client).ensure(taskOf("t1").task.id, wanted as never, signal);

@@ -19,7 +19,7 @@ import { type LeaderRequests, NO_BYTES } from "../../api/requests.ts";
 import type { ApiAnswer } from "../../api/route.ts";
 import { REQUEST_TIMEOUT_MS } from "../../api/timeout.ts";
 import type { Consensus, StateImage } from "../../raft/consensus.ts";
-import { type Store } from "../../store/types.ts";
+import type { Store } from "../../store/types.ts";
 import type { MemoryOption } from "../../task-limit/limit.ts";
 import type { CopiedLists } from "../../volumes/mounts/lists.ts";
 import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";

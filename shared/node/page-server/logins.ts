@@ -1,6 +1,6 @@
 /** Who uses the page. */
 
-import { type Identity } from "../../domain/api/api-caller.ts";
+import type { Identity } from "../../domain/api/api-caller.ts";
 import type { UiRole } from "../../domain/objects.ts";
 import type { Instant } from "../../util/clock.ts";
 

@@ -9,7 +9,7 @@ import { parseJson } from "../../../../shared/util/document.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
 import type { ServiceId, TaskId } from "../../../../shared/util/ids.ts";
 import type { EventSource, GatewayPorts, LogReader } from "../../../api/ports.ts";
-import { type LeaderRequests } from "../../../api/requests.ts";
+import type { LeaderRequests } from "../../../api/requests.ts";
 import type { Route } from "../../../api/route.ts";
 import type { Consensus } from "../../../raft/consensus.ts";
 import type { Change, ChangeBatch, ReadTx, Store } from "../../../store/types.ts";
