@@ -6,6 +6,7 @@ import {
   logsService,
   nodeCaService,
 } from "../../proto/gen/services.ts";
+import { formatApiCaller, SKEPD } from "../../shared/domain/api/api-caller.ts";
 import { PROTOCOL_VERSION } from "../../shared/domain/version.ts";
 import type { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import { neverBegan } from "../../shared/node/grpc/status.ts";
@@ -30,9 +31,10 @@ async function triesAll(channel: GrpcChannel): Promise<readonly string[]> {
       ({ code }: ClusterError) => code,
     );
   const specJson = encode({ Name: "root", TaskTemplate: { ContainerSpec: { Image: "host" } } });
+  const caller = formatApiCaller(SKEPD);
   return [
     await code(channel.call(nodeCaService.getUnlockKey, {})),
-    await code(channel.call(controlService.create, { kind: "service", specJson })),
+    await code(channel.call(controlService.create, { kind: "service", specJson, caller })),
     await code(channel.call(controlService.queryUsage, {})),
   ];
 }
