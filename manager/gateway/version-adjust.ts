@@ -48,8 +48,10 @@ function keepYoungerFields(
 ): void {
   if (!isObject(document) || !isObject(stored)) return;
   if (shape.kind === "list" && Array.isArray(document) && Array.isArray(stored)) {
+    // A list of ports may have tens of thousands of items.
+    const mounts = stored.filter((one) => isObject(one) && one["Target"] !== undefined);
     for (const item of document) {
-      const before = stored.find((one) => isSameMount(one, item));
+      const before = mounts.find((one) => isSameMount(one, item));
       keepYoungerFields(item, before, shape.of, isYounger);
     }
   }
@@ -63,7 +65,7 @@ function keepYoungerFields(
 }
 
 function isSameMount(a: unknown, b: unknown): boolean {
-  if (!isObject(a) || !isObject(b) || a["Target"] === undefined) return false;
+  if (!isObject(a) || !isObject(b)) return false;
   return a["Target"] === b["Target"] && (a["Source"] || "") === (b["Source"] || "");
 }
 
