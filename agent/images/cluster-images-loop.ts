@@ -16,11 +16,11 @@ import type { Logger } from "../../shared/util/logger.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";
 import type { Images, KeptImage } from "./images-driver.ts";
-import { type ClusterNode, hostOf, Nodes } from "./nodes-driver.ts";
+import { type ClusterNode, hostOf, isReady, Nodes } from "./nodes-driver.ts";
 import { Resolver } from "./resolve-driver.ts";
 import { ServiceImages } from "./service-images-driver.ts";
 import { ServiceVolumes } from "./service-volumes-driver.ts";
-import { SpareBuilds } from "./spare-builds-driver.ts";
+import { MAX_DIGESTS, SpareBuilds } from "./spare-builds-driver.ts";
 import { sweepNodes } from "./sweep-loop.ts";
 import { TeamImages } from "./teams/team-images-driver.ts";
 import { Uploads } from "./teams/uploads-driver.ts";
@@ -66,8 +66,8 @@ export class ClusterImages {
     this.volumes = new ServiceVolumes({ ...options, declared: options.images.declared, nodes });
     const readUsed = (): Promise<readonly string[]> => this.#readUsed();
     this.#builds = new SpareBuilds({ ...options, readUsed, onDropped: () => this.#sweeps?.wake() });
-    options.images.pruneBuilds = async () =>
-      options.life.status().controlAvailable ? this.#builds.collect(true) : 0;
+    options.images.spareBuilds = () =>
+      options.life.status().controlAvailable ? this.#builds : undefined;
   }
 
   start(): void {
@@ -86,12 +86,13 @@ export class ClusterImages {
     const { clock, signal } = this.#options;
     const listedMs = clock.now();
     const inUse = JSON.stringify([...(await this.#inUse()).keys()]);
+    const ended = await this.#endedBuilds();
     for (const node of await this.#nodes.api<readonly ClusterNode[]>("/nodes", AS_SKEPD)) {
       const { ID, Status } = node;
       const Node = hostOf(node);
       try {
         if (Status.State !== "ready") throw new Error(`the node is ${Status.State}`);
-        const target = `/prune?age=${clock.now() - listedMs}`;
+        const target = `/prune?age=${clock.now() - listedMs}&ended=${ended.join()}`;
         const bounded = withTimeout(signal, PRUNE_TIMEOUT_MS);
         const freed = await this.#nodes.ask(ID, "POST", target, bounded, inUse);
         yield { Node, FreedBytes: Number(freed) };
@@ -99,6 +100,21 @@ export class ClusterImages {
         yield { Node, Error: messageOf(error) };
       }
     }
+  }
+
+  async #endedBuilds(): Promise<readonly Digest[]> {
+    const { logger, signal } = this.#options;
+    const others = (await this.#nodes.others({ role: ["manager"] })).filter(isReady);
+    const asked = others.map((node) =>
+      this.#nodes
+        .ask(node.ID, "GET", "/spare-builds", withTimeout(signal, PRUNE_TIMEOUT_MS))
+        .catch((error: unknown) => {
+          // Its own turn in the prune reports a node that fails.
+          logger.debug({ node: hostOf(node), error: messageOf(error) }, "no list of spare builds");
+        }),
+    );
+    const lists = await Promise.all([this.#builds.list(), ...asked]);
+    return lists.flat().flatMap((one) => parseDigest(String(one)) ?? []).slice(0, MAX_DIGESTS);
   }
 
   async shareBuild(build: BuildRequest): Promise<SharedBuild> {

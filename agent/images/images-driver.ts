@@ -78,10 +78,20 @@ interface Copy {
 /** Content without a kept image may belong to an image that is just arriving. */
 export const ARRIVAL_MS: number = 60 * 60_000;
 
+export interface Pruner {
+  /** Lists the builds that a prune would remove here. */
+  list(): Promise<readonly Digest[]>;
+  /**
+   * Returns the bytes that it freed.
+   * @param ended what the managers have listed. Only the one with a build's hold sees its deploy end
+   */
+  prune(ended: readonly string[]): Promise<number>;
+}
+
 export class Images implements ClusterImageSource {
   readonly declared: DeclaredVolumes = new DeclaredVolumes(this);
-  /** A manager's part of `skep image prune`: see spare-builds.ts. Returns the bytes that it freed. */
-  pruneBuilds: () => Promise<number> = async () => 0;
+  /** A manager's part of `skep image prune`: see spare-builds.ts. */
+  spareBuilds: () => Pruner | undefined = () => undefined;
   /** Undefined where tasks are processes. */
   client: EngineClient | undefined;
   readonly #options: ImagesOptions;
@@ -383,7 +393,7 @@ export class Images implements ClusterImageSource {
       const usedMs = new Map((await this.#store.list()).map((one) => [one.digest, one.usedMs]));
       const unused: KeptImage[] = [];
       for (const image of this.kept) {
-        // Only `pruneBuilds` knows whether a deploy is still under way.
+        // Only `spareBuilds` knows whether a deploy is still under way.
         const mayBeHeld = image.isBuild === true && now - image.keptMs < HOLD_LIFE_MS;
         if (inUse.has(image.digest)) await this.#store.touch(image.digest, now);
         else if (!mayBeHeld && (usedMs.get(image.digest) ?? 0) <= unusedSinceMs) unused.push(image);

@@ -35,6 +35,7 @@ const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
     },
   ],
   ["GET /kept", async (images) => images.kept.map(({ digest }) => digest)],
+  ["GET /spare-builds", async (images) => (await images.spareBuilds()?.list()) ?? []],
   ["GET /progress", async (images, query) => images.progressOf(nameOf(query))],
   ["PUT /layer", async (images, query, request) => images.receive(nameOf(query), request)],
   [
@@ -67,7 +68,8 @@ const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
       // Services that are newer than the list may use images that came after it.
       const listedMs = Date.now() - Number(query.get("age") ?? 0);
       const freed = await images.prune(inUse, listedMs, signal);
-      return freed + (await images.pruneBuilds()) + (await images.pruneEngine(inUse, signal));
+      const builds = await images.spareBuilds()?.prune(query.get("ended")?.split(",") ?? []);
+      return freed + (builds ?? 0) + (await images.pruneEngine(inUse, signal));
     },
   ],
 ]);

@@ -50,6 +50,21 @@ test("removes both copies, and names the build for the other nodes", async () =>
   expect([tags, images.kept, builds.dropped]).toEqual([[], [], [DIGEST]]);
 });
 
+test("a prune removes another manager's fresh build once that one lists it", async () => {
+  const listed = await buildsWith().list();
+  expect(listed).toEqual([DIGEST]);
+  tags = [];
+  images.kept = [{ digest: DIGEST, name: NAME, source: "m1", keptMs: Date.now(), isBuild: true }];
+  const other = buildsWith();
+  expect([await other.list(), await other.prune([])]).toEqual([[], 0]);
+  expect(await other.prune(listed)).toBe(10);
+});
+
+test("lists no build whose deploy is under way", async () => {
+  tags = [NAME, HOLD];
+  expect(await buildsWith().list()).toEqual([]);
+});
+
 test("removes nothing without a leader", async () => {
   const lost = () => Promise.reject(new Error("no leader"));
   await expect(buildsWith(() => [], lost).collect(true)).rejects.toThrow("no leader");

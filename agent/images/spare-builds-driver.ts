@@ -11,7 +11,7 @@ import { imagePath } from "../engine/image-reference.ts";
 import { keyOf, referencesOf } from "./brought.ts";
 import { imagesWithContainer, removeNames } from "./brought-driver.ts";
 import { isOwn } from "./image-names.ts";
-import type { Images, KeptImage } from "./images-driver.ts";
+import type { Images, KeptImage, Pruner } from "./images-driver.ts";
 import type { EngineImage } from "./record-origins.ts";
 import { isCrowded, type SpareBuild, spareBuilds, tagsOf } from "./spare-builds.ts";
 
@@ -30,10 +30,10 @@ export interface SpareBuildsOptions {
 
 type SizedImage = EngineImage & { readonly Size?: number };
 
-/** They travel in a URL. A node that misses one removes its copy like any unused image. */
-const MAX_DROPPED = 100;
+/** They travel in a URL. A node that misses one removes its copy later. */
+export const MAX_DIGESTS = 100;
 
-export class SpareBuilds {
+export class SpareBuilds implements Pruner {
   readonly #options: SpareBuildsOptions;
   readonly #turns = new SerialQueue();
   /** Each deploy of an image makes a new record of it. */
@@ -48,6 +48,17 @@ export class SpareBuilds {
   get dropped(): readonly Digest[] {
     const kept = new Set(this.#options.images.kept.map(({ digest }) => digest));
     return this.#dropped.filter((digest) => !kept.has(digest));
+  }
+
+  async list(): Promise<readonly Digest[]> {
+    const newestFirst = (await this.#find(true)).toReversed();
+    return newestFirst.flatMap(({ kept }) => kept?.digest ?? []);
+  }
+
+  prune(ended: readonly string[]): Promise<number> {
+    for (const image of this.#options.images.kept)
+      if (ended.includes(image.digest)) this.#deployed.add(image);
+    return this.collect(true);
   }
 
   /** Returns the bytes that it freed. */
@@ -67,7 +78,7 @@ export class SpareBuilds {
         // A deploy has sent it again meanwhile.
         if (images.kept.some((one) => one.digest === digest)) continue;
         logger.info({ image: name, digest }, "stopped keeping an unused build");
-        this.#dropped = [...this.#dropped, digest].slice(-MAX_DROPPED);
+        this.#dropped = [...this.#dropped, digest].slice(-MAX_DIGESTS);
         onDropped();
       }
       if (engine && build.inEngine) freed += await this.#remove(engine, build.inEngine);
