@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { type CommandResult, formSwarm, runCommand } from "../../lib/cluster.ts";
 import { installConda } from "../../lib/hosts/conda.ts";
@@ -73,11 +74,16 @@ export class Side {
   /** Returns the services whose containers start, or die, during the command, in that order. */
   async order(event: "start" | "die", line: string): Promise<string[]> {
     const since = String(Date.now() / 1000);
-    await this.sh(line);
-    const window = ["--since", since, "--until", String(Date.now() / 1000)];
-    const filters = ["-f", "type=container", "-f", `event=${event}`];
-    const events = await this.engines("events", ...window, ...filters, "--format", "json");
-    return events
+    const ended = this.sh(line).then(() => true);
+    const filters = ["-f", "type=container", "-f", `event=${event}`, "--format", "json"];
+    const events = new Set<string>();
+    // An engine keeps only its last 256 events, and each health check adds three.
+    for (let isLast = false; !isLast; ) {
+      isLast = await Promise.race([ended, setTimeout(10_000, false)]);
+      const window = ["--since", since, "--until", String(Date.now() / 1000)];
+      for (const one of await this.engines("events", ...window, ...filters)) events.add(one);
+    }
+    return [...events]
       .map((one) => JSON.parse(one))
       .sort((a, b) => a.timeNano - b.timeNano)
       .flatMap(({ Actor }) => SERVICE_LABELS.flatMap((label) => Actor.Attributes[label] ?? []))
