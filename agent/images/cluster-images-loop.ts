@@ -114,7 +114,10 @@ export class ClusterImages {
         }),
     );
     const lists = await Promise.all([this.#builds.list(), ...asked]);
-    return lists.flat().flatMap((one) => parseDigest(String(one)) ?? []).slice(0, MAX_DIGESTS);
+    return lists
+      .flat()
+      .flatMap((one) => parseDigest(String(one)) ?? [])
+      .slice(0, MAX_DIGESTS);
   }
 
   async shareBuild(build: BuildRequest): Promise<SharedBuild> {
