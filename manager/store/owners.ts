@@ -24,10 +24,10 @@ export function stackGrantsOf(
 }
 
 export function stackOfOwner(
-  tx: Pick<ReadTx, "all">,
+  tx: Pick<ReadTx, "by">,
   owner: string | undefined,
 ): string | undefined {
-  return [...tx.all("ownedStack")].find((stack) => stack.owner === owner)?.id;
+  return tx.by("ownedStack", "owner", owner ?? "")[0]?.id;
 }
 
 /** A host whose paths belong to several owners has none. */

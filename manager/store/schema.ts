@@ -374,7 +374,7 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     noun: "a team's stack",
     encode: encodeOwnedStack,
     decode: decodeOwnedStack,
-    indexes: {},
+    indexes: { owner: single(({ owner }) => owner) },
     events: false,
   },
   ownedVolume: {

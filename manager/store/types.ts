@@ -101,7 +101,7 @@ export interface Indexes {
   readonly backupRepository: "place";
   readonly clusterBackup: never;
   readonly access: "name";
-  readonly ownedStack: never;
+  readonly ownedStack: "owner";
   /** `form`: `pattern` or `name`. */
   readonly ownedVolume: "form";
   readonly uploadedImage: "owner";

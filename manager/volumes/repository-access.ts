@@ -16,6 +16,7 @@ import {
   type SecretTexts,
 } from "../../shared/features/volume-backups/repository.ts";
 import { refuse } from "../../shared/util/document.ts";
+import { stackOfOwner } from "../store/owners.ts";
 import type { ReadTx } from "../store/types.ts";
 
 export function secretsOfLabels(tx: ReadTx, spec: ServiceSpec): BackupSecrets {
@@ -35,8 +36,8 @@ export function secretsOfService(
   const named = { ...secretsOfLabels(tx, spec), ...given };
   const place = tx.get("clusterBackup", CLUSTER_REPOSITORY);
   if (Object.keys(named).length > 0 || !place?.servesTeams) return named;
-  const stack = [...tx.all("ownedStack")].find((one) => one.owner === owner);
-  return stack === undefined ? named : { ...place.secrets, team: stack.id };
+  const team = stackOfOwner(tx, owner);
+  return team === undefined ? named : { ...place.secrets, team };
 }
 
 /** Throws a ClusterError, which quotes nothing of a secret, if one is missing or faulty. */

@@ -9,8 +9,7 @@ import type { Rights } from "../rights.ts";
 const MAX_REMOVED = 300;
 
 export function rememberRemoved(tx: WriteTx, { id, spec, owner }: Service): void {
-  if (owner === undefined) return;
-  const stack = [...tx.all("ownedStack")].find((one) => one.owner === owner);
+  const [stack] = tx.by("ownedStack", "owner", owner ?? "");
   if (stack === undefined) return;
   const list = runOf(spec) === undefined ? "removedServices" : "removedRuns";
   tx.update("ownedStack", { ...stack, [list]: [...(stack[list] ?? []), id].slice(-MAX_REMOVED) });
