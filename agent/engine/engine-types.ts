@@ -105,6 +105,7 @@ export interface EnginePlugin {
 export interface EngineNetwork {
   readonly Name: string;
   readonly Created?: string;
+  readonly EnableIPv6?: boolean;
   readonly Options?: Readonly<Record<string, string>> | null;
   readonly IPAM?: { readonly Config?: readonly { readonly Subnet?: string }[] | null };
 }

@@ -124,6 +124,20 @@ test("a stack's bridge gets the default bridge's options, and another network do
   expect(created).toEqual([kept, undefined]);
 });
 
+test("a stack's bridge has IPv6 like the default one, unless the engine has no subnet for it", async () => {
+  const asked: boolean[] = [];
+  const client = await engine((request, response) => {
+    void text(request).then((body) => {
+      if (request.method === "POST") asked.push(JSON.parse(body).EnableIPv6);
+      if (request.method === "POST" && asked.at(-1)) response.statusCode = 404;
+      response.end(JSON.stringify({ EnableIPv6: true, message: "no IPv6 address pool" }));
+    });
+  });
+  const wanted = [{ id: BRIDGE_ID, spec: STACK_BRIDGE }];
+  await new NodeLocalNetworks(client).ensure(taskOf("t1").task.id, wanted as never, signal);
+  expect(asked).toEqual([true, false]);
+});
+
 test("a node-local network goes with its last task, also after a restart of skepd", async () => {
   const NetworkSettings = { Networks: { [BRIDGE]: {}, lan: {} } };
   const listed = ["t1", "t2"].map((Id) => ({ Id, Labels: { [TASK_LABEL]: Id }, NetworkSettings }));

@@ -13,17 +13,18 @@ import type { NodeLocalNetwork } from "../runtime.ts";
 import { engineNameOf } from "./container-plan.ts";
 import { asRejection } from "./rejection.ts";
 
+const CREATE_PATH = "/networks/create";
 /** These options make a network the default bridge itself. */
 const IDENTITY_OPTION = /^com\.docker\.network\.bridge\.(?:name|default_bridge)$/;
 
 export class NodeLocalNetworks {
-  readonly #client: Pick<EngineClient, "call">;
+  readonly #client: Pick<EngineClient, "call" | "isPodman">;
   /** By the engine's name. */
   readonly #users = new Map<string, Set<TaskId>>();
   /** Engines before Docker 25 answer two requests at once with two networks of one name. */
   readonly #turn = new Slots(1);
 
-  constructor(client: Pick<EngineClient, "call">) {
+  constructor(client: Pick<EngineClient, "call" | "isPodman">) {
     this.#client = client;
   }
 
@@ -43,14 +44,10 @@ export class NodeLocalNetworks {
       const name = engineNameOf(network);
       this.note(taskId, name);
       const { Scope: _swarm, ...spec } = network.spec;
-      const inherited = spec.Name === STACK_BRIDGE.Name && (await this.#ofDefaultBridge(signal));
-      const body = { ...inherited, ...spec, Name: name, CheckDuplicate: true };
+      const plain = { ...spec, Name: name, CheckDuplicate: true };
       try {
-        // 409: it exists.
-        const request = { body, expected: [409] };
-        await this.#turn.run(signal, () =>
-          this.#client.call("POST", "/networks/create", request, signal),
-        );
+        if (spec.Name === STACK_BRIDGE.Name) await this.#createStackBridge(plain, signal);
+        else await this.#create(CREATE_PATH, plain, signal);
       } catch (error) {
         if (!(error instanceof EngineError)) throw error;
         throw asRejection(new EngineError(error.status, `network ${spec.Name}: ${error.message}`));
@@ -58,12 +55,34 @@ export class NodeLocalNetworks {
     }
   }
 
-  /** dockerd applies `--mtu`, `--ip`, `--icc` and `--ip-masq` to its default bridge alone. */
-  async #ofDefaultBridge(signal: AbortSignal): Promise<Pick<EngineNetwork, "Options">> {
+  async #create(path: string, body: object, signal: AbortSignal): Promise<void> {
+    // 409: it exists.
+    const request = { body, expected: [409] };
+    await this.#turn.run(signal, () => this.#client.call("POST", path, request, signal));
+  }
+
+  /**
+   * dockerd applies `--mtu`, `--ip`, `--icc`, `--ip-masq` and `--ipv6` to its default bridge alone.
+   * Podman keeps a bridge apart from its default one only if its own API is told so.
+   */
+  async #createStackBridge(plain: { readonly Name: string }, signal: AbortSignal): Promise<void> {
     const [path, request] = ["/networks/bridge", { expected: [404] }];
-    const bridge = await this.#client.call<EngineNetwork | undefined>("GET", path, request, signal);
-    const all = Object.entries(bridge?.Options ?? {});
-    return { Options: Object.fromEntries(all.filter(([name]) => !IDENTITY_OPTION.test(name))) };
+    const usual = await this.#client.call<EngineNetwork | undefined>("GET", path, request, signal);
+    const all = Object.entries(usual?.Options ?? {});
+    const Options = Object.fromEntries(all.filter(([name]) => !IDENTITY_OPTION.test(name)));
+    const hasIpv6 = usual?.EnableIPv6 === true;
+    if (await this.#client.isPodman(signal)) {
+      const options = { ...Options, isolate: "strict" };
+      const body = { name: plain.Name, ipv6_enabled: hasIpv6, options };
+      return this.#create(`/libpod${CREATE_PATH}`, body, signal);
+    }
+    const create = (EnableIPv6: boolean): Promise<void> =>
+      this.#create(CREATE_PATH, { ...plain, Options, EnableIPv6 }, signal);
+    return create(hasIpv6).catch((error: unknown) => {
+      // Docker before 27 has no IPv6 subnet to give, unless its pools name some.
+      if (!hasIpv6 || !(error instanceof EngineError)) throw error;
+      return create(false);
+    });
   }
 
   async release(taskId: TaskId, signal: AbortSignal): Promise<void> {

@@ -35,7 +35,7 @@ async function addressesOf(stage: Stage, service: string): Promise<readonly stri
   );
 }
 
-export const TRAFFIC: Sequences = {
+const ON_DOCKER: Sequences = {
   T2: {
     title: "a wildcard's grant gives no path of a host that another stack serves",
     async play(stage) {
@@ -116,4 +116,9 @@ export const TRAFFIC: Sequences = {
       );
     },
   },
+};
+
+export const TRAFFIC: Sequences = {
+  ...ON_DOCKER,
+  "T7-podman": { ...ON_DOCKER.T7, hosts: { engine: "podman" } },
 };
