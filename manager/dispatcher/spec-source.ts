@@ -5,9 +5,9 @@ import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
 import { isNodeLocal, nodeLocalId, STACK_BRIDGE } from "../../shared/domain/network/node-local.ts";
 import type { SpecRevision, Task } from "../../shared/domain/objects.ts";
-import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
 import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
-import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
+import { mountsOf, withMounts } from "../../shared/domain/volumes/kept-mounts.ts";
 import type { NetworkId, SpecRevisionId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { joinsIngress, networksOf } from "../allocator/needs.ts";
@@ -43,6 +43,19 @@ function withoutRawSockets(spec: ServiceSpec): ServiceSpec {
   if (isSettled || !joinsIngress(spec)) return spec;
   const ContainerSpec = { ...container, CapabilityDrop: [...CapabilityDrop, "CAP_NET_RAW"] };
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } };
+}
+
+/** An engine copies the image's files into an empty volume, also through a read-only mount. */
+function withoutFillingOthers(tx: ReadTx, spec: ServiceSpec, team: string): ServiceSpec {
+  const isOthers = ({ Type, Source = "", ReadOnly }: Mount): boolean => {
+    const name = Type === "volume" && ReadOnly ? patternOf(Source, spec.Name) : undefined;
+    return name ? recordOfVolume(tx, name)?.owner !== team : false;
+  };
+  if (!mountsOf(spec).some(isOthers)) return spec;
+  const mounts = mountsOf(spec).map((mount) =>
+    isOthers(mount) ? { ...mount, VolumeOptions: { ...mount.VolumeOptions, NoCopy: true } } : mount,
+  );
+  return withMounts(spec, mounts);
 }
 
 /**
@@ -103,7 +116,7 @@ export class SpecSource {
       return known;
     const wire: skep.v1.AssignedSpec.$Properties = {
       id,
-      specJson: jsonBytes(team === undefined ? spec : withoutRawSockets(spec)),
+      specJson: jsonBytes(team ? withoutFillingOthers(tx, withoutRawSockets(spec), team) : spec),
       serviceId,
       networks: [...nodeLocalNetworks(tx, spec, team)],
     };

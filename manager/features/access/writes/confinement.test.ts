@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { containerPlan } from "../../../../agent/runtime/docker/container-plan.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
 import { SpecSource } from "../../../dispatcher/spec-source.ts";
-import { app, denied, ok, teamsForTest } from "./testing.ts";
+import { app, denied, ok, teamsForTest, volume } from "./testing.ts";
 
 const PORT = { EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 8080 }] } };
 const decode = (bytes) => JSON.parse(new TextDecoder().decode(bytes));
@@ -61,4 +61,16 @@ test("a way into others' traffic needs a grant only on the ingress network", asy
     await ok(jane.create(app(name, container)));
     expect(await denied(jane.update(app(name, container, site)))).toContain(grant);
   }
+});
+
+test("a read-only mount fills no volume of another stack", async () => {
+  const teams = await teamsForTest(["volume=billing_data:ro"]);
+  const Mounts = [
+    volume("billing_data", { ReadOnly: true }),
+    volume("shop_static", { Target: "/static", ReadOnly: true }),
+  ];
+  await ok(teams.jane.create(app("web", { Mounts })));
+  const asked = hostConfigOf(teams, "shop_web").Mounts;
+  expect(asked.map((one) => one.VolumeOptions?.NoCopy ?? false)).toEqual([true, false]);
+  expect(teams.named("service", "shop_web").spec.TaskTemplate.ContainerSpec.Mounts).toEqual(Mounts);
 });
