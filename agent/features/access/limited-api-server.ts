@@ -8,7 +8,7 @@ import { noRoute } from "../../../shared/domain/api/refusals.ts";
 import type { Answerer } from "../../../shared/domain/routes/route-facts.ts";
 import { routeOf } from "../../../shared/domain/routes/route-of.ts";
 import { hasRole, type SelfReport } from "../../../shared/features/access/api.ts";
-import { conform, map, object, refuse, show, string } from "../../../shared/util/document.ts";
+import { refuse } from "../../../shared/util/document.ts";
 import {
   type Api,
   type Exchange,
@@ -21,6 +21,7 @@ import { answerNodeRoute } from "../../engine-proxy/adapters/node-routes.ts";
 import { writeStack } from "../../engine-proxy/adapters/stack-calls.ts";
 import { destinationOf, soughtOf } from "../../engine-proxy/destination.ts";
 import { hasBody, readDocument } from "../../http/messages-driver.ts";
+import { confirmVolumes } from "../../images/service-volumes-driver.ts";
 import { DAEMON_ANSWERS } from "./daemon-calls-server.ts";
 import { deny } from "./deny-driver.ts";
 import { isPlainPath, taskCallOf } from "./task-calls.ts";
@@ -96,16 +97,9 @@ async function createNetwork(parts: ProxyParts, exchange: Exchange): Promise<voi
   deny(parts, "POST /networks/create", why);
 }
 
-const KEPT = object({ TaskID: string, Volumes: map(string) });
-
 /** The leader would give the stack any anonymous volume that the request names. */
 async function keepVolumes(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { bytes, document } = await readDocument(exchange.incoming);
-  const { TaskID = "", Volumes = {} } = conform(document, KEPT, "");
-  if (!/^[a-z0-9]+$/.test(TaskID)) refuse("TaskID", `${show(TaskID)}: expected the id of a task`);
-  const seen = await parts.images?.()?.volumes.inspect(TaskID, exchange.signal);
-  const other = Object.entries(Volumes).find(([at, name]) => seen?.container.Volumes[at] !== name);
-  if (other === undefined) return toManager(parts, exchange, bytes);
-  const why = "expected a volume that the task's node reports of its container";
-  refuse(`Volumes[${show(other[0])}]`, `${show(other[1])}: ${why}`, "FAILED_PRECONDITION");
+  await confirmVolumes(parts.images?.()?.volumes, document, exchange.signal);
+  return toManager(parts, exchange, bytes);
 }

@@ -90,13 +90,27 @@ export function requireWritable(
   what = "a write to",
 ): void {
   if (volumes.length === 0) return;
-  for (const service of tx.all("service")) {
-    for (const spec of service.id === except ? [] : specsInEffect(tx, service)) {
-      const name = sharedVolume(tx, spec, volumes);
-      if (name === undefined) continue;
-      refuseFeeding(tx, rights, { ...service, spec }, `${what} the volume ${name}`, isPower);
-    }
+  const present = [...tx.all("service")].flatMap((service) =>
+    service.id === except ? [] : specsInEffect(tx, service).map((spec) => ({ ...service, spec })),
+  );
+  for (const one of [...present, ...stillStopping(tx)]) {
+    const name = sharedVolume(tx, one.spec, volumes);
+    if (name !== undefined) refuseFeeding(tx, rights, one, `${what} the volume ${name}`, isPower);
   }
+}
+
+/** Lists the specs of removed services whose tasks have not ended yet. */
+function stillStopping(tx: ReadTx): readonly Pick<Service, "spec" | "owner">[] {
+  return [...tx.all("specRevision")].flatMap(({ serviceId, specVersion, spec }) => {
+    const isLive = (task: Task): boolean =>
+      task.specVersion === specVersion && task.nodeId !== "" && !isTerminal(task.status.state);
+    if (tx.get("service", serviceId) || !tx.by("task", "service", serviceId).some(isLive))
+      return [];
+    const stack = [...tx.all("ownedStack")].find(({ removedServices, removedRuns }) =>
+      [removedServices, removedRuns].some((ids) => ids?.includes(serviceId)),
+    );
+    return { spec, ...(stack && { owner: stack.owner }) };
+  });
 }
 
 /**

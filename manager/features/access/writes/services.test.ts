@@ -3,6 +3,7 @@ import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts"
 import { folderVolumeName } from "../../../../shared/domain/volumes/folder-volumes.ts";
 import { firstNameOf, originOf } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
+import { STACK_GRANTS_PATH } from "../../../../shared/features/access/api.ts";
 import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import { inFirstSlot, usualNameOf } from "../../../volumes/lasting-mounts.ts";
@@ -19,18 +20,48 @@ const lasting = (name) =>
     VolumeOptions: { Labels: { [STACK_LABEL]: "shop", "skep.lasting": "image" } },
   });
 
+function startTask(store, { id: serviceId, spec }) {
+  const status = { state: "running", timestampMs: 0, message: "" };
+  const lists = { networks: [], endpointPorts: [], assignedGeneric: [] };
+  const place = { serviceId, serviceName: spec.Name, slot: 1, nodeId: NODE_ID, specVersion: 1 };
+  const task = { id: "t", meta: {}, ...place, desiredState: "running", status, ...lists };
+  return store.update((tx) => tx.create("task", task));
+}
+
+function setVersion(store, skepVersion) {
+  return store.update((tx) => {
+    const node = tx.get("node", NODE_ID);
+    tx.update("node", { ...node, description: { ...node.description, skepVersion } });
+  });
+}
+
+test.for([
+  ["stays sealed", [], false],
+  ["is free with the stack's grant", ["socket=full"], true],
+])("the volume of a removed service %s until its task has ended", async ([, grants, isFree]) => {
+  const { admin, jane, named, store } = await teamsForTest();
+  await ok(admin.post(STACK_GRANTS_PATH.replace(":id", "shop"), { Grants: grants }));
+  await ok(admin.deploy({ Services: [app("web", { Mounts: [SOCKET, volume("shop_bin")] })] }));
+  await startTask(store, named("service", "shop_web"));
+  await ok(jane.send("DELETE", "/services/shop_web"));
+  const write = (name) => jane.create(app(name, { Mounts: [volume("shop_bin")] }));
+  if (isFree) await ok(write("early"));
+  else expect(await denied(write("early"))).toContain("would reach shop_web");
+  await store.update((tx) => {
+    const task = tx.get("task", "t");
+    tx.update("task", { ...task, status: { ...task.status, state: "shutdown" } });
+  });
+  await ok(write("late"));
+});
+
 describe("an anonymous volume of a service that the caller may not change", () => {
   const container = { TaskID: "t", Volumes: { "/var/lib/db": ANONYMOUS } };
 
-  async function running(spec) {
+  async function running(spec, version = "0.5.0") {
     const { admin, jane, named, store } = await teamsForTest();
+    await setVersion(store, version);
     await ok(admin.deploy({ Services: [spec] }));
-    const { id: serviceId } = named("service", "shop_web");
-    const status = { state: "running", timestampMs: 0, message: "" };
-    const lists = { networks: [], endpointPorts: [], assignedGeneric: [] };
-    const place = { serviceId, serviceName: "shop_web", slot: 1, nodeId: NODE_ID, specVersion: 1 };
-    const task = { id: "t", meta: {}, ...place, desiredState: "running", status, ...lists };
-    await store.update((tx) => tx.create("task", task));
+    await startTask(store, named("service", "shop_web"));
     return {
       jane,
       keep: () => jane.post("/skep/v1/services/shop_web/keep-volumes", container),
@@ -44,9 +75,15 @@ describe("an anonymous volume of a service that the caller may not change", () =
     expect(owner()).toBe("owner1");
   });
 
-  test("is kept only on skepd's word if the service reaches its node", async () => {
+  test("is kept by a stop if the service reaches its node, since each skepd checks the request", async () => {
+    const { keep, owner } = await running(app("web", { Mounts: [SOCKET] }));
+    await ok(keep());
+    expect(owner()).toBe("owner1");
+  });
+
+  test("is kept only by a deploy if the service reaches its node, and a manager runs 0.4.0", async () => {
     const spec = app("web", { Mounts: [SOCKET] });
-    const { jane, keep, owner } = await running(spec);
+    const { jane, keep, owner } = await running(spec, "0.4.0");
     expect(await denied(keep())).toContain("--socket full");
     const brought = app("web", { Mounts: [SOCKET, lasting(ANONYMOUS)] });
     await denied(jane.update(brought));

@@ -68,12 +68,12 @@ function withStoredDigest({ isCheck }: Guard, original: Service, spec: ServiceSp
 
 /**
  * Leaves out the mounts by which this write keeps an image's `VOLUME` in a volume that nobody has
- * had. An adoption has only the client's word, which is enough if the client may write the volumes.
+ * had. The client's word for a volume is enough only if the client may write the volumes.
  */
 function withoutKept(guard: Guard, original: Service, spec: ServiceSpec): ServiceSpec {
-  const { tx, rights, claimed, isAdoption } = guard;
+  const { tx, rights, claimed, isUnconfirmed } = guard;
   const lacked = (one: ServiceSpec) => lackedFor(tx, rights, one, original.owner);
-  if (isAdoption && specsInEffect(tx, original).flatMap(lacked).some(isPower)) return spec;
+  if (isUnconfirmed && specsInEffect(tx, original).flatMap(lacked).some(isPower)) return spec;
   const kept = volumesOf(spec).filter(
     ({ name, mount }) =>
       volumeOriginOf(mount) === "image" &&

@@ -92,12 +92,13 @@ export function keepsImageVolume(spec: ServiceSpec, { Target, VolumeOptions }: M
   return isLasting && Target === IMAGE_VOLUME && containerOf(spec).Image === "db:1";
 }
 
-/** All that the people change in a spec, but for the replicas. */
+/** All that the people change in a spec, but for the replicas. The order of mounts means nothing. */
 export function settingsOf(spec: ServiceSpec): string {
   const { Image, Env, Labels } = containerOf(spec);
   const mounts = mountsIn(spec)
     .filter((mount) => !keepsImageVolume(spec, mount))
-    .map(({ Source, Target, ReadOnly = false }) => [Source, Target, ReadOnly]);
+    .map(({ Source, Target, ReadOnly = false }) => [Source, Target, ReadOnly])
+    .sort();
   const labels = [spec.Labels, Labels].map((all) => Object.entries(all ?? {}).sort());
   const ports = spec.EndpointSpec?.Ports?.map(({ PublishedPort }) => PublishedPort) ?? [];
   const constraints = spec.TaskTemplate?.Placement?.Constraints ?? [];

@@ -94,7 +94,9 @@ export class World {
   #openTerminal(name: string, caller: Parameters<typeof callerHeaders>[0]): void {
     const terminal = new Terminal(this.cluster);
     terminal.headers = callerHeaders(caller);
-    terminal.skepd = new Skepd(this.cluster, undefined, terminal.callManager);
+    const skepd = new Skepd(this.cluster, undefined, terminal.callManager);
+    skepd.isLimited = caller.kind === "login";
+    terminal.skepd = skepd;
     terminal.onAnswer = (method, path, refusal) => {
       this.#isDenied ||= refusal === 403;
       const route = routeOf(method, path.replace(/\?.*/, ""));
