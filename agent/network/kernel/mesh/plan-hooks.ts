@@ -180,6 +180,8 @@ function forwarding(overlays: readonly OverlayPlan[]): readonly CommandText[] {
     ...ingress.map((bridge) => cmd`iifname "${bridge}" oifname "${bridge}" accept`),
     // This rule keeps out machines on the LAN that route to containers through this host.
     cmd`iifname != "skb*" oifname "skb*" ct state invalid,new goto outsiders`,
+    // Podman, unlike Docker, lets other networks reach the containers on its default one.
+    cmd`iifname "skb*" oifname "podman*" ct state new goto outsiders`,
     // NAT skips an invalid reply, and the client would answer the unchanged packet with a reset.
     ...ingress.map((bridge) => cmd`ct state invalid iifname "${bridge}" drop`),
     // These rules isolate overlays, whatever the engine does for IPv6.

@@ -260,6 +260,7 @@ test("isolates networks from each other, and internal networks from outside", ()
   expect(forward).toContain('iifname "skbin" oifname != "skbin" drop');
   expect(forward).toContain('oifname "skbin" iifname != "skbin" drop');
   expect(forward).toContain('iifname "skbfr" oifname "skb*" oifname != "skbfr"');
+  expect(forward).toContain('iifname "skb*" oifname "podman*" ct state new goto outsiders');
   const leaving = rules(plan(topology([], []), NO_MESH, { overlays: [INNER] }), "leaving");
   expect(leaving).not.toContain("masquerade");
 });
