@@ -197,6 +197,9 @@ describe("a volume", () => {
     expect(await isHeld()).toBe(false);
     const bob = await login("bob", "deploy", ["shop"]);
     await denied(bob.create(spec));
+    const VolumeOptions = { Labels: { "com.docker.stack.namespace": "shop" } };
+    const declared = await admin.create(mounting("web", volume("shop_data", { VolumeOptions })));
+    expect(declared.message).toContain("skep access hand-over shop --volume shop_data");
     expect((await ok(handOver(admin, "shop"))).Given).toEqual([
       { Kind: "volume", Name: "shop_data" },
     ]);

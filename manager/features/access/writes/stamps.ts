@@ -110,7 +110,8 @@ export function checkNewVersion(tx: ReadTx, file: Secret | Config): void {
 
 /**
  * `store` may have named a volume `staging_data` before an admin deploys `store_staging` with a
- * volume `data`. Neither an external volume nor one with a name of its own is such an accident.
+ * volume `data`, and a team may follow another one in a stack's name. Neither an external volume
+ * nor one with a name of its own is such an accident.
  */
 export function checkOwnVolumes(tx: ReadTx, service: Service, before: ServiceSpec = {}): void {
   const had = volumesOf(before).map(({ name }) => name);
@@ -119,10 +120,13 @@ export function checkOwnVolumes(tx: ReadTx, service: Service, before: ServiceSpe
     if (had.includes(name) || !(isLasting(mount) || name.startsWith(`${declarer}_`))) continue;
     const isIt = ({ id }: OwnedVolume): boolean => mayBeSame(id, name);
     const { owner } = recordOfVolume(tx, name) ?? [...tx.all("ownedVolume")].find(isIt) ?? {};
-    const stack = owner === service.owner ? undefined : stackOfOwner(tx, owner);
-    if (stack === undefined) continue;
-    const message = `the volume ${name} belongs to the stack ${stack}, whose logins could read its data`;
-    refuse("", `${message}: choose another name, or declare it external`, "ALREADY_EXISTS");
+    if (owner === undefined || owner === service.owner) continue;
+    const [stack, own] = [stackOfOwner(tx, owner), stackOfOwner(tx, service.owner)];
+    if (stack === undefined && own === undefined) continue;
+    const why = stack
+      ? `the stack ${stack}, whose logins could read its data: choose another name, or declare it external`
+      : `an earlier stack: choose another name, or give it to this one with: skep access hand-over ${own} --volume ${name}`;
+    refuse("", `the volume ${name} belongs to ${why}`, "ALREADY_EXISTS");
   }
 }
 
