@@ -27,6 +27,7 @@ import { managersLevel } from "../store/managers-level.ts";
 import { ownerOfVolume, stackOfOwner } from "../store/owners.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { mayBeSame, patternOf, recordOfVolume } from "../store/volume-patterns.ts";
+import { binds } from "./home.ts";
 import { clusterWaits, needsHome, waitsForHome } from "./policy.ts";
 
 export const OWNER_LEVEL = 5;
@@ -70,6 +71,19 @@ export function newClaim(tx: ReadTx): Pick<OwnedVolume, "isNew" | "identities" |
   if (managersLevel(tx) < OWNER_LEVEL) return { isNew: true };
   const older = [...tx.all("node")].flatMap((node) => (levelOf(node) < OWNER_LEVEL ? node.id : []));
   return { isNew: true, identities: [NO_VOLUME], ...(older.length > 0 && { olderNodeIds: older }) };
+}
+
+/**
+ * For a hand-over of a volume that the team has already. Unless the home has lost its volume, the
+ * admin means that of another node, which must stay the team's when the record is bound again.
+ */
+export function vouchedNodes(tx: ReadTx, name: string): Pick<OwnedVolume, "olderNodeIds"> {
+  const home = tx.get("volumeHome", name);
+  const isLost = home !== undefined && (!binds(home) || home.fault !== undefined);
+  const others = [...tx.all("node")].flatMap(({ id }) => (id === home?.nodeId ? [] : id));
+  return isLost || others.length === 0 || managersLevel(tx) < OWNER_LEVEL
+    ? {}
+    : { olderNodeIds: others };
 }
 
 /**

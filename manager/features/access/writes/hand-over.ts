@@ -20,7 +20,7 @@ import { newMeta } from "../../../store/new-meta.ts";
 import { stackOfOwner } from "../../../store/owners.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import { mayBeSame, recordOfVolume } from "../../../store/volume-patterns.ts";
-import { bindOwner } from "../../../volumes/owner.ts";
+import { bindOwner, vouchedNodes } from "../../../volumes/owner.ts";
 import { nameOf } from "../../stacks/members.ts";
 import { checkStackName } from "../../stacks/parse-deploy.ts";
 import { forgetVersions } from "../../stacks/version-writes.ts";
@@ -127,7 +127,10 @@ function giveVolumes(
     const keepsOptions = before?.hasOptions === true && !chosen.includes(id);
     const record = { id, owner, ...((hasOwnOptions || keepsOptions) && { hasOptions: true }) };
     if (before === undefined) tx.create("ownedVolume", { ...record, meta: newMeta() });
-    else tx.update("ownedVolume", { ...record, meta: before.meta });
+    else {
+      const vouched = before.owner === owner && vouchedNodes(tx, id);
+      tx.update("ownedVolume", { ...record, ...vouched, meta: before.meta });
+    }
     // An admin who names the stack's own volume means one that a node has refused.
     const home = before?.owner === owner ? undefined : tx.get("volumeHome", id);
     if (home !== undefined) bindOwner(tx, home, managersLevel(tx));

@@ -5,7 +5,7 @@ import { node } from "../../../../test/lib/objects.ts";
 import { volumeOwnersOf } from "../../../dispatcher/spec-source.ts";
 import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { homeAt } from "../../../volumes/home.ts";
-import { volumeOwnerOn } from "../../../volumes/owner.ts";
+import { bindOwner, volumeOwnerOn } from "../../../volumes/owner.ts";
 import { foreignServersOf } from "../../autoscale/reporter.ts";
 import { app, denied, ok, teamsForTest, volume } from "./testing.ts";
 
@@ -57,6 +57,23 @@ test("a hand-over gives the home's volume, and the others of its name when it na
   expect(given()).toEqual(["created:1"]);
   await ok(admin.post("/skep/v1/stacks/misc/hand-over", { Volumes: ["misc_data"] }));
   expect(given()).toEqual(["created:1", "created:2"]);
+});
+
+test.for([
+  ["has its volume", {}, true],
+  ["has lost its volume", { fault: "replaced" }, false],
+])("a second hand-over and a start at a home that %s", async ([, fields, isOthersGiven]) => {
+  const { admin, store, settle, isTeams } = await start();
+  await store.update((tx) => tx.create("node", node("b")));
+  await ok(admin.create(db("misc", volume("misc_data"), HOME)));
+  await settle("misc_data", "created:1");
+  await ok(admin.post("/skep/v1/stacks/misc/hand-over", {}));
+  const home = store.view((tx) => tx.get("volumeHome", "misc_data"));
+  await store.update((tx) => tx.update("volumeHome", { ...home, ...fields }));
+  await ok(admin.post("/skep/v1/stacks/misc/hand-over", { Volumes: ["misc_data"] }));
+  await store.update((tx) => bindOwner(tx, home, 5));
+  const given = [NODE_ID, "b"].map((id) => isTeams("misc_data", "created:2", id));
+  expect(given).toEqual([false, isOthersGiven]);
 });
 
 test("a slot keeps the handed-over volume that a template names later", async () => {
