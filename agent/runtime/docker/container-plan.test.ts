@@ -370,3 +370,11 @@ describe("containerPlan", () => {
     expect(() => planOf(spec)).toThrow(words);
   });
 });
+
+test("Podman gets a reader's nocopy in Binds, since it ignores a mount's", () => {
+  const plain = { Type: "volume", Source: "data", Target: "/a", ReadOnly: true };
+  const Mounts = [plain, { ...plain, Target: "/b", VolumeOptions: { NoCopy: true } }];
+  const on = (isPodman) => hostConfig(planOf({ Mounts }, { context: { isPodman } }));
+  expect(on(true)).toMatchObject({ Mounts: [plain], Binds: ["data:/b:ro,nocopy"] });
+  expect(on(false)).toMatchObject({ Mounts });
+});

@@ -15,7 +15,7 @@ import {
 import { taskName } from "../../../shared/domain/tasks/task-name.ts";
 import { speaks } from "../../engine/address.ts";
 import { type NodeLocalNetwork, type RunnableTask, TaskRejected } from "../runtime.ts";
-import { type PlacedFile, withFileMounts } from "./file-mounts.ts";
+import { type FileMounts, type PlacedFile, withFileMounts } from "./file-mounts.ts";
 import { type LabelContext, labelOptions, withOnlyTheseGpus } from "./label-options.ts";
 import { securityOptions } from "./security-options.ts";
 
@@ -257,19 +257,34 @@ function hostConfig(
   const template = taskTemplate(runnable);
   const logDriver = context.logDriver ?? template.LogDriver;
   const nameServers = runnable.networking?.nameServers ?? [];
+  const own = (mounts as readonly object[] | undefined) ?? [];
+  const all = withFileMounts(own, context.files, context.labelsFiles === true);
   return {
     PortBindings: portBindings(ports),
-    ...withFileMounts(
-      (mounts as readonly object[] | undefined) ?? [],
-      context.files,
-      context.labelsFiles === true,
-    ),
+    ...(context.isPodman ? withNoCopyBinds(all) : all),
     ...resources(template.Resources ?? {}),
     Dns: nameServers.length > 0 ? nameServers : dns,
     // Without a name, the options are for the engine's default driver.
     LogConfig: logDriver && { Type: logDriver.Name ?? "", Config: logDriver.Options ?? {} },
     // Swarm replaces failed tasks. If the engine restarted them too, they would run twice.
     RestartPolicy: { Name: "no" },
+  };
+}
+
+/**
+ * Podman ignores a mount's `NoCopy`, so a reader could fill an empty volume from its image. It
+ * heeds the option in `Binds`, which can name neither a subpath nor a path with a colon.
+ */
+function withNoCopyBinds({ Mounts, Binds = [] }: FileMounts): FileMounts {
+  const bindOf = ({ Type, Source, Target = "", ReadOnly, VolumeOptions = {} }: Mount): string => {
+    const isReader = Type === "volume" && Source && ReadOnly && VolumeOptions.NoCopy;
+    const fits = !VolumeOptions.Subpath && !`${Source}${Target}`.includes(":");
+    return isReader && fits ? `${Source}:${Target}:ro,nocopy` : "";
+  };
+  const binds = [...Binds, ...Mounts.map(bindOf).filter(Boolean)];
+  return {
+    Mounts: Mounts.filter((one) => !bindOf(one)),
+    ...(binds.length > 0 && { Binds: binds }),
   };
 }
 
