@@ -3,9 +3,10 @@
  * exec, and not from a secret, a config or a volume that the caller can write.
  */
 import { stackOrRunsStack } from "../../../../shared/domain/labels/run-label.ts";
+import { isUnreachable } from "../../../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
-import { isTerminal } from "../../../../shared/domain/task-state.ts";
+import { isOnNode, isTerminal, isWanted } from "../../../../shared/domain/task-state.ts";
 import { splitGrant } from "../../../../shared/features/access/grants.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
 import { hasUpdateEnded } from "../../../orchestrator/history.ts";
@@ -18,13 +19,18 @@ import { needsOfService } from "./needs.ts";
 import type { Need } from "./rules.ts";
 import { reachedVolumes, volumesOf } from "./volumes.ts";
 
-/** The present spec, and during an update those that tasks have or that it may go back to. */
+/** The present spec, those of stopping tasks, and during an update all that tasks have or that it may go back to. */
 export function specsInEffect(tx: ReadTx, service: Service): readonly ServiceSpec[] {
   const { id, spec, previousSpec } = service;
   const hasEnded = hasUpdateEnded(service);
   // A job has no update, and its old run may go on.
-  if (hasEnded && service.jobIteration === undefined && !service.schedule) return [spec];
-  const live = tx.by("task", "service", id).filter(({ status }) => !isTerminal(status.state));
+  const isSettled = hasEnded && service.jobIteration === undefined && !service.schedule;
+  // An update does not wait for the tasks that a scaling has stopped.
+  const counts = (task: Task): boolean =>
+    isSettled
+      ? !isWanted(task) && isOnNode(task) && !isUnreachable(tx.get("node", task.nodeId))
+      : !isTerminal(task.status.state);
+  const live = tx.by("task", "service", id).filter(counts);
   const versions = new Set(live.map(({ specVersion }) => specVersion));
   return [
     spec,

@@ -54,6 +54,24 @@ test.for([
   await ok(write("late"));
 });
 
+test("a volume stays sealed while a task stops that an ended update has not waited for", async () => {
+  const { admin, jane, named, store } = await teamsForTest();
+  const web = (Mounts, Replicas) => app("web", { Mounts }, { Mode: { Replicated: { Replicas } } });
+  const change = (table, id, fields) =>
+    store.update((tx) => tx.update(table, { ...tx.get(table, id), ...fields }));
+  const bin = volume("shop_bin");
+  await ok(admin.create(web([SOCKET, bin], 1)));
+  await startTask(store, named("service", "shop_web"));
+  await ok(jane.update(web([bin], 0)));
+  await change("task", "t", { desiredState: "remove" });
+  const updateStatus = { state: "completed", message: "" };
+  await change("service", named("service", "shop_web").id, { updateStatus });
+  const write = () => jane.create(app("writer", { Mounts: [bin] }));
+  expect(await denied(write())).toContain("would reach shop_web");
+  await change("task", "t", { status: { state: "shutdown", timestampMs: 0, message: "" } });
+  await ok(write());
+});
+
 describe("an anonymous volume of a service that the caller may not change", () => {
   const container = { TaskID: "t", Volumes: { "/var/lib/db": ANONYMOUS } };
 
