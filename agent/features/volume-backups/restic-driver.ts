@@ -248,7 +248,8 @@ export class Restic {
     if (complaints.length === 0) complaints.push(`it exited with code ${code}, and gave no reason`);
     const hidden = complaints.map((text) => withoutSecrets(text, this.#access));
     const trouble = troubleIn(complaints);
-    throw new ResticError(explain(trouble === "other" ? hidden : complaints), trouble);
+    const text = explain(trouble === "other" ? hidden : complaints, this.#access.location);
+    throw new ResticError(text, trouble);
   }
 }
 

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { repositoryName } from "../../../shared/features/volume-backups/repository.ts";
 import { explainKill } from "../../programs/killed.ts";
 import {
   complaintIn,
@@ -95,4 +96,12 @@ test("a killed restic has a likely cause and a next step", () => {
     /killed with SIGKILL.*memory.*journalctl -k.*try again/,
   );
   expect(explainKill("restic", "SIGSEGV")).not.toContain("memory");
+});
+
+test("a wrong password names its label, unless the repository is a team's in the cluster's place", () => {
+  const said = (...names) =>
+    explain(["wrong password or no key found"], `/_a.b/${repositoryName(...names)}`);
+  expect(said("shop_data", "shop")).toMatch(/^wrong password: .*skep backup schedule --password/);
+  for (const name of ["shop_data.1", "_cluster"])
+    expect(said(name)).toContain("skep.backup.password");
 });

@@ -166,6 +166,12 @@ const ADVICE: Readonly<Record<Exclude<Trouble, "other">, string>> = {
     "another restic has locked the repository. The lock of one that has died expires after 30 minutes",
 };
 
+/** A team names no secret, and `repositoryName` begins the names of its repositories so. */
+const TEAMS_REPOSITORY = /\/_[^/]+\.[^/]+$/;
+const TEAMS_PASSWORD =
+  "wrong password: the stack's password comes from that of the cluster's backups, and does not open the repository. " +
+  "An admin adds it with `restic key add`, or names the earlier secret with `skep backup schedule --password`";
+
 /** restic prints Go's stack after an error that it did not expect: a function, and then its file. */
 const STACK_FRAME = /^\S+\n\s*\S+\.(go|s):\d+$/gm;
 
@@ -175,8 +181,9 @@ export function isAboutUnreadableSnapshot(warning: string): boolean {
 }
 
 /** The result may still hold secrets. */
-export function explain(complaints: readonly string[]): string {
+export function explain(complaints: readonly string[], location = ""): string {
   const trouble = troubleIn(complaints);
+  if (trouble === "wrong password" && TEAMS_REPOSITORY.test(location)) return TEAMS_PASSWORD;
   if (trouble !== "other") return ADVICE[trouble];
   const texts = complaints
     .join("\n")
