@@ -61,7 +61,8 @@ export function spareBuilds(view: BuildsView): readonly SpareBuild[] {
   const ids = used.filter((image) => SHORT_ID.test(image));
   const needed = kept.filter(({ digest }) => keys.has(digest));
   // Without the image that has its name now, a needed older one would be the name's newest again.
-  const names = new Set(isAsked ? [] : needed.map(({ name }) => keyOf(name)));
+  const named = needed.flatMap(({ name, namedMs = {} }) => [name, ...Object.keys(namedMs)]);
+  const names = new Set(isAsked ? [] : named.map(keyOf));
   const isNeeded = (image: EngineImage): boolean =>
     isAmong(image, keys) ||
     isAmong(image, names) ||
