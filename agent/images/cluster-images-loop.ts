@@ -86,8 +86,9 @@ export class ClusterImages {
     const { clock, signal } = this.#options;
     const listedMs = clock.now();
     const inUse = JSON.stringify([...(await this.#inUse()).keys()]);
-    const ended = await this.#endedBuilds();
-    for (const node of await this.#nodes.api<readonly ClusterNode[]>("/nodes", AS_SKEPD)) {
+    const nodes = await this.#nodes.api<readonly ClusterNode[]>("/nodes", AS_SKEPD);
+    const ended = await this.#endedBuilds(nodes);
+    for (const node of nodes) {
       const { ID, Status } = node;
       const Node = hostOf(node);
       try {
@@ -102,10 +103,10 @@ export class ClusterImages {
     }
   }
 
-  async #endedBuilds(): Promise<readonly Digest[]> {
+  async #endedBuilds(nodes: readonly ClusterNode[]): Promise<readonly Digest[]> {
     const { logger, signal } = this.#options;
-    const others = (await this.#nodes.others({ role: ["manager"] })).filter(isReady);
-    const asked = others.map((node) =>
+    const managers = nodes.filter((node) => node.ManagerStatus && isReady(node));
+    const asked = managers.map((node) =>
       this.#nodes
         .ask(node.ID, "GET", "/spare-builds", withTimeout(signal, PRUNE_TIMEOUT_MS))
         .catch((error: unknown) => {
@@ -113,8 +114,7 @@ export class ClusterImages {
           logger.debug({ node: hostOf(node), error: messageOf(error) }, "no list of spare builds");
         }),
     );
-    const lists = await Promise.all([this.#builds.list(), ...asked]);
-    return lists
+    return (await Promise.all(asked))
       .flat()
       .flatMap((one) => parseDigest(String(one)) ?? [])
       .slice(0, MAX_DIGESTS);
