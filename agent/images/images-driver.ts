@@ -84,8 +84,9 @@ export interface Pruner {
   /**
    * Returns the bytes that it freed.
    * @param ended what the managers have listed. Only the one with a build's hold sees its deploy end
+   * @param listedMs a build that was sent since then belongs to another deploy
    */
-  prune(ended: readonly string[]): Promise<number>;
+  prune(ended: readonly string[], listedMs: Instant): Promise<number>;
 }
 
 export class Images implements ClusterImageSource {

@@ -68,7 +68,8 @@ const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
       // Services that are newer than the list may use images that came after it.
       const listedMs = Date.now() - Number(query.get("age") ?? 0);
       const freed = await images.prune(inUse, listedMs, signal);
-      const builds = await images.spareBuilds()?.prune(query.get("ended")?.split(",") ?? []);
+      const ended = query.get("ended")?.split(",") ?? [];
+      const builds = await images.spareBuilds()?.prune(ended, listedMs);
       return freed + (builds ?? 0) + (await images.pruneEngine(inUse, signal));
     },
   ],

@@ -56,8 +56,14 @@ test("a prune removes another manager's fresh build once that one lists it", asy
   tags = [];
   images.kept = [{ digest: DIGEST, name: NAME, source: "m1", keptMs: Date.now(), isBuild: true }];
   const other = buildsWith();
-  expect([await other.list(), await other.prune([])]).toEqual([[], 0]);
-  expect(await other.prune(listed)).toBe(10);
+  expect([await other.list(), await other.prune([], Date.now())]).toEqual([[], 0]);
+  expect(await other.prune(listed, Date.now())).toBe(10);
+});
+
+test("a prune spares a listed build that another deploy has sent since", async () => {
+  tags = [];
+  images.kept = [{ digest: DIGEST, name: NAME, source: "m1", keptMs: Date.now(), isBuild: true }];
+  expect(await buildsWith().prune([DIGEST], Date.now() - 5_000)).toBe(0);
 });
 
 test("lists no build whose deploy is under way", async () => {

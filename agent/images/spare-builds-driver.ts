@@ -3,7 +3,7 @@ import { statfs } from "node:fs/promises";
 import { BUILD_REPOSITORY, isBuildTag } from "../../shared/domain/images/own-builds.ts";
 import { hostRoot } from "../../shared/node/host-root.ts";
 import { SerialQueue } from "../../shared/node/slots.ts";
-import type { Clock } from "../../shared/util/clock.ts";
+import type { Clock, Instant } from "../../shared/util/clock.ts";
 import type { Digest } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { EngineClient } from "../engine/client-driver.ts";
@@ -55,9 +55,9 @@ export class SpareBuilds implements Pruner {
     return newestFirst.flatMap(({ kept }) => kept?.digest ?? []);
   }
 
-  prune(ended: readonly string[]): Promise<number> {
+  prune(ended: readonly string[], listedMs: Instant): Promise<number> {
     for (const image of this.#options.images.kept)
-      if (ended.includes(image.digest)) this.#deployed.add(image);
+      if (ended.includes(image.digest) && image.keptMs <= listedMs) this.#deployed.add(image);
     return this.collect(true);
   }
 
