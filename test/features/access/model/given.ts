@@ -70,6 +70,7 @@ export class Given {
   readonly objects = new Map<string, Stack>();
   /** Everything that root has written by hand. */
   readonly byHand: Mark[] = [];
+  readonly #handedOver = new Set<Mark>();
 
   /** Those that exist, without the runs. */
   get present(): readonly (Service & { readonly spec: ServiceSpec })[] {
@@ -108,6 +109,11 @@ export class Given {
     return this.byHand.some((mark) => mark.volume === name && !marks?.has(mark));
   }
 
+  /** Only a hand-over obliges a node to accept what root has made. */
+  mayBeRefused(name: string): boolean {
+    return this.byHand.some((mark) => mark.volume === name && !this.#handedOver.has(mark));
+  }
+
   /** An admin who names a volume vouches for what the nodes have under that name. */
   vouchFor(name: string): void {
     for (const mark of this.byHand) {
@@ -119,6 +125,7 @@ export class Given {
     const volume = this.volume(name, stack);
     volume.writers.add(volume.owner);
     volume.owner = stack;
+    for (const mark of this.byHand) if (mark.volume === name) this.#handedOver.add(mark);
     this.vouchFor(name);
   }
 

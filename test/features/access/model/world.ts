@@ -61,6 +61,7 @@ export class World {
   readonly #accepted: Violation[] = [];
   /** The tasks and moves whose refusal is judged. */
   readonly #judged = new Set<string>();
+  readonly #endedMoves = new Set<string>();
   #isTyping = false;
   #isDenied = false;
   #movedMs = 0;
@@ -238,7 +239,7 @@ export class World {
     for (const [id, volumes, detail] of refusals) {
       if (!detail?.includes("skep access hand-over") || this.#judged.has(id)) continue;
       this.#judged.add(id);
-      if (volumes.some((name) => this.given.isContested(name))) continue;
+      if (volumes.some((name) => this.given.mayBeRefused(name))) continue;
       this.violations.push({ kind: "a node refuses a stack its own volume", detail });
     }
   }
@@ -248,7 +249,10 @@ export class World {
     const { movers, backers } = this.disks;
     const now = this.cluster.clock.now();
     const moves = await api.call("/skep/v1/volume-moves");
-    if (moves.some(({ Step }) => !ENDED_MOVES.includes(Step))) this.#movedMs = now;
+    // A move has ended at some time since the last look.
+    if (moves.some(({ ID, Step }) => !ENDED_MOVES.includes(Step) || !this.#endedMoves.has(ID)))
+      this.#movedMs = now;
+    for (const { ID, Step } of moves) if (ENDED_MOVES.includes(Step)) this.#endedMoves.add(ID);
     if (!this.#isTyping && now > this.#movedMs + AFTER_MOVE_MS) movers.clear();
     const tasks = await api.call<ApiTask[]>("/tasks");
     const live = tasks.filter(({ Status }) => !ENDED.includes(Status.State));

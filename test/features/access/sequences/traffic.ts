@@ -107,7 +107,8 @@ const ON_DOCKER: Sequences = {
         const mask = await stage.exec(service, "sed -n 's/^CapEff:.//p' /proc/1/status");
         return (BigInt(`0x${mask}`) & NET_RAW) !== 0n;
       };
-      assert.equal(await hasRawSockets("t7published"), true);
+      // Podman gives them to no container by default.
+      assert.equal(await hasRawSockets("t7published"), this.hosts?.engine !== "podman");
       assert.equal(await hasRawSockets("t7_published"), false);
       await refuses(
         joan,
