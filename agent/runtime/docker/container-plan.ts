@@ -273,12 +273,14 @@ function hostConfig(
 
 /**
  * Podman ignores a mount's `NoCopy`, so a reader could fill an empty volume from its image. It
- * heeds the option in `Binds`, which can name neither a subpath nor a path with a colon.
+ * heeds the option in `Binds`, which can name no driver, no subpath and no path with a colon.
  */
 function withNoCopyBinds({ Mounts, Binds = [] }: FileMounts): FileMounts {
   const bindOf = ({ Type, Source, Target = "", ReadOnly, VolumeOptions = {} }: Mount): string => {
     const isReader = Type === "volume" && Source && ReadOnly && VolumeOptions.NoCopy;
-    const fits = !VolumeOptions.Subpath && !`${Source}${Target}`.includes(":");
+    const { Name, Options = {} } = VolumeOptions.DriverConfig ?? {};
+    const isPlain = (Name || "local") === "local" && Object.keys(Options).length === 0;
+    const fits = isPlain && !VolumeOptions.Subpath && !`${Source}${Target}`.includes(":");
     return isReader && fits ? `${Source}:${Target}:ro,nocopy` : "";
   };
   const binds = [...Binds, ...Mounts.map(bindOf).filter(Boolean)];
