@@ -4,6 +4,7 @@ import { callerHeaders } from "../../../../shared/domain/api/api-caller.ts";
 import type { ApiService, ApiTask } from "../../../../shared/domain/api/api-types.ts";
 import { routeOf } from "../../../../shared/domain/routes/route-of.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { hasLastingMounts } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { LOGINS_PATH } from "../../../../shared/features/access/api.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { DataCluster } from "../../volumes/data-model/data-cluster.ts";
@@ -267,6 +268,8 @@ export class World {
         const has = ({ Labels = {} }: ServiceSpec): boolean => label in Labels;
         if (specsOf(service).some(has)) askers.add(vouched.some(has) ? ADMIN : stack);
       }
+      // The volume of an image's `VOLUME` follows a drain without a label.
+      if (specsOf(service).some(hasLastingMounts)) movers.add(stack);
       const state = stored.find(({ ID }) => ID === id)?.UpdateStatus?.State ?? "completed";
       const isOld = ({ ServiceID, Spec }: ApiTask): boolean =>
         ServiceID === id && codeOf({ TaskTemplate: Spec }) !== codeOf(spec);

@@ -4,9 +4,25 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../../../lib/wait.ts";
 import { createSecrets, startStorage } from "../../volume-backups/storage.ts";
-import { ok, type Sequences, SOON_MS, type Stage } from "../../volumes/sequences/stage.ts";
+import {
+  ok,
+  type Sequence,
+  type Sequences,
+  SOON_MS,
+  type Stage,
+} from "../../volumes/sequences/stage.ts";
 import { Person } from "../person.ts";
-import { adminsApp, app, colleague, prints, refuses, serving, team, up } from "./people.ts";
+import {
+  adminsApp,
+  app,
+  colleague,
+  prints,
+  refuses,
+  serving,
+  TEAM_IMAGE,
+  team,
+  up,
+} from "./people.ts";
 
 const DATA = { volumes: ["data:/data"] };
 const external = (name: string): object => ({ theirs: { external: true, name } });
@@ -23,6 +39,21 @@ async function lose(stage: Stage, joan: Person, service: string, volume: string)
     (await joan.sh("skep status")).output.includes(`skep volume forget ${volume}`),
   );
 }
+
+const READER: Sequence = {
+  title: "a grant to read a volume lets no image fill it",
+  async play(stage) {
+    const joan = await team(stage, "joan", "reader", "--volume", "empty:ro");
+    await stage.manager.engine("volume", "create", "empty");
+    const place = `--constraint node.hostname==${stage.manager.name} --stop-signal SIGKILL`;
+    const mounts = "--mount src=empty,dst=/www,ro";
+    await joan.ok(
+      `docker service create -d --name reader_web ${place} ${mounts} ${TEAM_IMAGE} sleep 1d`,
+    );
+    const script = "ls /www; touch /www/file 2>&1 | grep -o Read-only";
+    await prints(joan, `docker exec reader_web.1 sh -c '${script}'`, "Read-only");
+  },
+};
 
 export const VOLUMES: Sequences = {
   T1: {
@@ -87,6 +118,9 @@ export const VOLUMES: Sequences = {
       assert.equal(await stage.exec("t3ops_shipper", "cat /data/file"), "hers");
     },
   },
+
+  reader: READER,
+  "reader-podman": { ...READER, hosts: { engine: "podman" } },
 
   T4: {
     title: "an admin's stack does not get a team's volume by a name that both can spell",
