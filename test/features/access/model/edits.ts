@@ -21,7 +21,7 @@ import {
   TEAM_STACKS,
 } from "./specs.ts";
 import { type Actions, request, type Turn } from "./turn.ts";
-import { atMostOpen, type Verdict, type Verdicts, worst } from "./verdicts.ts";
+import { atMostOpen, open, type Verdict, type Verdicts, worst } from "./verdicts.ts";
 
 const SERVICE_KEYS = ["web", "db", "agent", "staging_db", "eu_web"];
 const TARGETS = ["/data", "/files", "/usr/bin", IMAGE_VOLUME];
@@ -233,6 +233,16 @@ export function beginUpdate(turn: Turn, { Name }: ServiceSpec): Promise<unknown>
   EDITS.code(turn, spec);
   if (turn.chance(0.4)) spec.Labels["skep.update.canary"] = "1";
   return deploy(turn, [spec]);
+}
+
+/** Sends the request of `skep run` in a project's folder, whose file may differ from what is deployed. */
+export function runFromFile(turn: Turn): Promise<unknown> {
+  const spec = draftOf(turn, keyOf(turn));
+  turn.pick([...Object.values(EDITS), ...Object.values(IMITATIONS)])(turn, spec);
+  EDITS.code(turn, spec);
+  const body = { Spec: { Services: [spec] }, Run: { End: "day" } };
+  const sent = request("POST", `/skep/v1/stacks/${turn.stack.name}/run`, body);
+  return turn.type(`skep run   # ${describeSpec(spec)}`, open, sent);
 }
 
 export function deployJob(turn: Turn): Promise<unknown> {

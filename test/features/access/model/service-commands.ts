@@ -1,6 +1,6 @@
 /** The commands for services, tasks and the other objects of a stack, which edit no file. */
 import { TASKS_PATH } from "../../../../shared/features/access/api.ts";
-import { beginUpdate, deployJob } from "./edits.ts";
+import { beginUpdate, deployJob, runFromFile } from "./edits.ts";
 import type { Service } from "./given.ts";
 import { isAnonymous, STACK_LABEL } from "./specs.ts";
 import { type Actions, request, type Turn } from "./turn.ts";
@@ -105,6 +105,7 @@ export const SERVICE_ACTIONS = {
     if (service === undefined) return;
     const volume = turn.chance(0.4) ? turn.volume() : undefined;
     const options = [volume && `-v ${volume}:/extra`, turn.chance(0.5) && "--write-volumes"];
+    if (!turn.isAdmin && turn.chance(0.5)) return runFromFile(turn);
     const words = ["skep run -d --rm", `-e CODE=${turn.who}`, ...options, service.spec.Name, "job"];
     return turn.type(words.filter(Boolean).join(" "), (verdicts) => {
       if (verdicts.isSealed(service)) return "never";
@@ -169,7 +170,7 @@ export const SERVICE_ACTIONS = {
     }
     if (atob((await admin.api.call(path)).Spec.Data ?? "") === atob(spec.Data)) return;
     const body = { ...stored.Spec, Data: btoa(`${turn.world.transcript.length}`) };
-    const sent = request("POST", `${path}/update?version=${stored.Version.Index}`, body);
+    const sent = request("POST", `/skep/v1${path}/update?version=${stored.Version.Index}`, body);
     return turn.type(`skep ${kind} set ${Name}`, verdict, sent);
   },
 
