@@ -1,6 +1,6 @@
 /** Serves the cluster's names to containers, on the agent that owns the network host. */
 import type { Capability, ContainerHooks } from "../capability/capability.ts";
-import { checkedNames } from "../network/own-service.ts";
+import { checkedNames, isUp } from "../network/own-service.ts";
 import { currentRows } from "./current-rows.ts";
 import { nameServerFindings } from "./findings.ts";
 import { plainAddress } from "./name-index.ts";
@@ -15,7 +15,7 @@ export const nameServer: Capability = {
     return {
       // The server drops a task's names before the kernel drops its rules for that task.
       beforeApply({ members }) {
-        const leaving = members.filter(({ before, after }) => before?.ready && !after?.ready);
+        const leaving = members.filter(({ before, after }) => isUp(before) && !after?.ready);
         if (leaving.length === 0) return;
         server.apply(currentRows(model, { networks: [], services: [], members: leaving }));
       },

@@ -130,3 +130,13 @@ test("a host name takes no service's or task's name", () => {
     expect(ask(name, { 2: DB, 3: { hostname: name, networkId: "a" } })).toBe("2");
   }
 });
+
+test("a task that fails its traffic check keeps all names but its service's", () => {
+  const standby = { serviceId: "db", ready: false, standby: true };
+  const rows = { 2: { serviceId: "db" }, 3: { ...standby, hostname: "db3" } };
+  expect(ask("db", rows)).toBe("2");
+  expect(ask("tasks.db", rows).split(" ").toSorted()).toEqual(["2", "3"]);
+  expect(ask("db3", rows)).toBe("3");
+  expect(ask("db", { 1: standby, 3: { ...standby, hostname: "db" } })).not.toMatch(/\d/);
+  expect(ask("db", { 1: standby }, ["db"])).toBe("1");
+});

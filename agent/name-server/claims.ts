@@ -1,7 +1,7 @@
 /** Decides who has a name on a network, and which of its holders an answer contains. */
 import type { NetworkId, TaskId } from "../../shared/util/ids.ts";
 import type { NetworkMember, NetworkService } from "../network/model.ts";
-import { isStarting, TASKS } from "../network/own-service.ts";
+import { isStarting, isUp, TASKS } from "../network/own-service.ts";
 import { type NameIndex, plainName, sorted } from "./name-index.ts";
 
 /**
@@ -90,12 +90,16 @@ function serviceClaim(
     sorted(index.model.tasksOf(id, networkId)),
   );
   const kind = named.length > 0 ? "service" : "tasks";
-  const ready = tasks.filter((task) => task.ready);
+  const ready = tasks.filter((task) => (kind === "tasks" ? isUp(task) : task.ready));
   const starting = tasks.filter(isStarting);
   const own = starting.filter((task) => task.taskId === taskId);
   if (own.length > 0 && checkedNames.includes(name)) return { kind, virtualIps, members: own };
   // Programs read an empty `tasks.NAME` as "no member runs yet".
   if (ready.length > 0 || kind === "tasks") return { kind, virtualIps, members: ready };
+  const standby = tasks.filter((task) => task.standby && task.taskId === taskId);
+  // A failing traffic check must not make the health check fail too.
+  if (standby.length > 0 && checkedNames.includes(name))
+    return { kind, virtualIps, members: standby };
   const hosts = starting.filter((task) => task.hostname === name && !task.hostnameFromNode);
   return { kind, virtualIps, members: own.length > 0 ? own : hosts };
 }
@@ -120,7 +124,7 @@ function memberClaim(
   const own = holders.filter((member) => member.taskId === taskId);
   // No two containers have the same id, so one of the nodes has reported a false one.
   if (kind === "container id" && holders.length > 1) return { kind, members: own };
-  const ready = holders.filter((member) => member.ready);
+  const ready = holders.filter(isUp);
   // Members of a clustered program must find each other to become healthy.
   const starting = kind === "attached" ? [] : holders.filter(isStarting);
   const isNew = own.some(isStarting);

@@ -78,10 +78,12 @@ export interface NetworkMember {
   readonly hostnameFromNode: boolean;
   /** The short form. Empty until the task runs. */
   readonly containerId: string;
-  /** About to stop. A member that is neither ready nor leaving is starting. */
+  /** About to stop. A member that is neither ready, standby nor leaving is starting. */
   readonly leaving: boolean;
   /** Running, healthy and not stopping: gets new connections. */
   readonly ready: boolean;
+  /** Not ready only because it fails its traffic check. Its own names and `tasks.NAME` have it. */
+  readonly standby?: boolean;
   /** The node's address, for a task on its host's network. */
   readonly hostAddr: IpAddress | "";
   readonly hostPorts: readonly Port[];

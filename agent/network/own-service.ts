@@ -13,9 +13,14 @@ interface Member {
   readonly serviceId: string;
   readonly ready: boolean;
   readonly leaving?: boolean;
+  readonly standby?: boolean;
 }
 
-export const isStarting = ({ ready, leaving }: Member): boolean => !ready && leaving !== true;
+/** True if the task runs, is healthy and does not stop, whatever its traffic check says. */
+export const isUp = (member: Member | undefined): boolean =>
+  member?.ready === true || member?.standby === true;
+
+export const isStarting = (member: Member): boolean => !isUp(member) && member.leaving !== true;
 
 /**
  * Places where a word is a host: in a URL, after a host option, before a port, or as an argument of
@@ -56,9 +61,12 @@ export function withOwnTask<One extends Member>(
 ): readonly One[] {
   const isPeer = (one: One, of: One): boolean =>
     one.serviceId === of.serviceId && one.networkId === of.networkId;
-  const alone = own
-    .filter((self) => self.serviceId !== "" && isStarting(self))
-    .filter((self) => checksItself || !members.some((one) => one.ready && isPeer(one, self)));
+  const alone = own.filter((self) => {
+    if (self.serviceId === "" || self.ready || self.leaving) return false;
+    const hasPeer = members.some((one) => one.ready && isPeer(one, self));
+    // A failing traffic check must not make the health check fail too.
+    return self.standby ? checksItself && !hasPeer : checksItself || !hasPeer;
+  });
   if (alone.length === 0) return members;
   return [
     ...members.filter((one) => !alone.some((self) => isPeer(one, self))),

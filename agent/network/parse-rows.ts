@@ -235,6 +235,7 @@ function parseMember(row: Unchecked<NetworkMember>, networkOf: Known): NetworkMe
     containerId: row.containerId ?? "",
     leaving: row.leaving ?? false,
     ready: row.ready ?? false,
+    ...(row.standby && { standby: true }),
     hostAddr,
     hostPorts: parsePorts(row.hostPorts),
     ...parseRouted(row),

@@ -235,6 +235,8 @@ export interface Runtime {
     resume: Resume,
     signal: AbortSignal,
   ): Promise<PausableTask | undefined>;
+  /** True if the task is paused by `beforePause`, or was at some time since then. */
+  wasPausedSince?(taskId: TaskId, sinceMs: Instant): boolean;
   /** Also removes anonymous volumes, unless `keepsVolumes` is set. */
   remove(taskId: TaskId, signal: AbortSignal, keepsVolumes?: boolean): Promise<void>;
   /**

@@ -1,5 +1,6 @@
 /** Carries out one task's steps, with the runtime, the network and the task's volumes. */
 
+import type { Socket } from "node:net";
 import { ownDevicesOf } from "../../shared/domain/devices/node-devices.ts";
 import { hostPortsOfTask } from "../../shared/domain/network/port-bindings.ts";
 import type { Port, TaskStatus } from "../../shared/domain/objects.ts";
@@ -12,8 +13,10 @@ import type { LeasedSlots } from "../../shared/node/leased-slots.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { Rng } from "../../shared/util/rng.ts";
+import { dialInside } from "../http/task-port/forward-driver.ts";
 import type { NodeNetwork } from "../network/network.ts";
 import type { ContainerNetworking, Observed, RunnableTask } from "../runtime/runtime.ts";
+import { dialDirectly } from "../sockets/dial/dial-driver.ts";
 import { ContainerHooks } from "./container-hooks-driver.ts";
 import { awaitHostPorts } from "./host-ports-driver.ts";
 import { awaitListeners, listenersOf } from "./listening-driver.ts";
@@ -110,6 +113,18 @@ export class TaskSteps {
     if (observed === undefined) return [];
     const chosen = observed.state === "running" ? (this.#attached?.hostPorts ?? []) : [];
     return [...observed.ports, ...chosen];
+  }
+
+  /** Connects to a port of the running task, at an address of a cluster network if it has one. */
+  dial(port: number, { pid, ports }: Observed): Promise<Socket | undefined> {
+    const { runtime, network } = this.#host;
+    const { ipv4, ipv6 } = this.#attached?.networks[0] ?? {};
+    const host = ipv4 ?? ipv6;
+    if (host !== undefined) return (network?.dial ?? dialDirectly)({ host, port });
+    if (runtime.name !== "process") return dialInside(pid, port);
+    // A process has a port of its host for each port that it publishes.
+    const mapped = ports.find((one) => one.protocol === "tcp" && one.targetPort === port);
+    return dialInside(undefined, mapped?.publishedPort ?? port);
   }
 
   /** Waits for networks without a slot. */

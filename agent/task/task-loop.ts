@@ -1,5 +1,6 @@
 /** Runs one task: keeps its status, and starts each step that next-step.ts chooses in turn. */
 
+import { checkOf } from "../../shared/domain/labels/check-labels.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { START_TIMEOUT_LABEL } from "../../shared/domain/labels/start-timeout.ts";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
@@ -30,6 +31,7 @@ import {
   verdictOfError,
 } from "./next-step.ts";
 import { type TaskHost, TaskSteps } from "./steps-driver.ts";
+import { type CheckedTask, runTrafficCheck } from "./traffic-check-driver.ts";
 
 /** After this many failures, the engine's error fails the task. */
 const MAX_ATTEMPTS = 3;
@@ -74,6 +76,7 @@ export class TaskLoop {
   #mayBeSlow: boolean | undefined;
   #startTimeout: Timer | undefined;
   #unstartedStop: Timer | undefined;
+  #trafficCheck: AbortController | undefined;
   /** True if no earlier agent can have started the task, so that its status tells whether it has. */
   isNew = false;
 
@@ -252,6 +255,7 @@ export class TaskLoop {
         remake: this.#remake,
       });
       if (step.kind === "wait") {
+        this.#beginTrafficCheck();
         this.#tellStartPeriod();
         return;
       }
@@ -260,10 +264,12 @@ export class TaskLoop {
         return;
       }
       if (step.kind === "forget") {
+        this.#trafficCheck?.abort();
         this.#startTimeout?.cancel();
         this.#host.onForgotten(this.id);
         return;
       }
+      if (step.kind !== "inspect" && step.kind !== "connect") this.#trafficCheck?.abort();
       if (step.kind === "become") this.#become(step.verdict);
       else if (step.kind === "announce") this.#announce();
       else this.#operate(step);
@@ -301,6 +307,32 @@ export class TaskLoop {
     else this.#become({ state: "starting", message: "starting", ...error });
   }
 
+  /** The status keeps its time, which tells since when the task runs. */
+  #beginTrafficCheck(): void {
+    const { id, observed } = this;
+    const last = this.#status.check;
+    if (
+      last === undefined ||
+      observed === undefined ||
+      this.#trafficCheck?.signal.aborted === false
+    )
+      return;
+    const check = checkOf(this.#host.attachable(id)?.spec);
+    if (check === undefined) return;
+    this.#trafficCheck = new AbortController();
+    const dial: CheckedTask["dial"] = (port) => this.#steps.dial(port, observed);
+    const onResult: CheckedTask["onResult"] = (result) => {
+      if (this.#status.state !== "running") return;
+      this.#status = { ...this.#status, check: result };
+      this.#host.onStatus(id, this.#status);
+    };
+    void runTrafficCheck(
+      this.#host,
+      { id, check, last, dial, onResult },
+      this.#trafficCheck.signal,
+    );
+  }
+
   #awaitHealth(): void {
     if (reasonOf(this.#status)?.kind === "not-healthy-yet") return;
     this.#become({
@@ -321,12 +353,14 @@ export class TaskLoop {
     const { volumes } = this.#steps;
     if (verdict.state !== this.#status.state) this.#removals = 0;
     if (verdict.state !== "starting") this.#startTimeout?.cancel();
+    const isChecked = verdict.state === "running" && checkOf(this.#host.attachable(this.id)?.spec);
     this.#status = {
       ...verdict,
       timestampMs: this.#host.clock.now(),
       ...(container && { container }),
       ...(ports.length > 0 && { ports }),
       ...(volumes && { volumes: volumes.found }),
+      ...(isChecked && { check: { passes: false, detail: "no result yet" } }),
     };
     this.#failures = 0;
     this.#host.onStatus(this.id, this.#status);
@@ -401,6 +435,7 @@ export class TaskLoop {
 
   /** Keeps the container. */
   close(): void {
+    this.#trafficCheck?.abort();
     this.#unstartedStop?.cancel();
     this.#slowStart?.cancel();
     this.#startTimeout?.cancel();

@@ -3,6 +3,8 @@
 import type { ApiNode, ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
 import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { LABELS } from "../../shared/domain/gen/labels.ts";
+import { SERVE_LABEL } from "../../shared/domain/labels/check-labels.ts";
+import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import type { NodeReason, Sickness } from "../../shared/domain/nodes/node-reason.ts";
 import { nodeReasonIn, sicknessIn } from "../../shared/domain/old-texts/node.ts";
 import { updateReasonIn } from "../../shared/domain/old-texts/service.ts";
@@ -82,6 +84,8 @@ export function serviceFacts(
       state === undefined ? undefined : { state: state as UpdateFacts["state"], message, reason },
     waitsFor: awaiting?.Status.Err,
     heldBy: reason?.kind === "awaits-services" ? message : undefined,
+    // Only the tasks with a check have a result, so the default changes no other service.
+    serve: labelOf(spec, SERVE_LABEL) ?? "all",
   };
 }
 
@@ -97,7 +101,7 @@ function modeOf({ Mode = {} }: ServiceSpec): Pick<ServiceFacts, "mode" | "replic
 }
 
 export function taskFacts(task: ApiTask, version = 0): TaskFacts {
-  const { State, Err, Timestamp = "" } = task.Status;
+  const { State, Err, Timestamp = "", SkepCheck } = task.Status;
   return {
     id: task.ID,
     slot: task.Slot ?? 0,
@@ -109,6 +113,7 @@ export function taskFacts(task: ApiTask, version = 0): TaskFacts {
     createdMs: Date.parse(task.CreatedAt ?? "") || 0,
     message: Err || undefined,
     reason: Err ? apiReason(task) : undefined,
+    check: SkepCheck && { passes: SkepCheck.Passes, detail: SkepCheck.Detail },
   };
 }
 

@@ -114,6 +114,11 @@ export function imageText(image = ""): string {
   return image.replace(/@sha256:.*/, "");
 }
 
+function servingText({ DesiredState, Status: { SkepCheck: check } }: ApiTask): string {
+  if (check === undefined || DesiredState !== "running") return "";
+  return check.Passes ? ", serving" : `, not serving (${check.Detail})`;
+}
+
 function taskRow(task: ApiTask, name: string, node: string, context: TaskRowContext): OutputRow {
   const age = formatAgo(task.Status.Timestamp, context.now);
   const error = task.Status.Err ?? "";
@@ -123,7 +128,7 @@ function taskRow(task: ApiTask, name: string, node: string, context: TaskRowCont
     Image: imageText(task.Spec?.ContainerSpec?.Image),
     Node: node,
     DesiredState: capital(task.DesiredState),
-    CurrentState: `${capital(task.Status.State)} ${age}`.trimEnd(),
+    CurrentState: `${capital(task.Status.State)} ${age}`.trimEnd() + servingText(task),
     Error: error === "" ? "" : `"${context.trunc ? shortened(error, ERROR_WIDTH) : error}"`,
     Ports: portsText(task.Status.PortStatus?.Ports),
   };

@@ -56,7 +56,9 @@ export function rolloutOf(
     else outdated += 1;
   }
   const told = present.map((task) => taskFacts(task, Number(task.isUpToDate)));
-  const counted = replicasOf(facts, told, nodeOf);
+  // The one task that serves is updated last.
+  const serve = facts.serve === "one" && outdated > 0 ? undefined : facts.serve;
+  const counted = replicasOf({ ...facts, serve }, told, nodeOf);
   const wanted = counted.wanted + (isPerNode ? outdated : 0);
   const running = present.filter(
     (task) =>

@@ -42,7 +42,7 @@ import {
   serviceRow,
 } from "./network-wire.ts";
 import type { NetworkAck } from "./parse-message.ts";
-import { ServingTasks } from "./serving-tasks.ts";
+import { isStandby, ServingTasks } from "./serving-tasks.ts";
 import { SharedAddresses } from "./shared-addresses.ts";
 
 const NONE: readonly never[] = [];
@@ -225,7 +225,8 @@ export class NetworkView {
   #setMembers(task: Task): void {
     const node = this.#nodes.get(task.nodeId);
     const ready = this.#serving.isReady(task);
-    const names = node && this.#names.of(task, node);
+    const own = node && this.#names.of(task, node);
+    const names = isStandby(task, node) ? { ...own, standby: true } : own;
     for (const attachment of task.networks) {
       // A node without a network host is unreachable.
       const row =

@@ -62,6 +62,7 @@ const MAX_HEALTH_EVENTS = 1_000;
 const MAX_PORTS = 65_535;
 const MAX_VOLUMES = 1_000;
 const MAX_MESSAGE = 512;
+const MAX_CHECK_DETAIL = 100;
 const MAX_ERROR = 2_048;
 const MAX_HEALTH_OUTPUT = 4_096;
 const MAX_CONTAINER_ID = 128;
@@ -147,6 +148,13 @@ function parseUpdate(wire: skep.v1.TaskStatusUpdate.$Properties): ReportedStatus
     ...(status?.container && { container: parseContainer(status.container) }),
     ...(ports.length > 0 && { ports }),
     ...(status?.withdrawn === true && { withdrawn: true }),
+    ...(status?.check &&
+      state === "running" && {
+        check: {
+          passes: status.check.passes === true,
+          detail: plainLine(status.check.detail ?? "", MAX_CHECK_DETAIL),
+        },
+      }),
   };
   const skipped = listOf("skipped", wire.skipped, MAX_SKIPPED).map((one) => ({
     state: parseState("skipped.state", one.state),

@@ -2,8 +2,9 @@
  * Decides which running tasks get new connections. Tasks on a silent node leave names and
  * balancing, unless they are their service's last ones: a node that only the managers can't reach
  * still serves, and otherwise nothing is lost by trying. The same holds for a node without an
- * address, whose own containers still reach its tasks.
+ * address, whose own containers still reach its tasks. A task that fails its traffic check gets none.
  */
+import { failsCheck } from "../../shared/domain/labels/check-labels.ts";
 import { lacksAddress } from "../../shared/domain/nodes/data-address.ts";
 import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
@@ -24,7 +25,7 @@ export class ServingTasks {
    */
   put({ id, serviceId }: Task, task: Task | undefined, node: Node | undefined): readonly TaskId[] {
     const had = this.#hasHeard(serviceId);
-    const serves = task?.status.state === "running" && !isLeaving(task);
+    const serves = task?.status.state === "running" && !isLeaving(task) && !failsCheck(task);
     const absence = serves
       ? (absenceOf(node) ?? (lacksAddress(node) ? "silent" : undefined))
       : "gone";
@@ -46,4 +47,9 @@ export class ServingTasks {
   #hasHeard(serviceId: ServiceId): boolean {
     return serviceId !== "" && this.#heard.has(serviceId);
   }
+}
+
+/** True if only its traffic check keeps the task from being ready. */
+export function isStandby(task: Task, node: Node | undefined): boolean {
+  return failsCheck(task) && !isLeaving(task) && !absenceOf(node) && !lacksAddress(node);
 }

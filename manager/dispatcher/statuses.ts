@@ -1,12 +1,13 @@
 /** Batches reported task statuses, and decides which ones apply. */
 
 import { copyTask } from "../../shared/domain/gen/objects.ts";
+import { checkOf } from "../../shared/domain/labels/check-labels.ts";
 import type { FoundVolume, Port, Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { compareTaskStates, isTerminal } from "../../shared/domain/task-state.ts";
 import { milestonesAfter, type StateTime } from "../../shared/domain/tasks/milestones.ts";
 import { isSameStatus } from "../../shared/domain/tasks/same-status.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import type { NodeId, TaskId } from "../../shared/util/ids.ts";
+import { type NodeId, specRevisionId, type TaskId } from "../../shared/util/ids.ts";
 import { CHANGES_A_WRITE, type WriteTx } from "../store/types.ts";
 import { noteUnmarked } from "../volumes/owner.ts";
 import { noteVolumes } from "../volumes/reports.ts";
@@ -75,6 +76,9 @@ export function applyStatuses(
     const hasEnded = reported.state === "orphaned" && !isTerminal(task.status.state);
     const status: TaskStatus = hasEnded ? { ...reported, state: "shutdown" } : reported;
     if (!counts(task.status, status)) continue;
+    // A result that nobody has asked for would raise the feature level in use.
+    const revision = status.check && specRevisionId(task.serviceId, task.specVersion);
+    if (revision && !checkOf(tx.get("specRevision", revision)?.spec)) continue;
     const after = copyTask(task);
     after.status = ownStatus(task, status, now);
     const milestones = milestonesAfter(task, [...skipped, status], now);

@@ -75,7 +75,7 @@ function taskText(task: Task, spec: string, networkText: (id: NetworkId) => stri
 }
 
 function statusText(status: TaskStatus): string {
-  const { timestampMs, state, message, err, container, ports } = status;
+  const { timestampMs, state, message, err, container, ports, check } = status;
   const containerStatus =
     container &&
     `{"ContainerID":${text(container.containerId)},"PID":${container.pid}` +
@@ -84,6 +84,7 @@ function statusText(status: TaskStatus): string {
     `{"Timestamp":"${timestamp(timestampMs)}","State":"${state}","Message":${text(message)}` +
     field("Err", err) +
     field("SkepReason", reasonOf(status)) +
+    field("SkepCheck", check && { Passes: check.passes, Detail: check.detail }) +
     (containerStatus ? `,"ContainerStatus":${containerStatus}` : "") +
     `,"PortStatus":${ports?.length ? text({ Ports: ports.map(renderPort) }) : "{}"}}`
   );

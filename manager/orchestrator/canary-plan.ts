@@ -9,6 +9,7 @@ import { fallbackFor } from "./fallback.ts";
 import { servedTo } from "./hold.ts";
 import { CANARY_WAIT_LABEL } from "./labels.ts";
 import { endedByItself, updateRulesOf } from "./policy.ts";
+import { hasArrived } from "./turns.ts";
 import { becauseOf, failUpdate, putService, withStatus } from "./update-status.ts";
 
 /** Scaling and placement give tasks of either version, so the version alone does not tell. */
@@ -90,9 +91,7 @@ export function planWaitingCanary(
     putService(plan, service, { ...updating, canary: { phase: "replacing" } });
     return;
   }
-  const isHealthy = tasks.every(
-    (task) => task.status.state === "running" && !plan.isOutOfTouch(task),
-  );
+  const isHealthy = tasks.every((task) => hasArrived(service, task) && !plan.isOutOfTouch(task));
   const known = service.canary?.healthySinceMs;
   const since = isHealthy ? plan.waitingSince(known ?? now) : undefined;
   const waitMs = canaryWaitMs(service.spec);

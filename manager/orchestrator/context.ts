@@ -68,6 +68,8 @@ export class Plan {
   readonly changed: Set<string> = new Set();
   /** The tasks that bring the present spec to slots which a stop has left with an earlier one. */
   readonly resumed: Map<string, TaskId> = new Map();
+  /** See turns.ts. */
+  isTurnTaken = false;
   #filled = 0;
   #isUntried: boolean | undefined;
   #isUnproven: boolean | undefined;

@@ -1,4 +1,5 @@
 /** The labels that change how the orchestrator updates and replaces a service's tasks. */
+import { CHECK_INTERVAL_LABEL, SERVE_LABEL } from "../../shared/domain/labels/check-labels.ts";
 import { DURATION, type Label, lacks } from "../../shared/domain/labels/service-labels.ts";
 import { START_TIMEOUT_LABEL } from "../../shared/domain/labels/start-timeout.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -72,4 +73,6 @@ export const ORCHESTRATOR_LABELS: readonly Label[] = [
   UPDATE_TIMEOUT_LABEL,
   FAILOVER_LABEL,
   START_TIMEOUT_LABEL,
+  CHECK_INTERVAL_LABEL,
+  SERVE_LABEL,
 ];

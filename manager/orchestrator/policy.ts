@@ -1,5 +1,6 @@
 /** Reads policies from specs, with Swarm's defaults. Times are in milliseconds. */
 
+import { failsCheck } from "../../shared/domain/labels/check-labels.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
@@ -159,7 +160,11 @@ export function isLost(node: Node | undefined): boolean {
   return node === undefined || node.status.state === "down" || node.spec.Availability === "drain";
 }
 
-/** Returns the task whose state is the most advanced. */
+/** Returns the task whose state is the most advanced. Among equals, one that serves comes first. */
 export function furthest(tasks: readonly Task[]): Task | undefined {
-  return tasks.toSorted((a, b) => compareTaskStates(b.status.state, a.status.state))[0];
+  return tasks.toSorted(
+    (a, b) =>
+      compareTaskStates(b.status.state, a.status.state) ||
+      Number(failsCheck(a)) - Number(failsCheck(b)),
+  )[0];
 }

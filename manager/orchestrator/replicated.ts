@@ -1,5 +1,6 @@
 /** Plans replicated services: as many occupied slots as replicas. */
 
+import { serveOf } from "../../shared/domain/labels/check-labels.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
@@ -11,6 +12,7 @@ import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { removals } from "./orchestrator-actions.ts";
 import type { Slot } from "./service-view.ts";
+import { rankOf, takeTurn } from "./turns.ts";
 
 /**
  * Fewer than a write's usual changes, since it also places them. More would lengthen the leader's
@@ -52,6 +54,7 @@ interface Candidate {
 
 /**
  * Takes from the nodes with most tasks first; there, tasks that don't run, then the highest slots.
+ * With a traffic check, the tasks that serve go last on all nodes.
  */
 function scaleDown(plan: Plan, service: Service, replicas: number): void {
   const occupied = [...plan.view.slots.values()].filter((slot) => slot.occupied);
@@ -70,8 +73,13 @@ function scaleDown(plan: Plan, service: Service, replicas: number): void {
   const keeper = candidates.find(({ slot }) => slot.key === key);
   if (keeper) keeper.copy = -1;
   candidates.sort((a, b) => a.copy - b.copy);
-  for (const { slot } of candidates.slice(replicas).slice(-MAX_REMOVALS)) {
-    plan.act(...removals(slot.tasks));
+  const serve = serveOf(service.spec);
+  if (serve !== undefined) {
+    const rank = (one: Candidate): number => (one === keeper ? 3 : rankOf(plan, one.slot.key));
+    candidates.sort((a, b) => rank(b) - rank(a));
+  }
+  for (const { slot } of candidates.slice(replicas).slice(serve === "one" ? -1 : -MAX_REMOVALS)) {
+    if (takeTurn(plan, slot.tasks)) plan.act(...removals(slot.tasks));
   }
 }
 

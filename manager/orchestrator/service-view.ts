@@ -3,6 +3,7 @@
  * changed. A slot's key is its number, or its node for global services.
  */
 
+import { serveOf } from "../../shared/domain/labels/check-labels.ts";
 import type { Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
@@ -149,7 +150,8 @@ export class ServiceView {
 
   /** Updates the marked slots and clears the marks. */
   takeTouched(nodes: Nodes): Touched {
-    const whole = this.allTouched;
+    // Where one task serves, each slot's stop depends on all others: see turns.ts.
+    const whole = this.allTouched || serveOf(this.service?.spec) === "one";
     const keys = [...new Set([...(whole ? this.slots.keys() : []), ...this.touched])];
     const slots = keys.flatMap((key) => this.slots.get(key) ?? []);
     if (whole) this.stale.clear();

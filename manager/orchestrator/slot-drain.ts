@@ -16,6 +16,7 @@ import { isOnTrial, isUnsureSuccessor } from "./fallback.ts";
 import { desire } from "./orchestrator-actions.ts";
 import { endedByItself, furthest, isLost, restartRulesOf } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
+import { hasArrived, takeTurn } from "./turns.ts";
 
 /** Whether the task, on a lost or drained node, stays until the slot's next one runs. */
 export function runsUntilReplaced({ view, context }: Plan, service: Service, task: Task): boolean {
@@ -32,8 +33,8 @@ export function runsUntilReplaced({ view, context }: Plan, service: Service, tas
 
 export function planHandover(plan: Plan, service: Service, slot: Slot, task: Task): void {
   const others = slot.tasks.filter((other) => other.id !== task.id && isWanted(other));
-  if (others.some((other) => other.status.state === "running" && !plan.isOutOfTouch(other))) {
-    plan.act(desire(task, "shutdown"));
+  if (others.some((other) => hasArrived(service, other) && !plan.isOutOfTouch(other))) {
+    if (takeTurn(plan, [task])) plan.act(desire(task, "shutdown"));
     return;
   }
   const newest = slot.tasks.at(-1) ?? task;

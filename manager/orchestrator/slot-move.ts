@@ -13,6 +13,7 @@ import { isLost, shouldRestart } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 import { runsUntilReplaced } from "./slot-drain.ts";
 import { waitsOnSickNode } from "./slot-sick.ts";
+import { hasArrived, takeTurn } from "./turns.ts";
 
 /** Time for a large image. */
 const MOVE_TIMEOUT_MS = 600_000;
@@ -42,14 +43,16 @@ export function planMove(plan: Plan, service: Service, slot: Slot): boolean {
   // The next plan moves the task elsewhere, if that is still worth it.
   if (isLost(nodes.get(next.nodeId)) || waitsOnSickNode(plan, next))
     plan.act(desire(next, "remove"));
-  else if (next.status.state === "running") plan.act(desire(old, "shutdown"));
-  else if (failure !== undefined) giveUp(plan, service, next, failure);
+  else if (hasArrived(service, next)) {
+    if (takeTurn(plan, [old])) plan.act(desire(old, "shutdown"));
+  } else if (failure !== undefined) giveUp(plan, service, next, failure);
   else if (
     isTerminal(old.status.state) ||
     (isLost(nodes.get(old.nodeId)) &&
       !plan.isOutOfTouch(old) &&
       !runsUntilReplaced(plan, service, old))
   ) {
+    if (!takeTurn(plan, [old])) return true;
     const rules = plan.view.restartRules(service, old);
     const isNeeded = shouldRestart(old, slot.tasks, rules);
     plan.act(desire(old, "shutdown"), ...(isNeeded ? [] : [desire(next, "remove")]));

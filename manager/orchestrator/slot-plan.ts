@@ -39,6 +39,7 @@ import { planMove } from "./slot-move.ts";
 import { maybeLeave, standsInFor, wouldRunTwice } from "./slot-sick.ts";
 import { excludesPredecessor, holderFor, maybeRefuse, planTakeover } from "./slot-successor.ts";
 import { planResume } from "./stopped.ts";
+import { takeTurn } from "./turns.ts";
 
 const MAX_STOP_WAIT_MS = 60_000;
 
@@ -64,7 +65,7 @@ export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): 
     } else if (isStranded && runsUntilReplaced(plan, service, task)) {
       planHandover(plan, service, slot, task);
     } else if (isTerminal(task.status.state) || isStranded) {
-      planRestart(plan, service, slot, task, isStranded, goal);
+      if (takeTurn(plan, [task])) planRestart(plan, service, slot, task, isStranded, goal);
     } else planStart(plan, service, slot, task, goal);
   }
 }

@@ -34,6 +34,7 @@ import { changeTask, desire } from "./orchestrator-actions.ts";
 import { isPaused } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
 import { sickObstacle } from "./slot-sick.ts";
+import { takeTurn } from "./turns.ts";
 
 /** A script may still be labelling a node, or an agent restarting. */
 export const REFUSAL_MS = 20_000;
@@ -64,7 +65,7 @@ export function planTakeover(plan: Plan, service: Service, next: Task, old: Task
     return;
   }
   const isPrepared = next.status.state === "ready" && sickObstacle(plan, next, old) === undefined;
-  if (isPrepared && nodes.get(next.nodeId)?.status.state === "ready") {
+  if (isPrepared && nodes.get(next.nodeId)?.status.state === "ready" && takeTurn(plan, [old])) {
     plan.act(desire(old, "shutdown"));
   }
 }

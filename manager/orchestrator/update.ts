@@ -1,5 +1,6 @@
 /** Plans rolling updates: which slots to replace now, and whether the update failed or finished. */
 
+import { serveOf } from "../../shared/domain/labels/check-labels.ts";
 import { isInStack } from "../../shared/domain/labels/service-labels.ts";
 import { isUnreachable, mustStop } from "../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts";
@@ -33,6 +34,7 @@ import {
 import type { Slot } from "./service-view.ts";
 import { standInOf } from "./slot-sick.ts";
 import { isAtWork, REFUSAL_MS } from "./slot-successor.ts";
+import { hasArrived, rankOf, takeTurn } from "./turns.ts";
 import { newUpdateRun, type UpdateRun } from "./update-run.ts";
 import { becauseOf, failUpdate, finished, putService, withStatus } from "./update-status.ts";
 
@@ -67,6 +69,7 @@ export function planUpdate(
   // Only when a run starts or ends, because there may be very many.
   const staleKeys = (): readonly string[] => {
     const stale = [...view.stale].filter(mayUpdate).sort(byKey);
+    if (serveOf(service.spec)) stale.sort((a, b) => rankOf(plan, a) - rankOf(plan, b));
     return isHeldBack(service) ? chooseCanary(plan, service, stale) : stale;
   };
   if (isWaiting) planWaitingCanary(plan, service, touched, staleKeys);
@@ -77,7 +80,7 @@ export function planUpdate(
   }
   if (view.update === undefined) {
     const stale = staleKeys();
-    const starting = startingTasks(plan);
+    const starting = startingTasks(plan, service);
     // A client that polls must see why its update went back, also if no task has to change.
     const hasFailed = state === "rollback_started" && service.previousSpec === undefined;
     if (stale.length === 0 && starting.size === 0 && !isHeldBack(service) && !hasFailed) {
@@ -110,20 +113,24 @@ export function planUpdate(
 }
 
 /** An earlier leader's workers wait for them. */
-function startingTasks(plan: Plan): ReadonlyMap<string, TaskId> {
+function startingTasks(plan: Plan, service: Service): ReadonlyMap<string, TaskId> {
   const { view, context } = plan;
   const starting = new Map<string, TaskId>();
   for (const slot of view.slots.values()) {
     const task = slot.tasks.find(
       (one) =>
         isWanted(one) &&
-        compareTaskStates(one.status.state, "running") < 0 &&
+        isOnItsWay(service, one) &&
         !isAway(plan, one) &&
         !view.isDirty(one, context.nodes),
     );
     if (task !== undefined) starting.set(slot.key, task.id);
   }
   return starting;
+}
+
+function isOnItsWay(service: Service, task: Task): boolean {
+  return compareTaskStates(task.status.state, "running") <= 0 && !hasArrived(service, task);
 }
 
 /** Whether the task is bound to a node that is down. */
@@ -230,7 +237,7 @@ function maybeTimeOut({ plan, service, rules, run }: Input, touched: readonly st
   const { view, context } = plan;
   const slotTasks = (key: string): readonly Task[] => view.slots.get(key)?.tasks ?? [];
   for (const task of touched.flatMap(slotTasks)) {
-    if (task.status.state !== "running" || !hasNewSpec(plan, service, task)) continue;
+    if (!hasArrived(service, task) || !hasNewSpec(plan, service, task)) continue;
     run.progressMs = plan.waitingSince(run.progressMs, task.meta.updatedMs);
   }
   const waiting = [...run.inFlight].flatMap(([key, id]) =>
@@ -248,9 +255,11 @@ function maybeTimeOut({ plan, service, rules, run }: Input, touched: readonly st
     plan.wake(failsAt);
     return false;
   }
-  const { err, message } = newest.status;
+  const { err, message, check } = newest.status;
   const timeout = service.spec.Labels?.[UPDATE_TIMEOUT_LABEL.name] ?? "";
-  failUpdate(plan, service, { kind: "timed-out", timeout, detail: err || message });
+  const detail =
+    check?.passes === false ? `its task fails its check (${check.detail})` : err || message;
+  failUpdate(plan, service, { kind: "timed-out", timeout, detail });
   return true;
 }
 
@@ -291,21 +300,29 @@ function settle({ plan, service, rules, run }: Input, slot: Slot, task: Task): v
     return;
   }
   const gone = (!isWanted(task) || isAway(plan, task)) && !isTerminal(task.status.state);
-  if (!gone && compareTaskStates(task.status.state, "running") < 0) return;
-  if (!run.resting.has(slot.key)) run.resting.set(slot.key, plan.context.now);
+  if (!gone && isOnItsWay(service, task)) return;
   // Start-first: the old tasks may stop now.
-  const hasArrived = task.status.state === "running" || hasEndedWell(plan, service, run, task);
-  if (hasArrived && !gone) plan.act(...stopOutdated(plan, slot));
+  const relieves = task.status.state === "running" || hasEndedWell(plan, service, run, task);
+  if (relieves && !gone && !stopOutdated(plan, slot)) return;
+  if (!run.resting.has(slot.key)) run.resting.set(slot.key, plan.context.now);
 }
 
-/** Other tasks of the new spec stand in for each other after a lost node: see planSurplus. */
+/**
+ * Other tasks of the new spec stand in for each other after a lost node: see planSurplus.
+ * @returns false if the tasks wait for their turn
+ */
 function stopOutdated(
-  { view, context }: Plan,
+  plan: Plan,
   slot: Slot,
   mayStop: (task: Task) => boolean = () => true,
-): readonly Change[] {
-  const outdated = slot.tasks.filter((task) => isWanted(task) && view.isDirty(task, context.nodes));
-  return outdated.filter(mayStop).map((task) => desire(task, "shutdown"));
+): boolean {
+  const { view, context } = plan;
+  const outdated = slot.tasks.filter(
+    (task) => isWanted(task) && view.isDirty(task, context.nodes) && mayStop(task),
+  );
+  if (!takeTurn(plan, outdated)) return false;
+  plan.act(...outdated.map((task) => desire(task, "shutdown")));
+  return true;
 }
 
 /** A task on a node that is down may be healthy, so `planGap` decides when it ends. */
@@ -329,7 +346,13 @@ function startSlots(
   }
   let started = 0;
   const later: string[] = [];
-  while (run.inFlight.size < limit && started < MAX_STARTS) {
+  const takesTurns = serveOf(input.service.spec) === "one";
+  // Another task may serve by now.
+  if (takesTurns) run.queue.sort((a, b) => rankOf(input.plan, b) - rankOf(input.plan, a));
+  while (
+    (takesTurns ? isNextInTurn(input, limit) : run.inFlight.size < limit) &&
+    started < MAX_STARTS
+  ) {
     const key = run.queue.pop();
     if (key === undefined) break;
     // Its node was paused since the slot was queued.
@@ -344,6 +367,18 @@ function startSlots(
     started += 1;
   }
   run.queue.unshift(...later);
+}
+
+/**
+ * Where one task serves, healthy slots start one at a time. A slot may overtake one that must stop
+ * after it, or they would wait for each other.
+ */
+function isNextInTurn({ plan, run }: Input, limit: number): boolean {
+  const rank = rankOf(plan, run.queue.at(-1) ?? "");
+  const ahead = [...run.inFlight.keys()].filter(
+    (key) => run.resting.has(key) || rankOf(plan, key) <= rank,
+  );
+  return ahead.length < (rank === 0 ? limit : 1);
 }
 
 /** True if the slot's task must leave its node, and runs on until its data move. */
@@ -371,9 +406,9 @@ function startSlot({ plan, service, rules, run }: Input, slot: Slot): void {
     furthest(tasks.filter((task) => !isAway(plan, task)));
   const kept = present(clean) ?? clean[0];
   if (kept !== undefined) {
-    const runs = kept.status.state === "running" && !isAway(plan, kept);
-    if (runs) plan.act(...stopOutdated(plan, slot));
-    else if (!rules.startFirst) plan.act(...stopOutdated(plan, slot, (task) => !isAtWork(task)));
+    const runs = hasArrived(service, kept) && !isAway(plan, kept);
+    if (runs) stopOutdated(plan, slot);
+    else if (!rules.startFirst) stopOutdated(plan, slot, (task) => !isAtWork(task));
     run.inFlight.set(slot.key, kept.id);
     plan.wake(now, slot.key);
     return;
@@ -405,7 +440,7 @@ function maybeComplete({ plan, service, rules, run }: Input): void {
     return;
   }
   // The update has passed over these while their nodes were down.
-  const returned = [...startingTasks(plan)].filter(([, id]) => run.made.has(id));
+  const returned = [...startingTasks(plan, service)].filter(([, id]) => run.made.has(id));
   for (const [key, id] of returned) run.inFlight.set(key, id);
   if (returned.length > 0) return;
   plan.view.update = undefined;

@@ -3,13 +3,14 @@ import {
   type DeviceNeeds,
   deviceNeedsOf,
   lackOf,
+  needsContainer,
 } from "../../shared/domain/devices/node-devices.ts";
 import type { Filter } from "./filters.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 
 export const CONTAINER_FILTER: Filter<true> = {
   name: "container",
-  demand: ({ ContainerSpec }) => (ContainerSpec?.FromLabels === undefined ? undefined : true),
+  demand: ({ ContainerSpec }) => needsContainer(ContainerSpec?.FromLabels) || undefined,
   refuses: (_wanted, { node }) => node.description?.runtime === "process",
   detail: () =>
     "it runs tasks as processes, which can't have the labels for devices, privileges, " +

@@ -1485,6 +1485,38 @@ export namespace skep {
             type $Shape = skep.v1.ContainerStatus.$Properties;
         }
 
+        interface ICheckResult extends skep.v1.CheckResult.$Properties {
+        }
+
+        class CheckResult {
+
+            constructor(properties?: skep.v1.CheckResult.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            passes: boolean;
+
+            detail: string;
+
+            static encode(message: skep.v1.CheckResult.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CheckResult & skep.v1.CheckResult.$Shape;
+        }
+
+        namespace CheckResult {
+
+            interface $Properties {
+
+                passes?: (boolean|null);
+
+                detail?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.CheckResult.$Properties;
+        }
+
         interface ITaskStatus extends skep.v1.TaskStatus.$Properties {
         }
 
@@ -1509,6 +1541,8 @@ export namespace skep {
             withdrawn: boolean;
 
             reasonJson: Uint8Array;
+
+            check?: (skep.v1.CheckResult.$Properties|null);
 
             volumes: skep.v1.FoundVolume.$Properties[];
 
@@ -1536,6 +1570,8 @@ export namespace skep {
                 withdrawn?: (boolean|null);
 
                 reasonJson?: (Uint8Array|null);
+
+                check?: (skep.v1.CheckResult.$Properties|null);
 
                 volumes?: (skep.v1.FoundVolume.$Properties[]|null);
 
@@ -8685,6 +8721,8 @@ export namespace skep {
 
             routedPorts: number[];
 
+            standby: boolean;
+
             static encode(message: skep.v1.NetworkMember.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkMember & skep.v1.NetworkMember.$Shape;
@@ -8727,6 +8765,8 @@ export namespace skep {
                 leaving?: (boolean|null);
 
                 routedPorts?: (number[]|null);
+
+                standby?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

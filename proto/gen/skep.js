@@ -4551,6 +4551,101 @@ export const skep = $root.skep = (() => {
             return ContainerStatus;
         })();
 
+        v1.CheckResult = (function() {
+
+            const CheckResult = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            CheckResult.prototype.passes = false;
+
+            CheckResult.prototype.detail = "";
+
+            CheckResult.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.passes != null && $Object.hasOwnProperty.call(message, "passes") && message.passes !== false)
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.passes);
+                if (message.detail != null && $Object.hasOwnProperty.call(message, "detail") && message.detail !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.detail);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            CheckResult.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.CheckResult();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.passes = value;
+                            else
+                                delete message.passes;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.detail = value;
+                            else
+                                delete message.detail;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CheckResult;
+        })();
+
         v1.TaskStatus = (function() {
 
             const TaskStatus = function (properties) {
@@ -4578,6 +4673,8 @@ export const skep = $root.skep = (() => {
 
             TaskStatus.prototype.reasonJson = $util.newBuffer([]);
 
+            TaskStatus.prototype.check = null;
+
             TaskStatus.prototype.volumes = $util.emptyArray;
 
             TaskStatus.encode = function (message, writer, _depth) {
@@ -4604,6 +4701,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 8, wireType 0 =*/64).bool(message.withdrawn);
                 if (message.reasonJson != null && $Object.hasOwnProperty.call(message, "reasonJson") && message.reasonJson.length)
                     writer.uint32(/* id 9, wireType 2 =*/74).bytes(message.reasonJson);
+                if (message.check != null && $Object.hasOwnProperty.call(message, "check"))
+                    $root.skep.v1.CheckResult.encode(message.check, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.volumes != null && message.volumes.length)
                     for (let i = 0; i < message.volumes.length; ++i)
                         $root.skep.v1.FoundVolume.encode(message.volumes[i], writer.uint32(/* id 50, wireType 2 =*/402).fork(), _depth + 1).ldelim();
@@ -4706,6 +4805,12 @@ export const skep = $root.skep = (() => {
                                 message.reasonJson = value;
                             else
                                 delete message.reasonJson;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.check = $root.skep.v1.CheckResult.decode(reader, reader.size(), $undefined, _depth + 1, message.check);
                             continue;
                         }
                     case 50: {
@@ -26014,6 +26119,8 @@ export const skep = $root.skep = (() => {
 
             NetworkMember.prototype.routedPorts = $util.emptyArray;
 
+            NetworkMember.prototype.standby = false;
+
             NetworkMember.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -26058,6 +26165,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 38, wireType 0 =*/304).bool(message.leaving);
                 if (message.routedPorts != null && message.routedPorts.length)
                     writer.uint32(/* id 39, wireType 2 =*/314).uint32s(message.routedPorts);
+                if (message.standby != null && $Object.hasOwnProperty.call(message, "standby") && message.standby !== false)
+                    writer.uint32(/* id 40, wireType 0 =*/320).bool(message.standby);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -26244,6 +26353,15 @@ export const skep = $root.skep = (() => {
                             if (!(message.routedPorts && message.routedPorts.length))
                                 message.routedPorts = [];
                             message.routedPorts.push(reader.uint32());
+                            continue;
+                        }
+                    case 40: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.standby = value;
+                            else
+                                delete message.standby;
                             continue;
                         }
                     }

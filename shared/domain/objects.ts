@@ -23,6 +23,7 @@ export type {
   BackupRun,
   BackupSecrets,
   Canary,
+  CheckResult,
   ChosenCopy,
   ChosenMove,
   Cluster,

@@ -103,6 +103,9 @@ const HOOK = object({
   Env: list(string),
 });
 
+/** Either an HTTP request or a command. */
+const TRAFFIC_CHECK = object({ Port: int64, Path: string, Cmd: list(string), IntervalMs: int64 });
+
 /** Managers write this from the service's labels, and the API hides it. See manager/features/devices. */
 const FROM_LABELS = object({
   Privileged: boolean,
@@ -117,6 +120,7 @@ const FROM_LABELS = object({
   PreStop: list(HOOK),
   /** The end of a client's input ends the container's. Only a one-off run has this. */
   StdinOnce: atLevel(4, boolean),
+  Check: atLevel(5, TRAFFIC_CHECK),
 });
 
 const CONTAINER = object({
@@ -328,6 +332,7 @@ export type ConfigReference = TypeOf<typeof CONFIG_REFERENCE>;
 export type Privileges = TypeOf<typeof PRIVILEGES>;
 export type Ulimit = TypeOf<typeof ULIMIT>;
 export type ContainerHook = TypeOf<typeof HOOK>;
+export type TrafficCheck = TypeOf<typeof TRAFFIC_CHECK>;
 export type FromLabels = TypeOf<typeof FROM_LABELS>;
 export type ContainerSpec = TypeOf<typeof CONTAINER>;
 export type ResourceRequirements = TypeOf<typeof RESOURCES>;

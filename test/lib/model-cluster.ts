@@ -25,6 +25,8 @@ const NEXT: Partial<Record<TaskState, TaskState>> = {
 
 export class ModelCluster extends VirtualCluster {
   fate: Fate = () => undefined;
+  /** The result of a running task's traffic check. Undefined: the tasks have none. */
+  passes: ((task: Task) => boolean) | undefined;
   /** False leaves pending tasks to a real scheduler. */
   schedules = true;
   orchestrator: OrchestratorLoop | undefined;
@@ -132,8 +134,14 @@ export class ModelCluster extends VirtualCluster {
   #next(task: Task, nodes: readonly Node[]): Partial<Task> | undefined {
     const { state } = task.status;
     if (isTerminal(state)) return undefined;
+    const check = this.passes && { passes: this.passes(task), detail: "" };
     const status = (next: TaskState) => ({
-      status: { state: next, timestampMs: this.clock.now(), message: next },
+      status: {
+        state: next,
+        timestampMs: this.clock.now(),
+        message: next,
+        ...(check && next === "running" && { check }),
+      },
     });
     const stopping = task.desiredState === "shutdown" || task.desiredState === "remove";
     if (state === "pending") {
@@ -149,6 +157,8 @@ export class ModelCluster extends VirtualCluster {
     if (fate === state) return undefined;
     if (fate !== undefined && compareTaskStates(fate, state) > 0) return status(fate);
     if (state === "ready" && task.desiredState === "ready") return undefined;
+    if (state === "running" && check && check.passes !== task.status.check?.passes)
+      return status(state);
     if (state === "running")
       return task.desiredState === "complete" ? status("complete") : undefined;
     const next = NEXT[state];

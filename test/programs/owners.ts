@@ -173,10 +173,10 @@ export const AREAS: Readonly<Record<string, Owner>> = {
     paths: NETWORKS,
     scenarios: ["sim-churn"],
     tests: [
-      ...e2e("networks", "encrypted-networks", "names", "several-subnets"),
+      ...e2e("networks", "encrypted-networks", "names", "several-subnets", "traffic-check"),
       ...conformance("nftables/nftables"),
       ...security("overlay-networks"),
-      ...sim("network-churn"),
+      ...sim("network-churn", "traffic-check"),
     ],
   },
   packages: {

@@ -8,6 +8,7 @@ import { messageOf } from "../../../shared/util/errors.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import type { NetworkChange, NetworkModel } from "../../network/model.ts";
+import { isUp } from "../../network/own-service.ts";
 import type { Dial } from "../../sockets/dial/dial-driver.ts";
 import { AccessLog } from "./access-log-driver.ts";
 import { EdgeStatus } from "./edge-status.ts";
@@ -122,7 +123,7 @@ export class EdgeLoop {
       if (!isServed && !this.#orders.wanted.sites.has(serviceId)) continue;
       this.#orders.changed.add(serviceId);
       this.#passes.wake();
-      if (before?.ready === true && after?.ready !== true)
+      if (before !== undefined && isUp(before) && !isUp(after))
         this.#holds.add(serviceId, before.taskId);
     }
   }

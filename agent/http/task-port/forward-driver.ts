@@ -26,15 +26,23 @@ export async function forwardToPort(
   const text = new URLSearchParams(splitTarget(incoming.url ?? "/").query).get("port") ?? "";
   const port = parsePort(Number(text)) ?? refuse("port", `${show(text)}: expected 1 to 65535`);
   const { rest } = await readUpgradeBody(incoming, socket, head);
-  const task = await (pid === undefined || (await sharesNetwork(pid))
-    ? dialHere(port)
-    : dialIn(pid, port));
+  const task = await dialInside(pid, port);
   if (task === undefined) {
     throw new ClusterError("ABORTED", `nothing listens on port ${port} of the task`);
   }
   if (socket.destroyed) return void task.destroy();
   socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
   join(socket, task.setNoDelay(), rest);
+}
+
+/** Starts a program for each connection to another network namespace. */
+export async function dialInside(
+  pid: number | undefined,
+  port: number,
+): Promise<Socket | undefined> {
+  return await (pid === undefined || (await sharesNetwork(pid))
+    ? dialHere(port)
+    : dialIn(pid, port));
 }
 
 async function sharesNetwork(pid: number): Promise<boolean> {

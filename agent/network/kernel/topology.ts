@@ -29,7 +29,7 @@ type Ids = "taskId" | "networkId" | "overlayId" | "serviceId" | "nodeId";
 
 export interface TopologyMember
   extends Pick<NetworkMember, "id" | "networkHost" | "addresses" | "ready" | "hostAddr">,
-    Partial<Pick<NetworkMember, "leaving" | "routedPorts">>,
+    Partial<Pick<NetworkMember, "leaving" | "standby" | "routedPorts">>,
     Readonly<Record<Ids, string>> {
   readonly hostPorts: readonly PublishedPort[];
 }

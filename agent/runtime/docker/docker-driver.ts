@@ -323,6 +323,10 @@ export class DockerRuntime implements Runtime {
     return this.#pauses.hold(taskId, { kind: "container", engine, id: container.Id }, resume);
   }
 
+  wasPausedSince(taskId: TaskId, sinceMs: number): boolean {
+    return this.#pauses.wasPausedSince(taskId, sinceMs);
+  }
+
   stop(taskId: TaskId, stopSignal: string, graceMs: number, signal: AbortSignal): Promise<void> {
     return this.#pauses.stop(taskId, () => this.#stop(taskId, stopSignal, graceMs, signal));
   }

@@ -2,6 +2,7 @@
  * Decides which container spec fields the process runtime can apply. It refuses the others, so that
  * no service runs without a protection that it asked for.
  */
+import { needsContainer } from "../../../shared/domain/devices/node-devices.ts";
 import type {
   ContainerSpec,
   Privileges,
@@ -73,7 +74,8 @@ const CONTAINER: Rules<ContainerSpec> = {
   CapabilityDrop: (value, how) => (how.taskIsRoot ? refused("--cap-drop")(value, how) : undefined),
   Ulimits: applied,
   OomScoreAdj: appliedIfPossible,
-  FromLabels: refused("a label for containers"),
+  FromLabels: (value, how) =>
+    needsContainer(value) ? refused("a label for containers")(value, how) : undefined,
 };
 
 /** Only disabling these is possible. */

@@ -231,6 +231,10 @@ export class ProcessRuntime implements Runtime {
     return this.#pauses.hold(taskId, { kind: "processes", pid: task.started.pid, cgroup }, resume);
   }
 
+  wasPausedSince(taskId: TaskId, sinceMs: number): boolean {
+    return this.#pauses.wasPausedSince(taskId, sinceMs);
+  }
+
   stop(taskId: TaskId, stopSignal: string, graceMs: number, signal: AbortSignal): Promise<void> {
     return this.#pauses.stop(taskId, () => this.#stop(taskId, stopSignal, graceMs, signal));
   }

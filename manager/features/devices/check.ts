@@ -2,7 +2,7 @@
 
 import { parseDevicePath } from "../../../shared/domain/devices/device-names.ts";
 import { engineOptionsOf } from "../../../shared/domain/devices/engine-options.ts";
-import { deviceNeedsOf, GPU } from "../../../shared/domain/devices/node-devices.ts";
+import { deviceNeedsOf, GPU, needsContainer } from "../../../shared/domain/devices/node-devices.ts";
 import { isHostImage } from "../../../shared/domain/images/host-image.ts";
 import { apiAccessOf } from "../../../shared/domain/labels/api-access.ts";
 import type { Label } from "../../../shared/domain/labels/service-labels.ts";
@@ -69,7 +69,8 @@ function checkTargets(spec: ServiceSpec): void {
 
 function warningsOf(spec: ServiceSpec): readonly string[] {
   const { ContainerSpec, Resources } = spec.TaskTemplate ?? {};
-  if (ContainerSpec?.FromLabels === undefined) return [];
+  if (ContainerSpec?.FromLabels === undefined || !needsContainer(ContainerSpec.FromLabels))
+    return [];
   if (isHostImage(ContainerSpec.Image ?? "")) {
     return ["The tasks will not start: a process can't have the labels for a container's options"];
   }

@@ -4,6 +4,7 @@
  * meaning that it had, and a label that an earlier release stored makes no container privileged.
  */
 
+import { CHECK_INTERVAL_LABEL, CHECK_LABEL } from "../../../shared/domain/labels/check-labels.ts";
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import type { Label } from "../../../shared/domain/labels/service-labels.ts";
 import type { FromLabels, ServiceSpec } from "../../../shared/domain/spec.ts";
@@ -26,11 +27,11 @@ interface Source {
 function source<Value, Field extends keyof FromLabels>(
   label: Label<Value>,
   field: Field,
-  convert: (value: Value) => FromLabels[Field] | undefined,
+  convert: (value: Value, spec: ServiceSpec) => FromLabels[Field] | undefined,
 ): Source {
   const read = (spec: ServiceSpec): unknown => {
     const value = labelOf(spec, label);
-    return value === undefined ? undefined : convert(value);
+    return value === undefined ? undefined : convert(value, spec);
   };
   return { label, field, read };
 }
@@ -45,6 +46,10 @@ const SOURCES: readonly Source[] = [
   ),
   source(POST_START_LABEL, "PostStart", (hooks) => (hooks.length > 0 ? hooks : undefined)),
   source(PRE_STOP_LABEL, "PreStop", (hooks) => (hooks.length > 0 ? hooks : undefined)),
+  source(CHECK_LABEL, "Check", (check, spec) => {
+    const IntervalMs = labelOf(spec, CHECK_INTERVAL_LABEL);
+    return IntervalMs === undefined ? check : { ...check, IntervalMs: Math.round(IntervalMs) };
+  }),
 ];
 
 export const DEVICE_LABELS: readonly Label[] = SOURCES.map(({ label }) => label);

@@ -72,7 +72,7 @@ function liveService(service: Service, known: readonly Label[]): LiveService {
   const { Limits: limits, Reservations: reserved } = spec.TaskTemplate?.Resources ?? {};
   const update = liveUpdate(service);
   const invalidLabels = [...labelProblems(spec, known).keys()];
-  const { mode, replicas, role, heldBy, constraints = [] } = serviceFacts(service, false);
+  const { mode, replicas, role, heldBy, serve, constraints = [] } = serviceFacts(service, false);
   return {
     id,
     labels,
@@ -89,6 +89,7 @@ function liveService(service: Service, known: readonly Label[]): LiveService {
     ...(update !== undefined && { update }),
     ...(waitsFor !== undefined && { waitsFor }),
     ...(heldBy !== undefined && { heldBy }),
+    ...(serve !== undefined && { serve }),
     ...(invalidLabels.length > 0 && { invalidLabels }),
     ...(schedule?.nextMs !== undefined &&
       !schedule.paused &&
@@ -133,6 +134,7 @@ export function liveTask(task: Task): LiveTask {
     ...(reason && { reason }),
     ...(exitCodeOf(task) !== undefined && { exitCode: exitCodeOf(task) }),
     ...(status.withdrawn === true && { unhealthy: true }),
+    ...(status.check && { check: status.check }),
   } as LiveTask;
 }
 
@@ -221,6 +223,7 @@ function taskPatch(before: Task, after: Task): Patch<LiveTask> | undefined {
     put("reason", reason ?? null);
   }
   if (old.withdrawn !== status.withdrawn) put("unhealthy", status.withdrawn === true || null);
+  if (!isSame(old.check, status.check)) put("check", status.check ?? null);
   const exitCode = exitCodeOf(after);
   if (exitCodeOf(before) !== exitCode) put("exitCode", exitCode ?? null);
   return isChanged ? patch : undefined;

@@ -58,6 +58,7 @@ const ORDER: readonly ProblemKind[] = [
   "waiting-volume",
   "waiting-tasks",
   "update",
+  "failing-check",
   "missing-replicas",
   "closed-ports",
   "certificate",

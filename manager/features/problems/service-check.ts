@@ -2,6 +2,7 @@
 
 import type { Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
+import { isHeldByCheck } from "../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { isJob } from "../../orchestrator/policy.ts";
@@ -12,6 +13,7 @@ import {
   givenUpTrouble,
   unseenExitTrouble,
 } from "./ended-tasks.ts";
+import { checkTrouble } from "./failing-check.ts";
 import { isLoop, loopTrouble, scheduleTrouble, slowRecoveryTrouble } from "./failing-tasks.ts";
 import { stalledTrouble } from "./stalled.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
@@ -51,11 +53,14 @@ export function checkService(scene: ServiceScene): CheckedService | undefined {
       : (scheduleTrouble(scene) ?? loopTrouble(scene) ?? waiting);
   // These are asked in every pass, so that they see all of a start, also beside a trouble that comes and goes.
   const asleep = failedWakeTrouble(scene);
-  const stalled = stalledTrouble(scene) ?? asleep;
+  const start = stalledTrouble(scene);
+  const stalled = checkTrouble(scene) ?? start ?? asleep;
   const trouble =
     updateTrouble(scene, ofTasks ?? stalled) ?? ofTasks ?? stuckHoldTrouble(scene) ?? stalled;
   const isWell = tasks.absent.size === 0 && tasks.streaks.size === 0 && trouble === undefined;
-  if (isWell && !isWaiting(service) && !isShort(scene.replicas)) return undefined;
+  // A traffic check becomes a trouble by time alone.
+  const isWatched = isWaiting(service) || scene.facts.serve !== undefined;
+  if (isWell && !isWatched && !isShort(scene.replicas)) return undefined;
   const awaited = lostNodes.filter((id) => id !== undefined);
   const lostTo =
     awaited.length === 0 ? backlog.lostNodes : new Set([...backlog.lostNodes, ...awaited]);
@@ -81,6 +86,8 @@ function shortageOf(scene: ServiceScene): Pick<CheckedService, "shortage" | "isO
   if (sound >= wanted) return { shortage: undefined, isOut: false };
   const shortage = loops.some(({ longestMs }) => longestMs !== undefined)
     ? `${name} has ${sound} of ${wanted} replicas that stay up`
-    : `${name} runs ${sound} of ${wanted} replicas`;
+    : scene.replicas.gaps.some(isHeldByCheck)
+      ? `${name} serves with ${sound} of ${wanted} replicas`
+      : `${name} runs ${sound} of ${wanted} replicas`;
   return { shortage, isOut: sound === 0 };
 }

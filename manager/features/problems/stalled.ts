@@ -9,7 +9,7 @@ import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import { INTERRUPTED, KILLED } from "../../../shared/domain/tasks/interrupted.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
-import { describeGap, type Gap } from "../../../shared/domain/verdict/replicas.ts";
+import { describeGap, type Gap, isHeldByCheck } from "../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
@@ -45,7 +45,7 @@ export function stalledTrouble(scene: ServiceScene): Trouble | undefined {
   if (awaitsProgress(scene)) return undefined;
   const [stalled] = watched.flatMap((gap) => {
     const task = tx.get("task", gap.task.id as TaskId);
-    if (task === undefined || isExplained(scene, task)) return [];
+    if (task === undefined || isHeldByCheck(gap) || isExplained(scene, task)) return [];
     // The slot is watched, and not its task: a task that is replaced again and again gets nowhere.
     const followsStop = follows(scene, gap, task);
     const isStarting = task.status.state === "starting" || repeatsStart(scene, gap);

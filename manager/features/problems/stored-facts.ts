@@ -1,5 +1,6 @@
 /** Turns the store's objects into what a verdict needs to know. */
 
+import { serveOf } from "../../../shared/domain/labels/check-labels.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
 import { updateReasonIn } from "../../../shared/domain/old-texts/service.ts";
@@ -29,6 +30,7 @@ export function serviceFacts(service: Service, isAwaited: boolean): ServiceFacts
     },
     waitsFor,
     heldBy: isHeld(service) ? service.hold?.reason : undefined,
+    serve: serveOf(servedSpec(service)),
   };
 }
 
@@ -53,6 +55,7 @@ export function taskFacts(task: Task): TaskFacts {
     message: status.err || undefined,
     reason: status.err ? reasonOf(status) : undefined,
     unhealthy: status.withdrawn || undefined,
+    check: status.check,
   };
 }
 

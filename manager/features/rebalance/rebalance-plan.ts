@@ -1,5 +1,6 @@
 /** Decides which running replicas move, and says why some stay. */
 
+import { passesCheck } from "../../../shared/domain/labels/check-labels.ts";
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { hasFixedAddress } from "../../../shared/domain/network/fixed-addresses.ts";
 import { isUnreachable } from "../../../shared/domain/nodes/node-absence.ts";
@@ -105,7 +106,8 @@ export function planRebalance(
     const tasks = runningTasks(tx, service);
     const isFree = (task: Task): boolean =>
       !busy.has(task.id) && !stays(service, task) && !isKeeper(view.volumes, task);
-    return { service, tasks: tasks.filter(isFree) };
+    // A node gives its last task first.
+    return { service, tasks: tasks.filter(isFree).sort((a, b) => servingLast(b, a)) };
   });
   return planMoves(view, movable, limit, now).filter((move) => isWorthVolumeMove(tx, move));
 }
@@ -117,10 +119,16 @@ export function nextMoves(
   limit: number,
   now: Instant,
 ): readonly Move[] {
-  const chosen = services.flatMap((service) => chosenMoves(tx, service)).slice(0, limit);
+  const first = (moves: readonly Move[]): readonly Move[] =>
+    moves.toSorted((a, b) => servingLast(a.task, b.task)).slice(0, limit);
+  const chosen = first(services.flatMap((service) => chosenMoves(tx, service)));
   const others = services.filter(({ rebalance }) => rebalance?.chosen === undefined);
   if (chosen.length > 0 || others.length === 0) return chosen;
-  return planRebalance(tx, others, LOOK_AHEAD, now, hasMoved).slice(0, limit);
+  return first(planRebalance(tx, others, LOOK_AHEAD, now, hasMoved));
+}
+
+function servingLast(a: Task, b: Task): number {
+  return Number(passesCheck(a)) - Number(passesCheck(b));
 }
 
 /** Leaves out a move whose task has been replaced, or whose node takes no tasks. */

@@ -67,7 +67,7 @@ function picked(labels: Labels, names: readonly string[]): Labels {
 function containerOf(origin: Origin, request: RunRequest, data: RunData): ContainerSpec {
   // Other containers would find the run under the host name.
   const { Hostname, FromLabels, ...container } = origin.spec.TaskTemplate?.ContainerSpec ?? {};
-  const { PostStart, PreStop, ...options } = FromLabels ?? {};
+  const { PostStart, PreStop, Check, ...options } = FromLabels ?? {};
   const { Command, Args = [], User, Dir } = request;
   const isContainer = !isHostImage(container.Image);
   const TTY = isContainer && request.TTY === true;

@@ -89,6 +89,7 @@ function processRows(container: ContainerSpec): readonly Row[] {
   const { CapabilityAdd, CapabilityDrop, Privileges, Sysctls, Ulimits = [], ...others } = security;
   const { Hosts, DNSConfig = {}, FromLabels = {}, Isolation, ...unworded } = others;
   const { Privileged, ShmSize, Devices, Gpus, EngineOptions, PostStart, PreStop } = FromLabels;
+  const { Port, Path = "", Cmd } = FromLabels.Check ?? {};
   const grace = durationText(StopGracePeriod) || "0 s";
   return [
     row("Image", Image && taggedImage(Image), LITERAL),
@@ -124,6 +125,7 @@ function processRows(container: ContainerSpec): readonly Row[] {
     row("Engine options", EngineOptions, PRIVATE),
     row("After the start", PostStart?.map(hookText), PRIVATE),
     row("Before the stop", PreStop?.map(hookText), PRIVATE),
+    row("Traffic check", Port === undefined ? commandText(Cmd) : Port + Path, PRIVATE),
     row("Isolation", Isolation !== "default" && Isolation),
     row("Other options", fieldsOf(unworded), PRIVATE),
   ].flat();

@@ -7,6 +7,7 @@ import {
   dependenciesOf,
   describeDependencies,
 } from "../../../shared/domain/labels/after-labels.ts";
+import { failsCheck, serveOf } from "../../../shared/domain/labels/check-labels.ts";
 import type { Dependency, StartCondition } from "../../../shared/domain/labels/start-condition.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
@@ -59,7 +60,11 @@ export function isMetBy(
   const meeting = tasks.filter(
     (task) => meets(task, service, condition) && isStillSo(tx, task, condition) && counts(task),
   );
-  const places = new Set(meeting.map(placeOf));
+  const serve = condition === "healthy" ? serveOf(service.spec) : undefined;
+  if (serve === "one" && meeting.every(failsCheck)) return false;
+  const places = new Set(
+    meeting.filter((task) => serve !== "all" || !failsCheck(task)).map(placeOf),
+  );
   if (modeOf(service.spec) === "global" && condition !== "completed") {
     // No other task stands in for one on a node that is down or paused.
     const isOwed = (task: Task): boolean =>

@@ -1,5 +1,6 @@
 /** Decides a move's next step from the store and the nodes' reports. writes.ts carries it out. */
 
+import { serveOf } from "../../../shared/domain/labels/check-labels.ts";
 import type { MovedVolume, MoveStep, Task, VolumeMove } from "../../../shared/domain/objects.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
@@ -8,6 +9,7 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { MINUTE_MS } from "../../../shared/util/time-units.ts";
 import { isJob, modeOf, restartRulesOf } from "../../orchestrator/policy.ts";
+import { awaitedBefore } from "../../orchestrator/turns.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import { copiesOf, hasOtherData } from "../../volumes/copies.ts";
 import { isLive } from "../../volumes/current-home.ts";
@@ -31,6 +33,8 @@ const MAX_LIVE_PASSES = 3;
 const LIVE_STALL_MS = 60 * MINUTE_MS;
 /** A backup or a job that the move waits for may take this long. */
 const OTHER_WORK_MS = 24 * 60 * MINUTE_MS;
+/** A move that waits for its task's turn looks this often at the service's other tasks. */
+const TURN_MS = 1_000;
 
 export function advance(facts: MoveFacts): Verdict {
   const { move, now } = facts;
@@ -112,11 +116,31 @@ function copying(facts: MoveFacts): Verdict {
       { kind: "task-end", slot: slotName(run), runsOnce: true },
       OTHER_WORK_MS,
     );
+  const awaited = awaitedTurn(facts);
+  if (awaited !== undefined) {
+    const verdict = waitAtMost(facts, { kind: "turn", slot: slotName(awaited) }, OTHER_WORK_MS);
+    return verdict.kind === "wait" ? { ...verdict, until: now + TURN_MS } : verdict;
+  }
   const isLong = now - move.stepSinceMs > SHORT_PASS_MS;
   const mayChange = !move.volumes.every(hasOtherData) && tasksOf(view, namesOf(move)).some(isLive);
   if (isLong && mayChange && move.pass < MAX_LIVE_PASSES)
     return write(nextPass(move, "copying", now));
   return ifRoom(facts, { ...become(move, "stopping", now), stoppedMs: now });
+}
+
+/** Returns the task that holds up a move which Skep has chosen: see ../../orchestrator/turns.ts. */
+function awaitedTurn({ tx, view, move }: MoveFacts): Task | undefined {
+  if (!["drain", "constraint", "rebalance"].includes(move.cause)) return undefined;
+  const isDue = ({ id }: Task): boolean =>
+    [...tx.all("volumeMove")]
+      .filter((other) => other.id !== move.id && isUnderWay(other) && other.step !== "starting")
+      .some((other) => tasksOf(view, namesOf(other)).some((task) => task.id === id));
+  return tasksOf(view, namesOf(move))
+    .filter(({ serviceId }) => serveOf(view.service(serviceId)?.spec) === "one")
+    .flatMap(
+      (task) =>
+        awaitedBefore(task, tx.by("task", "service", task.serviceId), view.nodeOf, isDue) ?? [],
+    )[0];
 }
 
 /** True for a job's task that has started, and that nothing would start again after a stop. */

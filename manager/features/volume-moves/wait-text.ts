@@ -14,6 +14,8 @@ export function waitText(wait: MoveWait): string {
       return `waits for the backup of ${wait.volume}; \`skep volume backup --cancel ${wait.volume}\` ends it`;
     case "task-end":
       return `${waitsForEndOf(wait.slot)}${wait.runsOnce ? ", which runs only once" : ""}`;
+    case "turn":
+      return `waits for ${wait.slot}, because the service stops one task at a time`;
     case "task-start":
       return `${wait.slot}: ${wait.detail}`;
     case "container-end":

@@ -96,6 +96,8 @@ export interface ApiTask {
     readonly Err?: string;
     /** Read it with `apiReason`, because a manager of 0.4.0 sends none. */
     readonly SkepReason?: TaskReason;
+    /** The last result of a running task's traffic check. */
+    readonly SkepCheck?: { readonly Passes: boolean; readonly Detail: string };
     readonly ContainerStatus?: { readonly ContainerID?: string };
     readonly PortStatus?: { readonly Ports?: readonly ApiPort[] };
   };

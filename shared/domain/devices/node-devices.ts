@@ -117,3 +117,8 @@ export function ownDevicesOf({
 }: Pick<Task, "assignedGeneric">): readonly string[] {
   return assignedGeneric.map(({ value }) => value).filter(isCdiName);
 }
+
+/** Of all that labels ask for, a process can have only the traffic check. */
+export function needsContainer(fromLabels: FromLabels = {}): boolean {
+  return Object.keys(fromLabels).some((field) => field !== "Check");
+}

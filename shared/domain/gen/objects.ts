@@ -2187,6 +2187,8 @@ export interface TaskStatus {
   readonly withdrawn?: boolean;
   /** what err says, as a value; read it with reasonOf */
   readonly reason?: TaskReason;
+  /** only while a task with a check runs */
+  readonly check?: CheckResult;
   /** from agents to managers only, never stored */
   readonly volumes?: readonly FoundVolume[];
 }
@@ -2202,6 +2204,7 @@ export function encodeTaskStatus(value: TaskStatus): skep.v1.TaskStatus.$Propert
   if (value.ports !== undefined) wire.ports = value.ports.map(encodePort);
   if (value.withdrawn !== undefined) wire.withdrawn = value.withdrawn;
   if (value.reason !== undefined) wire.reasonJson = jsonBytes(value.reason);
+  if (value.check !== undefined) wire.check = encodeCheckResult(value.check);
   if (value.volumes !== undefined) wire.volumes = value.volumes.map(encodeFoundVolume);
   return wire;
 }
@@ -2217,6 +2220,7 @@ export function decodeTaskStatus(wire: skep.v1.TaskStatus.$Properties): TaskStat
   if (wire.ports?.length) value.ports = decodeList(wire.ports, decodePort);
   if (wire.withdrawn) value.withdrawn = wire.withdrawn;
   if (wire.reasonJson?.length) value.reason = parseJsonBytes<TaskReason>(wire.reasonJson, "reason");
+  if (wire.check) value.check = decodeCheckResult(wire.check);
   if (wire.volumes?.length) value.volumes = decodeList(wire.volumes, decodeFoundVolume);
   return value;
 }
@@ -3762,6 +3766,29 @@ export function decodeContainerStatus(wire: skep.v1.ContainerStatus.$Properties)
     containerId: wire.containerId ?? "",
     pid: wire.pid ?? 0,
     exitCode: wire.exitCode ?? 0,
+  };
+  return value;
+}
+
+/** The last result of a running task's traffic check (skep.lb.check). */
+export interface CheckResult {
+  readonly passes: boolean;
+  /** why it fails, like "status 503" */
+  readonly detail: string;
+}
+
+export function encodeCheckResult(value: CheckResult): skep.v1.CheckResult.$Properties {
+  const wire: skep.v1.CheckResult.$Properties = {
+    passes: value.passes,
+    detail: value.detail,
+  };
+  return wire;
+}
+
+export function decodeCheckResult(wire: skep.v1.CheckResult.$Properties): CheckResult {
+  const value: Draft<CheckResult> = {
+    passes: wire.passes ?? false,
+    detail: intern(wire.detail ?? ""),
   };
   return value;
 }

@@ -132,6 +132,7 @@ export const HOOK_LABEL_NAMES = {
   postStart: "skep.post-start",
   preStop: "skep.pre-stop",
   backup: "skep.backup.command",
+  check: "skep.lb.check",
 } as const;
 
 export function withoutHooks(labels: Labels): Labels {

@@ -1,13 +1,19 @@
 /** The order in which a service's tasks are replaced. */
+
 import { hasRoutes } from "../../features/sites/labels.ts";
+import { serveOf } from "../labels/check-labels.ts";
 import { hasFixedAddress } from "../network/fixed-addresses.ts";
 import { DEFAULTS, type ServiceSpec, type UpdateConfig } from "../spec.ts";
 
 type Order = NonNullable<UpdateConfig["Order"]>;
 
-/** A site starts its new task first unless its spec says otherwise, so that no request waits. */
+/**
+ * A site starts its new task first unless its spec says otherwise, so that no request waits. So does
+ * a service whose tasks must all pass a traffic check.
+ */
 export function defaultOrderOf(spec: ServiceSpec): Order {
-  return hasRoutes(spec) && mayRunTwice(spec) ? "start-first" : DEFAULTS.update.Order;
+  const isServed = hasRoutes(spec) || serveOf(spec) === "all";
+  return isServed && mayRunTwice(spec) ? "start-first" : DEFAULTS.update.Order;
 }
 
 export function orderOf(spec: ServiceSpec, field: "UpdateConfig" | "RollbackConfig"): Order {

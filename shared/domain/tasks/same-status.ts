@@ -11,6 +11,8 @@ export function isSameStatus(a: TaskStatus, b: TaskStatus): boolean {
     a.message === b.message &&
     a.err === b.err &&
     a.withdrawn === b.withdrawn &&
+    a.check?.passes === b.check?.passes &&
+    a.check?.detail === b.check?.detail &&
     a.container?.containerId === b.container?.containerId &&
     a.container?.pid === b.container?.pid &&
     a.container?.exitCode === b.container?.exitCode

@@ -2,7 +2,8 @@
 
 import type { Instant } from "../../util/clock.ts";
 import { dependenciesOf } from "../labels/after-labels.ts";
-import type { NodeState, UpdateState } from "../objects.ts";
+import type { Serve } from "../labels/check-labels.ts";
+import type { CheckResult, NodeState, UpdateState } from "../objects.ts";
 import type { ServiceSpec } from "../spec.ts";
 import type { ConstrainedNode } from "../specs/constraint.ts";
 import type { UpdateReason } from "../specs/update-reason.ts";
@@ -44,6 +45,8 @@ export interface ServiceFacts {
   readonly waitsFor?: string | undefined;
   /** Why its update has not begun. */
   readonly heldBy?: string | undefined;
+  /** Absent without a traffic check. */
+  readonly serve?: Serve | undefined;
 }
 
 export interface UpdateFacts {
@@ -72,6 +75,7 @@ export interface TaskFacts {
   readonly reason?: TaskReason | undefined;
   /** Its node is about to stop it. */
   readonly unhealthy?: true | undefined;
+  readonly check?: CheckResult | undefined;
 }
 
 export interface NodeFacts {

@@ -30,6 +30,7 @@ export const PROBLEM_KINDS = [
   "notifications",
   "access-port",
   "closed-ports",
+  "failing-check",
   "full-audit",
   "waiting-logins",
 ] as const;

@@ -15,7 +15,7 @@ import { describeEnd, describeWait } from "./task-words.ts";
  * - `ended`: a server has exited with 0, and no other task follows.
  * - `blocked`: its task can't go on, or its node is down.
  * - `failed`: its last task has failed, and another one is on its way.
- * - `starting`: its task is on its way.
+ * - `starting`: its task is on its way, or has yet to pass its traffic check.
  * - `resting`: a periodic command waits for its next run.
  * - `done`: a command has exited with 0.
  */
@@ -69,8 +69,13 @@ export function replicasOf(
   );
   const isAway = ({ node }: TaskFacts): boolean =>
     node !== "" && (nodeOf(node)?.state ?? "down") === "down";
-  const isReady = (task: TaskFacts): boolean =>
+  const isUp = (task: TaskFacts): boolean =>
     isWanted(task) && task.state === "running" && !task.unhealthy && !isAway(task);
+  // Where one task should serve, the others are ready while one does.
+  const mustPass =
+    service.serve === "one" ? tasks.filter(isUp).every(fails) : service.serve === "all";
+  const isOut = (task: TaskFacts): boolean => mustPass && fails(task);
+  const isReady = (task: TaskFacts): boolean => isUp(task) && !isOut(task);
   const [all, incoming, failedMs]: [Gap[], Gap[], Instant[]] = [[], [], []];
   let ready = 0;
   for (const [slot, unsorted] of slots) {
@@ -83,7 +88,9 @@ export function replicasOf(
     ready += 1;
     const failed = own.findLast(hasFailed);
     if (failed !== undefined) failedMs.push(failed.sinceMs);
-    const task = own.findLast((one) => isWanted(one) && !hasArrived(one) && !isAway(one));
+    const task = own.findLast(
+      (one) => isWanted(one) && (!hasArrived(one) || isOut(one)) && !isAway(one),
+    );
     if (task !== undefined) incoming.push({ kind: waitOf(service, task), slot, task });
   }
   const isIdle = ({ kind }: Gap): boolean => kind === "done" || kind === "resting";
@@ -153,6 +160,7 @@ function gapOf(
   if (task.state === "complete" && role === "periodic") return gap("resting");
   if (isTerminal(task.state) || task.unhealthy) return gap("failed");
   if (isAway(task)) return gap("blocked");
+  if (fails(task)) return gap("starting");
   // The completed task of a schedule's earlier run stays wanted.
   const isOver = (one: TaskFacts): boolean => !isWanted(one) || one.state === "complete";
   const earlier = tasks.filter((one) => isOver(one) && wasPlaced(one) && !isAway(one));
@@ -190,12 +198,22 @@ export function describeGap({ kind, task, before }: Gap, nodeOf: NodeOf): string
     return `its task ${describeEnd(task)}${pause}`;
   }
   if (task.node !== "" && (node?.state ?? "down") === "down") return `its node ${hostname} is down`;
+  if (fails(task)) return `its task fails its traffic check on ${hostname} (${task.check?.detail})`;
   if (kind === "failed" && before !== undefined)
     return `its task ${describeEnd(before)}, and starts again`;
   if (before !== undefined && task.desired === "ready" && !isPull(task.reason))
     return `its last task still stops on ${nodeOf(before.node)?.name ?? before.node}`;
   const text = describeWait(task, hostname);
   return task.message === undefined || isPredicate(task.reason) ? `its task ${text}` : text;
+}
+
+function fails({ state, check }: TaskFacts): boolean {
+  return state === "running" && check?.passes === false;
+}
+
+/** True if the slot's task is healthy, and only its traffic check fails. */
+export function isHeldByCheck({ kind, task }: Gap): boolean {
+  return kind === "starting" && fails(task);
 }
 
 /** A task that is being removed says nothing of its service. */

@@ -217,3 +217,22 @@ test("only a stack's service that may exit, and that nobody connects to, is a co
   expect(roles).toEqual(["server", "server", "command", "server"]);
   expect(roleOf(published, true)).toBe("command");
 });
+
+describe("a service with a traffic check", () => {
+  const serves = (slot, more) => [`${slot} running`, { check: { passes: true }, ...more }];
+  const fails = (slot) => [`${slot} running`, { check: { passes: false, detail: "status 503" } }];
+  const late = [problem("failing-check")];
+  test.each([
+    ["all", "well", [serves(1), serves(2)], []],
+    ["all", "starting", [serves(1), fails(2)], []],
+    ["all", "degraded", [serves(1), fails(2)], late],
+    ["all", "down", [fails(1), fails(2)], late],
+    ["one", "well", [serves(1), fails(2)], []],
+    ["one", "starting", [fails(1), fails(2)], []],
+    ["one", "degraded", [serves(1, { node: "dead" }), fails(2)], []],
+    ["one", "down", [serves(1, { node: "dead" }), fails(2)], late],
+    ["one", "degraded", [serves(1), serves(2)], late],
+  ])("where %s should serve is %s, row %#", (serve, state, rows, problems) => {
+    expect(judge({ serve, replicas: 2 }, rows, problems).state).toBe(state);
+  });
+});

@@ -10,7 +10,7 @@ import { HELD_REASON } from "../specs/migration-stage.ts";
 import { isTerminal } from "../task-state.ts";
 import type { ServiceFacts } from "./facts.ts";
 import type { Problem, ProblemKind } from "./problem.ts";
-import { describeGap, type NodeOf, type Replicas } from "./replicas.ts";
+import { describeGap, isHeldByCheck, type NodeOf, type Replicas } from "./replicas.ts";
 
 /** From the worst to the best. */
 export const SERVICE_STATES = [
@@ -53,6 +53,7 @@ export const PROBLEMS_OF_TASKS: readonly ProblemKind[] = [
   "waiting-tasks",
   "waiting-volume",
   "missing-replicas",
+  "failing-check",
   "failed-job",
   "update",
 ];
@@ -148,7 +149,8 @@ function byTasks(service: ServiceFacts, replicas: Replicas, nodeOf: NodeOf): Jud
     const text = awaited === undefined ? (reason ?? "it waits for its tasks") : `it ${awaited}`;
     return [update === undefined ? "starting" : "updating", text];
   }
-  if (ready > 0) return ["degraded", reason ?? ""];
+  // A standby may be about to take over. The managers time that.
+  if (ready > 0 || gaps.some(isHeldByCheck)) return ["degraded", reason ?? ""];
   return [gaps.every(({ kind }) => kind === "ended") ? "ended" : "down", reason ?? ""];
 }
 

@@ -69,6 +69,8 @@ export interface LiveService {
   readonly labels: Readonly<Record<string, string>>;
   /** Why its update has not begun. */
   readonly heldBy?: string;
+  /** How many tasks should pass its traffic check. Absent without one. */
+  readonly serve?: "all" | "one";
   /** The `skep.*` labels that an earlier release stored and that Skep cannot use. */
   readonly invalidLabels?: readonly string[];
   readonly update?: LiveUpdate;
@@ -103,6 +105,8 @@ export interface LiveTask {
   readonly reason?: TaskReason;
   readonly exitCode?: number;
   readonly unhealthy?: true;
+  /** The last result of a running task's traffic check. */
+  readonly check?: { readonly passes: boolean; readonly detail: string };
   /** The task may still run on a node that is down. Not sent: the page derives it. */
   readonly outOfTouch?: true;
 }

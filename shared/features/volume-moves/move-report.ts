@@ -7,6 +7,8 @@ export type MoveWait =
   | { readonly kind: "pull"; readonly node: string; readonly image: string }
   | { readonly kind: "backup"; readonly volume: string }
   | { readonly kind: "task-end"; readonly slot: string; readonly runsOnce: boolean }
+  /** The task stops only when this other task of its service is healthy, or has gone first. */
+  | { readonly kind: "turn"; readonly slot: string }
   | { readonly kind: "task-start"; readonly slot: string; readonly detail: string }
   /** A container that is no task's may write the volume. */
   | { readonly kind: "container-end"; readonly node: string }

@@ -47,6 +47,29 @@ test("a drain spreads the volumes of a service's slots", async () => {
   expect(cluster.nodesOf("db")).toEqual(["b", "b", "b", "c", "c", "c"]);
 });
 
+test("a drain moves one member at a time, and the one that serves last", async () => {
+  const Labels = { ...FOLLOW.Labels, "skep.lb.check": "cmd:ok", "skep.lb.serve": "one" };
+  await start({
+    db: mounting(["d{{.Task.Slot}}"], { Labels, Mode: { Replicated: { Replicas: 3 } } }),
+  });
+  const primary = cluster.tasks("db").find(({ slot }) => slot === 1);
+  const status = { ...primary.status, check: { passes: true, detail: "" } };
+  await cluster.store.update((tx) => tx.update("task", { ...primary, status }));
+  const stopped = new Set<number>();
+  const { onStep } = cluster;
+  cluster.onStep = () => {
+    onStep();
+    const tasks = cluster.tasks("db");
+    const wanted = tasks.filter(({ desiredState }) => desiredState === "running");
+    for (const task of tasks)
+      if (task.nodeId === "a" && !wanted.includes(task)) stopped.add(task.slot);
+    expect(wanted.filter((task) => task.status.state === "running").length).toBeGreaterThan(1);
+  };
+  await cluster.setAvailability("a", "drain");
+  await cluster.run(40);
+  expect([stopped.size, [...stopped].at(-1)]).toEqual([3, 1]);
+});
+
 test.each([
   ["alone", 0],
   ["with a new container", 1],

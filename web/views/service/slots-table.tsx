@@ -6,7 +6,7 @@ import { isTerminal } from "../../../shared/domain/task-state.ts";
 import type { LiveTask } from "../../../shared/features/live/protocol.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
 import { link } from "../../address-client.ts";
-import { nodes, shownAt } from "../../cluster.ts";
+import { nodes, services, shownAt } from "../../cluster.ts";
 import { formatCount } from "../../format.ts";
 import { canAct } from "../../live-client.ts";
 import { Badge } from "../../parts/badge.tsx";
@@ -128,10 +128,10 @@ function Slot({ row, hasFailures, isShaky }: SlotProps): JSX.Element {
 }
 
 function State({ task, isShaky }: { readonly task: LiveTask; readonly isShaky: boolean }) {
-  const [word, tone] = taskWord(task, isShaky);
+  const [word, tone] = taskWord(task, isShaky, services.get(task.service)?.serve);
   const age = formatDuration(shownAt.value - task.sinceMs);
   // These states begin without a change of the task's time.
-  const hasAge = !["Out of touch", "Unhealthy", "Stopping"].includes(word);
+  const hasAge = !task.check && !["Out of touch", "Unhealthy", "Stopping"].includes(word);
   const reason = failureText(task);
   return (
     <>

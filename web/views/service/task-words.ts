@@ -3,7 +3,7 @@
 import { causeOf } from "../../../shared/domain/task-reasons/cause.ts";
 import { exitCauseText } from "../../../shared/domain/task-reasons/container.ts";
 import type { TaskState } from "../../../shared/domain/task-state.ts";
-import type { LiveTask } from "../../../shared/features/live/protocol.ts";
+import type { LiveService, LiveTask } from "../../../shared/features/live/protocol.ts";
 import { shortDigests } from "../../format.ts";
 import type { Tone } from "../../service-state.ts";
 import { type Mark, markOf } from "../../task-marks.ts";
@@ -33,15 +33,25 @@ const TONES: Readonly<Record<Mark, Tone>> = {
   ended: "idle",
 };
 
-/** @param isShaky true if the task's slot keeps crashing */
-export function taskWord(task: LiveTask, isShaky = false): readonly [word: string, tone: Tone] {
-  const { state, unhealthy, outOfTouch } = task;
+/**
+ * @param isShaky true if the task's slot keeps crashing
+ * @param serve the service's
+ */
+export function taskWord(
+  task: LiveTask,
+  isShaky = false,
+  serve?: LiveService["serve"],
+): readonly [word: string, tone: Tone] {
+  const { state, unhealthy, outOfTouch, check } = task;
   const mark = markOf(task);
   const tone = state === "complete" ? "good" : TONES[mark];
   if (outOfTouch) return ["Out of touch", tone];
   if (isShaky && mark === "running") return ["Running again", "warning"];
   if (isShaky && mark === "starting") return ["Restarting", "warning"];
   if (state === "running" && mark === "ended") return ["Stopping", tone];
+  if (check?.passes && mark === "running") return ["Serving", tone];
+  if (check && mark === "running")
+    return serve === "one" ? ["Standby", "idle"] : ["Not serving", "warning"];
   return [state === "running" && unhealthy ? "Unhealthy" : WORDS[state], tone];
 }
 
@@ -49,7 +59,7 @@ export function taskWord(task: LiveTask, isShaky = false): readonly [word: strin
 export function failureText(task: LiveTask): string {
   const { reason } = task;
   const { exitCode } = task;
-  const message = causeOf(reason) ?? task.message ?? "";
+  const message = causeOf(reason) ?? task.message ?? task.check?.detail ?? "";
   const rest = reason?.kind === "exit" ? exitCauseText(reason) : message;
   const hasCode = exitCode !== undefined && exitCode !== 0;
   if (!hasCode) return shortDigests(message);

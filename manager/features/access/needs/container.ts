@@ -136,6 +136,7 @@ const FROM_LABELS_RULES: Rules<FromLabels> = {
   PostStart: hookRules(LABELS.postStart),
   PreStop: hookRules(LABELS.preStop),
   StdinOnce: FREE,
+  Check: { Port: FREE, Path: FREE, Cmd: FREE, IntervalMs: FREE },
 };
 
 export const CONTAINER_RULES: Rules<ContainerSpec> = {

@@ -155,6 +155,10 @@ const LABEL_RULES: Readonly<Record<keyof typeof LABELS, LabelRule>> = {
   httpWait: FREE,
   imageVolumes: FREE,
   ingressClientIp: FREE,
+  // It reaches only the task itself. A sealed service counts it as code: see ../writes/services.ts.
+  lbCheck: FREE,
+  lbCheckInterval: FREE,
+  lbServe: FREE,
   lbSticky: FREE,
   // It only places the tasks of a bind mount, which needs its own grant.
   paths: FREE,

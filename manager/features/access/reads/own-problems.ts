@@ -38,6 +38,7 @@ const TOLD: Readonly<Record<ProblemKind, "words" | "title" | "effect">> = {
   "waiting-volume": "effect",
   "left-data": "effect",
   "closed-ports": "effect",
+  "failing-check": "effect",
   "mixed-versions": "effect",
   notifications: "effect",
   "access-port": "title",

@@ -162,6 +162,8 @@ test("an everyday stack needs no grant", async () => {
     "skep.post-start": '[{"Cmd":["sync"],"User":"root"}]',
     "skep.engine-options": '{"Tmpfs":{"/run":"uid=5,mode=1777,size=64m"},"CpuShares":5}',
     "skep.shm-size": "1g",
+    "skep.lb.check": "cmd:pg_isready",
+    "skep.lb.serve": "one",
     "com.docker.stack.image": "app:1",
   };
   const step = { Labels: { "skep.step-of": "shop_web" } };

@@ -126,6 +126,15 @@ test("new code fills no new volume that a rollback would give to the admin's spe
   await ok(jane.update(app("web", { Mounts: [volume("shop_fresh")] })));
 });
 
+test("a traffic check is code, which must not share a volume with the admin's spec", async () => {
+  const { admin, jane } = await teamsForTest();
+  const data = volume("shop_data");
+  await ok(admin.deploy({ Services: [app("web", { Mounts: [SOCKET, data] })] }));
+  const checked = app("web", { Mounts: [data] }, { Labels: { "skep.lb.check": "cmd:id" } });
+  expect(await denied(jane.update(checked))).toContain("share the volume shop_data");
+  await ok(jane.update(app("web", { Mounts: [data] })));
+});
+
 test.for(["skep.lasting", "skep.migrate.kept", "skep.folder", "skep.of-a-later-version"])(
   "a limited caller only sends back the label %s of a mount",
   async (label) => {

@@ -1,0 +1,29 @@
+import { expect, test } from "vitest";
+import type { Node, Task } from "../../shared/domain/objects.ts";
+import { isStandby, ServingTasks } from "./serving-tasks.ts";
+
+const nodeIn = (state: string) => ({ status: { state, message: "", addr: "" } }) as Node;
+const member = (id: string, passes: boolean) =>
+  ({
+    id,
+    serviceId: "db",
+    desiredState: "running",
+    status: { state: "running", check: { passes } },
+  }) as Task;
+
+test("a serving task on a silent node keeps its traffic until another one passes", () => {
+  const serving = new ServingTasks();
+  const [primary, standby, promoted] = [member("a", true), member("b", false), member("b", true)];
+  serving.put(primary, primary, nodeIn("down"));
+  serving.put(standby, standby, nodeIn("ready"));
+  expect([serving.isReady(primary), serving.isReady(standby)]).toEqual([true, false]);
+  expect(serving.put(promoted, promoted, nodeIn("ready"))).toEqual(["a"]);
+  expect([serving.isReady(primary), serving.isReady(promoted)]).toEqual([false, true]);
+});
+
+test("a failing task keeps its names until it stops, or its node is silent", () => {
+  const task = member("b", false);
+  expect(isStandby(task, nodeIn("ready"))).toBe(true);
+  expect(isStandby(task, nodeIn("down"))).toBe(false);
+  expect(isStandby({ ...task, desiredState: "shutdown" }, nodeIn("ready"))).toBe(false);
+});

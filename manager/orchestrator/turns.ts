@@ -1,0 +1,84 @@
+/**
+ * Decides when a service with a traffic check may lose a task. Where all tasks serve, a successor
+ * must pass first. Where one serves, the tasks stop one at a time while the others are healthy, and
+ * the serving one goes last, so that a database switches over once.
+ */
+
+import { failsCheck, passesCheck, serveOf } from "../../shared/domain/labels/check-labels.ts";
+import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
+import type { Node, Service, Task } from "../../shared/domain/objects.ts";
+import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
+import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
+import type { Plan } from "./context.ts";
+
+type NodeOf = (id: Task["nodeId"]) => Node | undefined;
+
+/** True if the task runs, and can do the work of the task that it replaces. */
+export function hasArrived({ spec }: Service, task: Task): boolean {
+  return task.status.state === "running" && !(failsCheck(task) && serveOf(spec) === "all");
+}
+
+function isHealthy(task: Task, nodeOf: NodeOf): boolean {
+  const { state, withdrawn } = task.status;
+  return isWanted(task) && state === "running" && !withdrawn && !isUnreachable(nodeOf(task.nodeId));
+}
+
+/** Slots lose their tasks in this order: 0 has no healthy task, 1 stands by, and 2 serves. */
+export function rankOf({ view, context }: Plan, key: string): number {
+  const { tasks = [] } = view.slots.get(key) ?? {};
+  const healthy = tasks.filter((task) => isHealthy(task, (id) => context.nodes.get(id)));
+  return healthy.some(passesCheck) ? 2 : Math.min(healthy.length, 1);
+}
+
+/**
+ * Where one task serves: returns the task that `task` must wait for before it stops.
+ * @param tasks all of the service
+ * @param isDue true for a task that is about to stop for another reason than a drain
+ */
+export function awaitedBefore(
+  task: Task,
+  tasks: readonly Task[],
+  nodeOf: NodeOf,
+  isDue: (other: Task) => boolean,
+): Task | undefined {
+  if (!isHealthy(task, nodeOf)) return undefined;
+  const slotOf = ({ slot, nodeId }: Task): number | string => slot || nodeId;
+  const healthy = tasks.filter((other) => isHealthy(other, nodeOf));
+  const sound = new Set(healthy.map(slotOf));
+  const isStopping = (other: Task): boolean =>
+    isOnNode(other) && !isUnreachable(nodeOf(other.nodeId));
+  const goesFirst = (other: Task): boolean =>
+    !passesCheck(other) && (nodeOf(other.nodeId)?.spec.Availability === "drain" || isDue(other));
+  return (
+    tasks.find((other) => (isWanted(other) ? !sound.has(slotOf(other)) : isStopping(other))) ??
+    (passesCheck(task) ? healthy.find(goesFirst) : undefined)
+  );
+}
+
+/**
+ * True if these tasks of one slot may stop now. The caller must stop them then, because a plan has
+ * one turn. After a no, any change of the service's tasks leads to a plan of all its slots.
+ */
+export function takeTurn(plan: Plan, stopping: readonly Task[]): boolean {
+  const { view, context } = plan;
+  if (serveOf(view.service?.spec) !== "one") return true;
+  const nodeOf: NodeOf = (id) => context.nodes.get(id);
+  if (!stopping.some((task) => isHealthy(task, nodeOf))) return true;
+  if (plan.isTurnTaken) return false;
+  const all = [...view.slots.values()].flatMap(({ tasks }) => tasks);
+  const isDue = (other: Task): boolean => !stopping.includes(other) && isNext(plan, other);
+  plan.isTurnTaken = stopping.every((task) => !awaitedBefore(task, all, nodeOf, isDue));
+  return plan.isTurnTaken;
+}
+
+/** True if an update, a move or a global service's constraints are about to stop the task. */
+function isNext({ view, context }: Plan, task: Task): boolean {
+  const key = view.slotKey(task);
+  const node = context.nodes.get(task.nodeId);
+  const constraints = view.service?.spec.TaskTemplate?.Placement?.Constraints;
+  const isQueued = view.update?.queue.includes(key) || view.update?.inFlight.has(key);
+  if (isQueued && view.isDirty(task, context.nodes)) return true;
+  if (view.mode === "global") return node !== undefined && !nodeMeets(constraints, node);
+  const { tasks = [] } = view.slots.get(key) ?? {};
+  return tasks.some((next) => next.replaces === task.id && next.desiredState === "running");
+}
