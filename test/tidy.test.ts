@@ -166,6 +166,9 @@ const FOR_THE_CORE: Readonly<Record<string, string>> = {
   "migration/api.ts": "skepd's proxy passes these routes to the feature",
   "migration/swarm-volumes.ts": "no task and no copy may touch a volume that Swarm still uses",
   "notify/receiver-report.ts": "the shell completes the names of receivers",
+  "plan/loss.ts": "a part of the list of problems, and an answer of the gateway's plans",
+  "sites/floating/address-report.ts":
+    "a plan of a node's loss is told which edges hold the addresses",
   "sites/http-report.ts": "a deploy ends with the warnings of its sites",
   "sites/labels.ts": "a service with routes gets addresses, and other rules for its updates",
   "sites/route-text.ts": "a deploy ends with the addresses of its sites",

@@ -2,8 +2,12 @@
 
 import type { WhyReport } from "../../shared/domain/api/plan-report.ts";
 import { noRoute } from "../../shared/domain/api/refusals.ts";
-import type { GatewayPorts, Plans } from "../api/ports.ts";
-import { empty, type Handler, idOf, json, type Route } from "../api/route.ts";
+import { INDISPENSABLE_PATH } from "../../shared/features/plan/loss.ts";
+import type { AddressesReport } from "../../shared/features/sites/floating/address-report.ts";
+import { askLeader } from "../api/ask-leader.ts";
+import type { GatewayPorts, PlanQuestion, Plans } from "../api/ports.ts";
+import { NO_BYTES } from "../api/requests.ts";
+import { type ApiAnswer, empty, type Handler, idOf, json, type Route } from "../api/route.ts";
 
 /** Its own gateway answers what follows in the path. */
 const DOCKER = "/docker";
@@ -38,20 +42,35 @@ const askPlan =
     });
   };
 
-const why: Handler = async ({ params, signal, caller }, ports) => {
-  const plans = plansOf(ports);
-  const id = await plans.open(signal, caller);
+/** Opens a plan for one question. */
+async function askOnce(
+  plans: Plans,
+  question: PlanQuestion,
+  signal: AbortSignal,
+): Promise<ApiAnswer> {
+  const id = await plans.open(signal, question.caller);
   try {
-    const answer = await plans.ask(id, { kind: "why", caller, name: params["name"] ?? "" });
-    if (answer.kind !== "json" || answer.status !== 200) return answer;
-    let report = answer.value as WhyReport;
-    for (const { explain } of ports.features) {
-      report = { ...report, ...(await explain?.(report, ports, signal)) };
-    }
-    return json(report);
+    return await plans.ask(id, question);
   } finally {
-    await plans.close(id, caller);
+    await plans.close(id, question.caller);
   }
+}
+
+const why: Handler = async ({ params: { name = "" }, signal, caller }, ports) => {
+  const answer = await askOnce(plansOf(ports), { kind: "why", caller, name }, signal);
+  if (answer.kind !== "json" || answer.status !== 200) return answer;
+  let report = answer.value as WhyReport;
+  for (const { explain } of ports.features) {
+    report = { ...report, ...(await explain?.(report, ports, signal)) };
+  }
+  return json(report);
+};
+
+/** Only the leader hears which edges hold a floating address, and which could. */
+const loss: Handler = async ({ params: { id: node = "" }, signal, caller }, ports) => {
+  const asked = { action: "list-floating-addresses", argumentsJson: NO_BYTES };
+  const { Addresses: addresses } = (await askLeader(ports, asked, signal)) as AddressesReport;
+  return await askOnce(plansOf(ports), { kind: "loss", caller, node, addresses }, signal);
 };
 
 export const PLAN_ROUTES: readonly Route[] = [
@@ -62,6 +81,21 @@ export const PLAN_ROUTES: readonly Route[] = [
     handler: why,
     page: "read-only",
     about: "Explains where a task can run, and where not (`skep why`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/nodes/:id/loss",
+    access: "read",
+    handler: loss,
+    about: "Says what the loss of the node would cost (`skep status --without`).",
+  },
+  {
+    method: "GET",
+    path: INDISPENSABLE_PATH,
+    access: "read",
+    handler: async ({ caller }, ports) => json(plansOf(ports).indispensable(caller)),
+    page: "read-only",
+    about: "Lists the nodes that the cluster can't lose.",
   },
   {
     method: "POST",

@@ -52,7 +52,7 @@ export function neverFailsOver(spec: ServiceSpec): boolean {
 }
 
 /** How long the service's node may be silent before its task gets a replacement. */
-function failoverMsOf(spec: ServiceSpec, node: Node | undefined): number {
+export function failoverMsOf(spec: ServiceSpec, node: Node | undefined): number {
   // To remove a node is the operator's word that the machine is off.
   if (node === undefined) return 0;
   const chosenMs = labelOf(spec, FAILOVER_LABEL);

@@ -3,8 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { ApiNode } from "../../shared/domain/api/api-types.ts";
 import type { PlannedService, PlanReport } from "../../shared/domain/api/plan-report.ts";
 import { TestCluster, type TestNode } from "../lib/cluster.ts";
+import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -122,6 +124,26 @@ describe.skipIf(unavailable("docker"))("plans", () => {
     expect(text).toMatch(/^start +[1-9].*\nreport +\d/m);
     expect(other).toBe(text);
     expect(await cluster.first.skep("trace", "shop_web.99")).toMatchObject({ code: 3 });
+  });
+
+  test("status --without says from every manager what a node's loss costs", LONG, async () => {
+    const nodes = await cluster.first.api<ApiNode[]>("/nodes");
+    const [id, name] = [nodes[0]?.ID ?? "", nodes[0]?.Description?.Hostname ?? ""];
+    await cluster.first.skepOk(
+      ...["service", "create", "--name", "pinned"],
+      ...["--constraint", `node.id==${id}`, "host", "sleep", "100000"],
+    );
+    for (const node of cluster.nodes) {
+      const text = await node.skepOk("status", "--without", name);
+      expect(text).toContain(`The cluster can't lose ${name}.\n  Managers: 2 of 3 would be left`);
+      expect(text).toContain("Down:     pinned would run 0 of 1 replica: no suitable node");
+      expect(text).toMatch(/Replaced: shop_web on .*, at once/);
+      expect(await node.skepOk("status")).toContain(`can't lose ${name} (needed by pinned)`);
+    }
+    const report = JSON.parse(await cluster.first.skepOk("status", "--without", id, "--json"));
+    expect(report).toMatchObject({ nodeId: id, isIndispensable: true });
+    expect(await cluster.first.skep("status", "--without", "nobody")).toMatchObject({ code: 3 });
+    await cluster.first.skepOk("service", "rm", "pinned");
   });
 
   test("a plan outlives the leader", async () => {

@@ -25,6 +25,11 @@ describe.skipIf(unavailable("chromium"))("the overview", () => {
   const region = (name: string) => page.getByRole("region", { name, exact: true });
   const open = (name: string) => page.getByRole("navigation").getByRole("link", { name }).click();
 
+  test("names the nodes that the cluster can't lose, and stays green", async () => {
+    await page.getByText("Failover: the cluster can't lose w1 (needed by shop_db).").waitFor();
+    expect(await page.locator('[data-verdict="ok"]').count()).toBeGreaterThan(0);
+  });
+
   test("shows the cause and the next step of four problems on the first screen", async () => {
     await region("Stacks").getByRole("link", { name: "grafana.internal" }).waitFor();
     await region("Latest deploys").getByText("Version 3 by jane").first().waitFor();

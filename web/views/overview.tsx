@@ -2,6 +2,7 @@
 import { computed } from "@preact/signals";
 import type { JSX } from "preact";
 import { coverageText } from "../../shared/features/cluster-backups/coverage.ts";
+import { INDISPENSABLE_PATH, type Indispensable } from "../../shared/features/plan/loss.ts";
 import { formatShortBytes } from "../../shared/util/size.ts";
 import { moment } from "../address-client.ts";
 import { nodes, problemList, shownAt, tasks, usageOf } from "../cluster.ts";
@@ -13,6 +14,7 @@ import { ProblemCards } from "../parts/problem-card.tsx";
 import { isStale, problems, serviceRows, twinWriters, verdict } from "../problems.ts";
 import { type ServiceRow, type Tone, worstTone } from "../service-state.ts";
 import { VERDICT_TONES } from "../verdict.ts";
+import { useAnswer } from "./answer-client.ts";
 import { NoCluster } from "./no-cluster.tsx";
 import { NodesCard } from "./overview/nodes-card.tsx";
 import { DeploysCard, SolvedCard } from "./overview/recent-cards.tsx";
@@ -20,6 +22,8 @@ import { StacksCard } from "./overview/stacks-card.tsx";
 import { isTrouble, type Summary, summaryOf } from "./overview/summary.ts";
 import { UnwellCard } from "./overview/unwell-card.tsx";
 import { useWeek } from "./overview/week-client.ts";
+
+const FAILOVER_EVERY_MS = 30_000;
 
 /** The summary follows the cluster only once a second, because flickering numbers are unreadable. */
 const summary = computed(() => {
@@ -48,6 +52,7 @@ export function OverviewView(): JSX.Element {
       <ProblemCards problems={problems.value} />
       <UnwellCard rows={shown.services} />
       <Totals summary={shown} />
+      <FailoverNotice />
       <BackupNotice />
       <div class="columns with-side">
         <div class="stack">
@@ -73,6 +78,14 @@ function Headline({ summary }: { readonly summary: Summary }): JSX.Element {
       <p class="muted">{sentenceOf(summary)}</p>
     </header>
   );
+}
+
+/** It tells of the present. A manager of 0.4.0 has no answer, and the page then shows no line. */
+function FailoverNotice(): JSX.Element | null {
+  const path = moment.value === undefined && !isStale.value ? INDISPENSABLE_PATH : undefined;
+  const changed = `${nodes.ids.value.length} ${serviceRows.value.length} ${problems.value.length}`;
+  const { value } = useAnswer<Indispensable>(path, changed, FAILOVER_EVERY_MS);
+  return value === undefined ? null : <p class="muted">Failover: {value.text}.</p>;
 }
 
 /** The history does not record it. */

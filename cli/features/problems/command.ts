@@ -1,17 +1,19 @@
 /** `skep status` says whether all is well, and if not, what is wrong and what to do next. */
 import { type Command, Option } from "commander";
 import { SEVERITIES, type Severity } from "../../../shared/domain/verdict/problem.ts";
+import type { LossReport } from "../../../shared/features/plan/loss.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { joinLines, renderObject } from "../../base/output.ts";
 import { poll } from "../../base/poll.ts";
 import type { CliContext } from "../../context/context.ts";
 import { type ClusterStatus, isUndecided, readStatus } from "./read-driver.ts";
-import { statusLines } from "./status-text.ts";
+import { lossLines, statusLines } from "./status-text.ts";
 import { styleOf, watchStatus } from "./watch-driver.ts";
 
 interface StatusOptions {
   readonly json?: boolean;
   readonly watch?: boolean;
+  readonly without?: string;
   readonly failOn: Severity;
 }
 
@@ -21,18 +23,31 @@ const POLL_MS = 500;
 
 export function registerStatus(program: Command, context: CliContext): void {
   const failOn = new Option("--fail-on <severity>", "The least severity that exits with 5");
+  const without = new Option("--without <node>", "Say what the loss of this node would cost");
   program
     .command("status")
     .description("Say whether all is well; if not, what is wrong, why, and the next step")
     .option("-w, --watch", "Go on until Ctrl-C; a pipe gets only the changes")
     .option("--json", "Print the API's list of problems; with --watch, one line for each change")
     .addOption(failOn.choices(SEVERITIES).default("warning"))
-    .addHelpText("after", "\nExit codes: 0 no problem, 5 problems, 4 no manager answers.")
-    .action((options: StatusOptions) =>
-      options.watch === true
-        ? watchStatus(context, options.json === true)
-        : showStatus(context, options),
-    );
+    .addOption(without.conflicts(["watch", "failOn"]))
+    .addHelpText(
+      "after",
+      "\nExit codes: 0 no problem, 5 problems, 4 no manager answers.\nWith --without, every answer exits with 0.",
+    )
+    .action((options: StatusOptions) => {
+      const json = options.json === true;
+      if (options.without !== undefined) return showLoss(context, options.without, json);
+      return options.watch === true ? watchStatus(context, json) : showStatus(context, options);
+    });
+}
+
+async function showLoss(context: CliContext, node: string, json: boolean): Promise<void> {
+  if (node === "") throw new CliError(EXIT.usage, '--without: "": expected a node\'s name or id');
+  const path = `/skep/v1/nodes/${encodeURIComponent(node)}/loss`;
+  const report = await context.api().call<LossReport>(path, { signal: context.signal });
+  if (json) context.write(renderObject(report, { json }, () => ""));
+  else context.raw(joinLines(lossLines(report, styleOf(context))));
 }
 
 async function showStatus(context: CliContext, { json, failOn }: StatusOptions): Promise<void> {

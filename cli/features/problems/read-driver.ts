@@ -71,7 +71,7 @@ async function readConfirmed(context: CliContext): Promise<ClusterStatus> {
 
 async function readProblems(context: CliContext): Promise<ProblemList> {
   try {
-    return await ask<ProblemList>(context, "/skep/v1/problems");
+    return await ask<ProblemList>(context, "/skep/v1/problems", { indispensable: "1" });
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode !== EXIT.notFound) throw error;
     throw new CliError(
@@ -92,6 +92,6 @@ async function readLeader(
   return leader === undefined ? {} : { leader: leader.Hostname || leader.NodeID };
 }
 
-function ask<Answer>(context: CliContext, path: string): Promise<Answer> {
-  return context.api().call<Answer>(path, { signal: context.signal, timeoutMs: TIMEOUT_MS });
+function ask<Answer>(context: CliContext, path: string, query = {}): Promise<Answer> {
+  return context.api().call<Answer>(path, { query, signal: context.signal, timeoutMs: TIMEOUT_MS });
 }

@@ -12,8 +12,10 @@ import {
   type Verdict,
 } from "../../../shared/domain/verdict/verdict.ts";
 import { coverageText } from "../../../shared/features/cluster-backups/coverage.ts";
+import { COST_KINDS, type LossReport } from "../../../shared/features/plan/loss.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { isJob } from "../../api/api-verdict.ts";
+import { capital } from "../../base/output.ts";
 import {
   labelled,
   painted,
@@ -43,7 +45,7 @@ export function statusLines(status: ClusterStatus, style: Style): readonly strin
     : [];
   const open = serviceLines(unexplained(list), style);
   const resting = style.isBrief === true ? [] : restingLines(list, style);
-  const notice = style.isBrief === true || isUndecided(list) ? [] : backupLines(list, style);
+  const notice = style.isBrief === true || isUndecided(list) ? [] : noticeLines(list, style);
   return [
     verdictLine(status, style),
     ...doubt,
@@ -95,8 +97,25 @@ function writerLines({ twinWriters = [] }: ProblemList, style: Style): readonly 
   return labelled("Writers", lines);
 }
 
-function backupLines({ backups, atMs }: ProblemList, style: Style): readonly string[] {
-  return backups ? labelled("Backups", wrapped(coverageText(backups, atMs), style)) : [];
+function noticeLines(
+  { backups, indispensable, atMs }: ProblemList,
+  style: Style,
+): readonly string[] {
+  const more = indispensable?.nodes.length ? "; see `skep status --without NODE`" : "";
+  return [
+    ...labelled("Failover", indispensable ? wrapped(indispensable.text + more, style) : []),
+    ...labelled("Backups", backups ? wrapped(coverageText(backups, atMs), style) : []),
+  ];
+}
+
+export function lossLines({ headline, costs }: LossReport, style: Style): readonly string[] {
+  const parts = COST_KINDS.flatMap((kind) => {
+    const texts = costs.filter((cost) => cost.kind === kind).map(({ text }) => text);
+    const shown = kind === "replaced" ? fewOf(texts) : texts;
+    const lines = shown.flatMap((text) => wrapped(text, style));
+    return labelled(capital(kind), lines);
+  });
+  return [painted(style, "bold", `${capital(plainLine(headline))}.`), ...parts];
 }
 
 function fewOf(texts: readonly string[]): readonly string[] {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { changesBetween, noticesBetween } from "./changes.ts";
-import { statusLines } from "./status-text.ts";
+import { lossLines, statusLines } from "./status-text.ts";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
 const PIPE = { hasColours: false, columns: Number.POSITIVE_INFINITY };
@@ -248,4 +248,27 @@ describe("a watch", () => {
   ])("reports %s", (_name, before, after, notices) => {
     expect(noticesBetween(before, after)).toEqual(notices);
   });
+});
+
+test("the notice on failover leaves the headline as it is", () => {
+  const text = "the cluster can't lose a or b (one more loss ends the quorum)";
+  const status = { list: { ...statusOf([]).list, indispensable: { nodes: ["a", "b"], text } } };
+  expect(statusLines(status, PIPE)).toEqual([
+    expect.stringMatching(/^✔ All is well/),
+    `  Failover: ${text}; see \`skep status --without NODE\``,
+  ]);
+});
+
+test("lists the costs of a loss by kind, the gravest first, as plain text", () => {
+  const costs = [
+    { kind: "volumes", text: "volume data has no backup" },
+    { kind: "down", text: "db would run 0 of 1 replica" },
+    { kind: "down", text: "x\u001b[2J" },
+  ];
+  expect(lossLines({ headline: "the cluster can't lose a", costs }, PIPE)).toEqual([
+    "The cluster can't lose a.",
+    "  Down:     db would run 0 of 1 replica",
+    expect.not.stringContaining("\u001b"),
+    "  Volumes:  volume data has no backup",
+  ]);
 });

@@ -14,7 +14,7 @@ import { ClusterError, refusalOf } from "../../../shared/util/errors.ts";
 import type { LogIndex, NodeId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import { labelsOf, type ManagerFeature } from "../../api/feature.ts";
-import type { PlanQuestion, RouterPorts } from "../../api/ports.ts";
+import type { LossQuestion, PlanQuestion, RouterPorts } from "../../api/ports.ts";
 import { type ApiAnswer, json } from "../../api/route.ts";
 import { Control } from "../../control/control-server.ts";
 import { startDeciding } from "../../duties/deciding-duties.ts";
@@ -31,15 +31,16 @@ import { NO_USAGE } from "../../telemetry/recent-usage.ts";
 import { DutyViews } from "../../topics/duty-views.ts";
 import { listsFrom, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { homedVolumesOf } from "../../volumes/policy.ts";
-import { visibleTo } from "../access/reads/visible.ts";
 import { rightsOf } from "../access/rights.ts";
 import { SETTLE_MS } from "../rebalance/rebalance-loop.ts";
 import { MovesLoop } from "../volume-moves/moves-loop.ts";
 import { PLANNED_NODES } from "../volume-moves/planned-nodes.ts";
 import { ChangeLog } from "./change-log.ts";
 import { JumpingClock } from "./jumping-clock.ts";
+import { expectLoss } from "./loss.ts";
 import { startPlannedAgents } from "./planned-agents.ts";
 import { reportOn } from "./report.ts";
+import { sightOf, silenced } from "./stakes.ts";
 import { isWaiting } from "./waiting.ts";
 import { explainName } from "./why.ts";
 
@@ -68,6 +69,7 @@ export class PlannedCluster {
   readonly #clock: JumpingClock;
   readonly #features: readonly ManagerFeature[];
   readonly #memory: PlanOrigin["memory"];
+  readonly #members: PlanOrigin["members"];
   readonly #answer: (question: PlanQuestion & { readonly kind: "request" }) => Promise<ApiAnswer>;
   readonly #life = new AbortController();
   readonly #log = new ChangeLog();
@@ -101,6 +103,7 @@ export class PlannedCluster {
     this.#clock = clock;
     this.#features = features;
     this.#memory = origin.memory;
+    this.#members = origin.members;
     const find = createRouter(portsOf(origin, clock, store, consensus, features, this.#views));
     this.#answer = async ({ method, url, registryAuth, body, caller }) => {
       const headers = new Map([
@@ -122,10 +125,7 @@ export class PlannedCluster {
 
   async #ask(question: PlanQuestion): Promise<ApiAnswer> {
     const now = this.#clock.now();
-    const visible = (tx: ReadTx): ReadTx => {
-      const rights = rightsOf(tx, question.caller, now);
-      return rights === undefined ? tx : visibleTo(tx, rights);
-    };
+    const visible = (tx: ReadTx): ReadTx => sightOf(tx, question.caller, now)[0];
     if (question.kind === "why") {
       const { name } = question;
       return json(this.#store.view((tx) => explainName(tx, name, now, this.#memory, visible(tx))));
@@ -133,6 +133,7 @@ export class PlannedCluster {
     this.#begun ??= this.#begin();
     await this.#begun;
     if (this.#isDeploying && !isPartOfDeploy(question)) await this.#settle();
+    if (question.kind === "loss") return await this.#lose(question, now);
     if (question.kind === "report") {
       const Objects = this.#store.view((tx) =>
         reportOn(tx, this.#log, now, rightsOf(tx, question.caller, now)),
@@ -149,6 +150,16 @@ export class PlannedCluster {
     if (answer.kind === "list") return json(JSON.parse([...answer.parts].join("")));
     if (question.method !== "GET") await this.#settle(isPartOfDeploy(question));
     return SERVICE.test(splitTarget(question.url).path) ? asDone(answer) : answer;
+  }
+
+  async #lose(question: LossQuestion, now: Instant): Promise<ApiAnswer> {
+    const loss = this.#store.view((tx) => expectLoss(tx, question, this.#members, now));
+    if (loss.waitMs !== undefined) {
+      await this.#store.update((tx) => tx.update("node", silenced(loss.node, this.#clock.now())));
+      await this.#settle(false, QUIET_MS + loss.waitMs);
+    }
+    if (!this.#finished) throw new ClusterError("UNAVAILABLE", "the plan took too long: try again");
+    return json(this.#store.view(loss.report));
   }
 
   /** What is under way in the cluster ends first, so that it does not look like the plan's. */
@@ -183,7 +194,7 @@ export class PlannedCluster {
    * Lets time pass until nothing changes any more.
    * @param mayGoOn the client may create more services at once
    */
-  async #settle(mayGoOn = false): Promise<void> {
+  async #settle(mayGoOn = false, quietMs = QUIET_MS): Promise<void> {
     const startedAt = performance.now();
     const services = this.#store.view((tx) => [...tx.all("service")]);
     const scheduled = services.filter(({ schedule }) => schedule !== undefined && !schedule.paused);
@@ -198,7 +209,7 @@ export class PlannedCluster {
       this.#isDeploying = mayGoOn && index === -1 && this.#store.view(hasUndecidedVolumes);
       if (this.#isDeploying) return;
       const current = this.#store.view((tx) => tx.index);
-      if (current !== index) quietAt = this.#clock.now() + QUIET_MS;
+      if (current !== index) quietAt = this.#clock.now() + quietMs;
       index = current;
       const isOver =
         !this.#clock.jump(Math.min(quietAt, end)) &&

@@ -5,6 +5,8 @@
 
 import { Worker } from "node:worker_threads";
 import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
+import type { Task } from "../../../shared/domain/objects.ts";
+import type { Indispensable } from "../../../shared/features/plan/loss.ts";
 import { hostNetworks } from "../../../shared/node/host-networks.ts";
 import { IS_BUILT, packageFile } from "../../../shared/node/package-file.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
@@ -22,7 +24,9 @@ import type { Consensus, StateImage } from "../../raft/consensus.ts";
 import type { Store } from "../../store/types.ts";
 import type { MemoryOption } from "../../task-limit/limit.ts";
 import type { CopiedLists } from "../../volumes/mounts/lists.ts";
+import { indispensableIn, tiedTasks } from "./indispensable.ts";
 import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";
+import { sightOf } from "./stakes.ts";
 
 export interface PlansOptions extends MemoryOption {
   readonly store: Store;
@@ -53,6 +57,9 @@ const MAX_OF_LIMITED = 3;
 const MAX_OF_A_LOGIN = 2;
 /** Without a question. */
 const MAX_IDLE_MS = 5 * 60_000;
+/** After a slow search for tied tasks, all clients get its result for a while. */
+const PAUSE_PER_WORK = 50;
+const FREE_WORK_MS = 20;
 
 interface OpenPlan {
   ask(question: PlanQuestion): Promise<ApiAnswer>;
@@ -70,6 +77,7 @@ interface Entry {
 export class PlanThreads implements Plans {
   readonly #options: PlansOptions;
   readonly #open = new Map<string, Entry>();
+  #tied = { tasks: [] as readonly Task[], index: -1, atMs: 0, pauseMs: 0 };
 
   constructor(options: PlansOptions) {
     this.#options = options;
@@ -124,6 +132,19 @@ export class PlanThreads implements Plans {
       (plan) => plan.close(),
       () => {},
     );
+  }
+
+  indispensable(caller: ApiCaller): Indispensable {
+    const { store, consensus, clock } = this.#options;
+    const [atMs, { members }] = [clock.now(), consensus.status()];
+    return store.view((tx) => {
+      if (this.#tied.index !== tx.index && Math.abs(atMs - this.#tied.atMs) >= this.#tied.pauseMs) {
+        const tasks = tiedTasks(tx, atMs);
+        const pauseMs = (clock.now() - atMs - FREE_WORK_MS) * PAUSE_PER_WORK;
+        this.#tied = { tasks, index: tx.index, atMs, pauseMs };
+      }
+      return indispensableIn(sightOf(tx, caller, atMs), this.#tied.tasks, members);
+    });
   }
 
   async closeAll(): Promise<void> {

@@ -5,6 +5,7 @@ import {
   PROBLEM_KINDS,
   type Problem,
   type ProblemList,
+  QUORUM_LOST,
   SEVERITIES,
 } from "../../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
@@ -30,6 +31,7 @@ import type { ClusterAction } from "../../api/action.ts";
 import { asking } from "../../api/ask-leader.ts";
 import type { ActingPorts, ManagerFeature } from "../../api/feature.ts";
 import { json } from "../../api/route.ts";
+import type { Store } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { CLOSED_PORTS } from "./closed-ports.ts";
 import { LOCAL_BACKUP_ERRORS } from "./local-backups.ts";
@@ -138,9 +140,15 @@ function verdictFamilies(verdicts: readonly Verdict[]): readonly MetricFamily[] 
   ];
 }
 
-function statusOf(keeper: ProblemKeeper): ProblemList {
+function statusOf(keeper: ProblemKeeper, store: Store): ProblemList {
   const services = keeper.verdicts().toSorted((a, b) => compareNames(a.name, b.name));
-  return { ...keeper.list(), services };
+  const list = keeper.list();
+  // The ledger keeps a problem for some seconds, and this one advises a removal that is done.
+  const isRemoved = ({ id, kind, nodes }: Problem): boolean =>
+    kind === "lost-node" &&
+    store.view((tx) => nodes.every((one) => tx.get("node", one.id as NodeId) === undefined)) &&
+    !services.some(({ problem }) => problem === id);
+  return { ...list, problems: list.problems.filter((one) => !isRemoved(one)), services };
 }
 
 export const PROBLEMS: ManagerFeature = {
@@ -151,7 +159,12 @@ export const PROBLEMS: ManagerFeature = {
       method: "GET",
       path: "/skep/v1/problems",
       access: "read",
-      handler: async (_request, { views }) => json(statusOf(keeperOf(views))),
+      handler: async ({ query, caller }, { views, store, plans }) => {
+        const list = statusOf(keeperOf(views), store);
+        const isLost = list.problems.some(({ id }) => id.startsWith(QUORUM_LOST));
+        if (isLost || query.get("indispensable") !== "1") return json(list);
+        return json({ ...list, indispensable: plans?.indispensable(caller) });
+      },
       page: "read-only",
       about:
         "Lists the cluster's problems and its services' verdicts, also without a quorum (`skep status`).",

@@ -18,7 +18,7 @@ const UNREACHABLE_MS = 15_000;
 /** A manager whose skepd has said that it stops is expected back. */
 const RESTART_MS = 30_000;
 
-function countOf(members: readonly RaftMember[]): { all: number; up: number; needed: number } {
+export function countOf(members: readonly RaftMember[]): Record<"all" | "up" | "needed", number> {
   const voters = members.filter(({ learner }) => !learner);
   const up = voters.filter(({ reachable }) => reachable).length;
   return { all: voters.length, up, needed: Math.floor(voters.length / 2) + 1 };

@@ -10,13 +10,13 @@ const MAX_NAME = 100;
 const MAX_REASON = 400;
 
 /** Like "a", "a and b", or "a, b and 5 more". */
-export function namesOf(names: readonly string[]): string {
+export function namesOf(names: readonly string[], word: "and" | "or" = "and"): string {
   const sorted = names.toSorted(compareNames);
   const shown = sorted
     .slice(0, sorted.length > MAX_NAMED ? MAX_NAMED - 1 : MAX_NAMED)
     .map((name) => plainLine(name, MAX_NAME));
   const last = sorted.length > MAX_NAMED ? `${sorted.length - shown.length} more` : shown.pop();
-  return shown.length === 0 ? (last ?? "") : `${shown.join(", ")} and ${last}`;
+  return shown.length === 0 ? (last ?? "") : `${shown.join(", ")} ${word} ${last}`;
 }
 
 export function counted(count: number, noun: string): string {

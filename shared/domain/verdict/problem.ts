@@ -4,6 +4,7 @@
  */
 
 import type { BackupCoverage } from "../../features/cluster-backups/coverage.ts";
+import type { Indispensable } from "../../features/plan/loss.ts";
 import type { Instant } from "../../util/clock.ts";
 import type { CommandLine } from "../../util/command-line.ts";
 import type { Advice } from "../advice.ts";
@@ -163,6 +164,8 @@ export interface ProblemList {
   readonly backups?: BackupCoverage;
   /** A notice too, because such services may be meant. Absent if empty. */
   readonly twinWriters?: readonly TwinWriters[];
+  /** A notice too. Only with `?indispensable=1`, and absent without a quorum. */
+  readonly indispensable?: Indispensable;
   /** For some seconds after a start and around an election, the list may be out of date. */
   readonly settling?: true;
 }

@@ -45,6 +45,7 @@ const ROWS: readonly (readonly [method: string, target: string, least: UiRole])[
   ["GET", "/nodes", READ],
   ["GET", "/nodes/worker-1.example.com", READ],
   ["GET", "/skep/v1/why/web.1", READ],
+  ["GET", "/skep/v1/indispensable-nodes", READ],
   ["GET", "/skep/v1/volumes?service=db", READ],
   ["GET", "/skep/v1/volume-moves", READ],
   ["GET", "/skep/v1/volumes/shop_data/size", WRITE],

@@ -117,3 +117,13 @@ test("skep status names two services that write one volume, and lists no problem
   await cluster.run(4);
   expect(await status()).toContain("All is well");
 });
+
+test("skep status stops advising the removal of a node as soon as it is removed", async () => {
+  const { cluster, status } = await terminal();
+  await cluster.setState("d", "down");
+  await cluster.run(10);
+  expect(await status()).toContain("remove it with skep node rm");
+  await cluster.removeNode("d");
+  expect(await status()).toContain("All is well");
+  expect(cluster.problems()).toMatchObject([{ kind: "lost-node" }]);
+});

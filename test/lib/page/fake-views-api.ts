@@ -44,6 +44,8 @@ export function answerViewsGet(cluster: FakeCluster, path: string, query: URLSea
       return { Bytes: 0.25 * GIB };
     case "volume-moves":
       return moves();
+    case "indispensable-nodes":
+      return { nodes: ["w1"], text: "the cluster can't lose w1 (needed by shop_db)" };
     case "audit":
       return audit();
     case "schedules":

@@ -41,6 +41,7 @@ const REQUESTS = {
   "/skep/v1/disks": () => [""],
   "/skep/v1/http": () => [""],
   "/skep/v1/http/addresses": () => [""],
+  "/skep/v1/indispensable-nodes": () => [""],
   "/skep/v1/live": () => [""],
   "/skep/v1/live/activity": ({ web }) => [`?service=${web}&${RANGE}`],
   "/skep/v1/live/at": () => [500, 2_000, 60_000].map((ms) => `?time=${START_MS + ms}`),
@@ -48,10 +49,11 @@ const REQUESTS = {
   "/skep/v1/live/usage": ({ web }) =>
     ["by=service", `service=${web}`, `tasks=${web}`, "tasks="].map((of) => `?${of}&${RANGE}`),
   "/skep/v1/logs": ({ stack, web }) => [`?name=${stack}`, `?name=${stack}_web`, `?name=${web}`],
+  "/skep/v1/nodes/:id/loss": () => [NODE_ID],
   "/skep/v1/page/:file": () => ["index.html"],
   "/skep/v1/plans/:id": ({ plan }) => [plan],
   "/skep/v1/plans/:id/docker/*": ({ plan }) => [plan],
-  "/skep/v1/problems": () => [""],
+  "/skep/v1/problems": () => ["", "?indispensable=1"],
   "/skep/v1/scale": () => [""],
   "/skep/v1/scale/:id": ({ stack }) => [`${stack}_web`],
   "/skep/v1/schedules": () => [""],
@@ -132,7 +134,9 @@ test("no answer tells a team of another stack", { timeout: 120_000 }, async () =
   // The same requests do show the other stacks to an admin.
   const lists = ["/events", "/tasks", "/skep/v1/disks", "/skep/v1/http", "/skep/v1/volume-copies"];
   const live = ["", "/at", "/timeline", "/usage"].map((path) => `/skep/v1/live${path}`);
-  expect(telling).toEqual(expect.arrayContaining([...lists, ...live, "/skep/v1/problems"]));
+  expect(telling).toEqual(
+    expect.arrayContaining([...lists, ...live, "/skep/v1/problems", "/skep/v1/nodes/:id/loss"]),
+  );
 
   const Declared = ["shop_data", "shop_x_data", "boss_data"];
   const volumesOf = (stack) => ok("shop", "POST", `/skep/v1/stacks/${stack}/volumes`, { Declared });

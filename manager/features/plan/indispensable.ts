@@ -1,0 +1,89 @@
+/**
+ * Finds the nodes that the cluster can't lose. A plan for each node would cost too much, so this
+ * asks the scheduler's placer alone, and only about nodes that run all tasks of some service.
+ */
+
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import type { Service, Task } from "../../../shared/domain/objects.ts";
+import type { Indispensable } from "../../../shared/features/plan/loss.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
+import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
+import { failoverMsOf } from "../../orchestrator/failover.ts";
+import type { RaftMember } from "../../raft/consensus.ts";
+import { Placer } from "../../scheduler/placer.ts";
+import { SchedulerView } from "../../scheduler/scheduler-view.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { countOf } from "../problems/quorum.ts";
+import { namesOf } from "../problems/wording.ts";
+import type { Sight } from "./stakes.ts";
+import { dataOf, liveEdges, missesData, runningTasks, silenced, whyUnreplaced } from "./stakes.ts";
+
+/** Returns the tasks without whose node their service would run nowhere, or without its data. */
+export function tiedTasks(tx: ReadTx, now: number): readonly Task[] {
+  const replicas = [...tx.all("service")].flatMap((service) => {
+    const tasks = runningTasks(tx, service);
+    const isAlone = tasks.every(({ nodeId }) => nodeId === tasks[0]?.nodeId);
+    return tasks.map((task) => ({ service, task, isAlone }));
+  });
+  const view = SchedulerView.of(tx, now);
+  // A task that waits today finds no room with one node less either.
+  for (const id of [...view.pending].flatMap(({ tasks }) => [...tasks.keys()])) view.removeTask(id);
+  const placer = new Placer(view);
+  const tied: Task[] = [];
+  for (const [node, own] of groupBy(replicas, ({ task }) => tx.get("node", task.nodeId))) {
+    if (node === undefined || !own.some(({ isAlone }) => isAlone)) continue;
+    const down = silenced(node, now);
+    view.apply({ table: "node", kind: "update", before: node, after: down }, now);
+    // Those that fail over first take the free room.
+    const waitOf = ({ spec }: Service): number => failoverMsOf(spec, down);
+    const inTurn = own.toSorted((a, b) => waitOf(a.service) - waitOf(b.service));
+    const replaced = new Set<Service>();
+    for (const { service, task } of inTurn) {
+      const stays = whyUnreplaced(service) || dataOf(view.volumes, task).some(({ waits }) => waits);
+      if (!stays && placeStandIn(view, placer, task, now)) replaced.add(service);
+    }
+    for (const { task } of own) view.removeTask(standInId(task));
+    view.apply({ table: "node", kind: "update", before: down, after: node }, now);
+    for (const { service, task } of own.filter(({ isAlone }) => isAlone))
+      if (!replaced.has(service) || missesData(view.volumes, service, task)) tied.push(task);
+  }
+  return tied;
+}
+
+const standInId = ({ id }: Task): TaskId => `${id}+` as TaskId;
+
+/** A stand-in that finds a node stays in the view, and keeps its room. */
+function placeStandIn(view: SchedulerView, placer: Placer, task: Task, now: number): boolean {
+  const status = { state: "pending", timestampMs: now, message: "" } as const;
+  const { replaces, ...rest } = task;
+  view.putTask({ ...rest, id: standInId(task), nodeId: "" as NodeId, status }, now);
+  const [group] = view.pending;
+  if (group && placer.place(group, 1, now).placements.length > 0) return true;
+  view.removeTask(standInId(task));
+  return false;
+}
+
+export function indispensableIn(
+  [tx, who]: Sight,
+  tied: readonly Task[],
+  members: readonly RaftMember[],
+): Indispensable {
+  const named = new Map<NodeId, string>();
+  const clauses: string[] = [];
+  /** The line names each node once, for its gravest reason. */
+  const add = (ids: readonly NodeId[], why: string): void => {
+    const nodes = [...new Set(ids)].flatMap((id) => (!named.has(id) && tx.get("node", id)) || []);
+    for (const node of nodes) named.set(node.id, hostnameOf(node));
+    if (nodes.length > 0) clauses.push(`${namesOf(nodes.map(hostnameOf), "or")} (${why})`);
+  };
+  const { all, up, needed } = countOf(members);
+  const voters = members.flatMap((one) => (one.reachable && !one.learner ? one.nodeId : []));
+  if (up <= needed) add(voters, all === 1 ? "the only manager" : "one more loss ends the quorum");
+  const [edge, second] = liveEdges(tx);
+  if (edge !== undefined && second === undefined) add([edge.id], "the only edge");
+  const tasks = tied.filter(({ id, nodeId }) => !named.has(nodeId) && tx.get("task", id));
+  const hosts = tasks.map(({ nodeId }) => nodeId);
+  add(hosts, `needed by ${namesOf([...new Set(tasks.map(({ serviceName }) => serviceName))])}`);
+  const verdict = named.size > 0 ? `can't lose ${clauses.join(", nor ")}` : "can lose any one node";
+  return { nodes: [...named.values()].sort(), text: `${who} ${verdict}` };
+}

@@ -1,0 +1,123 @@
+/** Words what the loss of a node costs, from a plan's copy of the cluster before and after it. */
+
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import type { Node, Service } from "../../../shared/domain/objects.ts";
+import { slotName } from "../../../shared/domain/tasks/task-name.ts";
+import { titleOf } from "../../../shared/domain/volumes/folders.ts";
+import type { Cost, LossReport } from "../../../shared/features/plan/loss.ts";
+import { edgesWith } from "../../../shared/features/sites/floating/address-report.ts";
+import { formatAge, formatExactDuration } from "../../../shared/util/duration.ts";
+import { lookUpNode } from "../../api/lookup.ts";
+import type { LossQuestion } from "../../api/ports.ts";
+import { failoverMsOf } from "../../orchestrator/failover.ts";
+import { isPerNode, modeOf } from "../../orchestrator/policy.ts";
+import type { RaftMember } from "../../raft/consensus.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { currentHome } from "../../volumes/current-home.ts";
+import { lastBackupOf } from "../../volumes/last-backup.ts";
+import { clusterWaits, waitsFor } from "../../volumes/policy.ts";
+import { VolumeView } from "../../volumes/volume-view.ts";
+import { countOf } from "../problems/quorum.ts";
+import { counted, namesOf } from "../problems/wording.ts";
+import * as stakes from "./stakes.ts";
+import { isWaiting } from "./waiting.ts";
+
+interface Loss {
+  readonly node: Node;
+  /** The longest wait for a failover. Undefined if no quorum is left to replace a task. */
+  readonly waitMs: number | undefined;
+  report(after: ReadTx): LossReport;
+}
+
+/** Notes what the node has before its loss. */
+export function expectLoss(
+  whole: ReadTx,
+  asked: LossQuestion,
+  members: readonly RaftMember[],
+  now: number,
+): Loss {
+  const [tx, who] = stakes.sightOf(whole, asked.caller, now);
+  const [node, view] = [lookUpNode(tx, asked.node), VolumeView.of(tx)];
+  const { all, needed } = countOf(members);
+  const { up } = countOf(members.filter(({ nodeId }) => nodeId !== node.id));
+  const stop = up < needed ? ": nothing would be deployed, restarted or moved" : "";
+  const text = `${up} of ${all} would be left, and the quorum needs ${needed}${stop}`;
+  const certain = [...siteCosts(tx, node, asked), ...volumeCosts(tx, view, node, now)];
+  const guests = [...tx.all("service")].flatMap((one) => guestOf(tx, view, one, node) ?? []);
+  const report: Loss["report"] = (later) => {
+    const [after] = stakes.sightOf(later, asked.caller, now);
+    const services = guests.map((guest) => guest.cost(after, up >= needed));
+    const costs: Cost[] = [{ kind: "managers", left: up, text }, ...certain, ...services];
+    const isIndispensable =
+      up < needed || costs.some(({ left }) => left === 0) || guests.some((one) => one.losesData);
+    const fewer = services.some(({ kind }) => kind === "degraded") ? ", with fewer replicas" : "";
+    const name = hostnameOf(node);
+    const verdict = isIndispensable ? `can't lose ${name}` : `can lose ${name}${fewer}`;
+    const past = `the node ${name} is down already, and \`skep status\` says what that costs`;
+    const headline = node.status.state === "down" ? past : `${who} ${verdict}`;
+    return { nodeId: node.id, headline, isIndispensable, costs };
+  };
+  const waitMs = Math.max(0, ...guests.map((one) => one.waitMs).filter(Number.isFinite));
+  return { node, waitMs: up < needed ? undefined : waitMs, report };
+}
+
+/** Undefined unless the service would miss a task of the node. */
+function guestOf(before: ReadTx, view: VolumeView, service: Service, node: Node) {
+  const tasks = stakes.runningTasks(before, service);
+  const lost = tasks.filter(({ nodeId }) => nodeId === node.id);
+  const isAlone = lost.length === tasks.length;
+  // A global service is meant to have one task less with one node less.
+  if (lost.length === 0 || (isPerNode(modeOf(service.spec)) && !isAlone)) return undefined;
+  const [name = service.id, had] = [service.spec.Name, new Set(tasks.map(slotName)).size];
+  const awaited = lost.flatMap((task) => stakes.dataOf(view, task)).find(({ waits }) => waits);
+  const rule = awaited ? `it waits for ${titleOf(awaited.name)}` : stakes.whyUnreplaced(service);
+  const waitMs = failoverMsOf(service.spec, stakes.silenced(node, 0));
+  const known = new Set(tasks.map(({ id }) => id));
+  const cost = (tx: ReadTx, hasQuorum: boolean): Cost => {
+    const others = stakes.runningTasks(tx, service).filter(({ nodeId }) => nodeId !== node.id);
+    const left = new Set(others.map(slotName)).size;
+    if (left >= had) {
+      const ids = new Set(others.filter(({ id }) => !known.has(id)).map(({ nodeId }) => nodeId));
+      const to = namesOf([...ids].flatMap((id) => tx.get("node", id) ?? []).map(hostnameOf));
+      const when = waitMs === 0 ? "at once" : `after ${formatExactDuration(waitMs)}`;
+      return { kind: "replaced", name, left, text: `${name} on ${to}, ${when}` };
+    }
+    const error = tx.by("task", "service", service.id).find(isWaiting)?.status.err;
+    const why = rule ?? (hasQuorum ? (error ?? "no replacement starts") : "there is no quorum");
+    const text = `${name} would run ${left} of ${counted(had, "replica")}: ${why}`;
+    return { kind: left === 0 ? "down" : "degraded", name, left, text };
+  };
+  const losesData = isAlone && lost.some((task) => stakes.missesData(view, service, task));
+  return { waitMs, losesData, cost };
+}
+
+function siteCosts(tx: ReadTx, node: Node, { addresses }: LossQuestion): readonly Cost[] {
+  const edges = stakes.liveEdges(tx);
+  const others = edges.filter(({ id }) => id !== node.id).map(hostnameOf);
+  if (others.length === edges.length) return [];
+  const held = addresses.flatMap(({ Address: name, Edges }): readonly Cost[] => {
+    if (!Edges.some(({ NodeID, State }) => NodeID === node.id && State === "holding")) return [];
+    const ready = edgesWith({ Edges }, "ready");
+    const end = ready.length > 0 ? `move to ${namesOf(ready, "or")}` : "find no other edge";
+    const text = `the floating address ${name} would ${end}`;
+    return [{ kind: "sites", name, left: ready.length, text }];
+  });
+  const rest = others.length > 0 ? `but still on ${namesOf(others)}` : "and there is no other edge";
+  const text = `they would not answer at ${node.status.addr}, ${rest}`;
+  return [{ kind: "sites", name: node.status.addr, left: others.length, text }, ...held];
+}
+
+function volumeCosts(tx: ReadTx, view: VolumeView, node: Node, now: number): readonly Cost[] {
+  return [...view.names()].sort().flatMap((name) => {
+    const home = currentHome(view, name);
+    if (!stakes.isOnlyAtHome(home) || home.nodeId !== node.id) return [];
+    const last = lastBackupOf(home, view.backups.get(name));
+    const age = last && `a backup that is ${formatAge(Math.max(0, now - last.takenMs))} old`;
+    const users = view.usersOf(name).map(({ service: { spec }, volume }) => {
+      const waits = waitsFor(spec, volume, clusterWaits(tx));
+      return `${spec.Name} would ${waits ? "wait for" : "go on without"} it`;
+    });
+    const text = [`${titleOf(name)} has ${age ?? "no backup"}`, ...users].join("; ");
+    return { kind: "volumes", name, text, ...(last && { backupMs: last.takenMs }) };
+  });
+}

@@ -1,0 +1,62 @@
+/** Says what depends on a node. The report on one node's loss and the notice on all share these rules. */
+
+import type { ApiCaller } from "../../../shared/domain/api/api-caller.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
+import type { Node, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
+import { isWanted } from "../../../shared/domain/task-state.ts";
+import { neverFailsOver } from "../../orchestrator/failover.ts";
+import { isJob, isPerNode, modeOf, restartRulesOf } from "../../orchestrator/policy.ts";
+import { edgesIn, sitesIn } from "../../store/sites.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { type Need, needsOf } from "../../volumes/claim.ts";
+import { binds, isOnEveryNode, isReachable } from "../../volumes/home.ts";
+import { VOLUME_LABEL } from "../../volumes/labels.ts";
+import type { VolumeView } from "../../volumes/volume-view.ts";
+import { visibleTo } from "../access/reads/visible.ts";
+import { rightsOf } from "../access/rights.ts";
+
+/** What a caller may see, and the words for that. */
+export type Sight = readonly [tx: ReadTx, who: string];
+
+export function sightOf(tx: ReadTx, caller: ApiCaller, now: number): Sight {
+  const rights = rightsOf(tx, caller, now);
+  const who = rights?.seesAll === false ? "this login's stacks" : "the cluster";
+  return [rights === undefined ? tx : visibleTo(tx, rights), who];
+}
+
+/** Returns the node as the managers store it once it has been silent for too long. */
+export function silenced(node: Node, downSinceMs: number): Node {
+  return { ...node, downSinceMs, status: { ...node.status, state: "down", message: "" } };
+}
+
+export function liveEdges(tx: ReadTx): readonly Node[] {
+  return sitesIn(tx).length === 0 ? [] : edgesIn(tx).filter(isReachable);
+}
+
+/** A job's tasks come and go, so they do not count. */
+export function runningTasks(tx: ReadTx, { id, spec }: Service): readonly Task[] {
+  const runs = (task: Task): boolean =>
+    isWanted(task) && task.status.state === "running" && isReachable(tx.get("node", task.nodeId));
+  return isJob(modeOf(spec)) ? [] : tx.by("task", "service", id).filter(runs);
+}
+
+/** Undefined if the orchestrator replaces the service's tasks on a silent node. */
+export function whyUnreplaced({ spec }: Service): string | undefined {
+  if (isPerNode(modeOf(spec))) return "it is a global service, and runs on no other node";
+  if (neverFailsOver(spec)) return "it has the label skep.failover=never";
+  return restartRulesOf(spec).condition === "none" ? "its restart condition is none" : undefined;
+}
+
+export function isOnlyAtHome(home: VolumeHome | undefined): home is VolumeHome {
+  return binds(home) && !isOnEveryNode(home);
+}
+
+/** Returns the task's volumes whose data only one node has. */
+export function dataOf(view: VolumeView, task: Task): readonly Need[] {
+  return needsOf(view, task).filter(({ home }) => isOnlyAtHome(home));
+}
+
+/** With `skep.volume=anywhere`, the user has said that the service can do without its data. */
+export function missesData(view: VolumeView, { spec }: Service, task: Task): boolean {
+  return labelOf(spec, VOLUME_LABEL) !== "anywhere" && dataOf(view, task).length > 0;
+}

@@ -1,0 +1,30 @@
+/** What the managers say of a node's loss before it happens. These are notices, and no problems. */
+
+export const INDISPENSABLE_PATH = "/skep/v1/indispensable-nodes";
+
+/** The hostnames of the nodes that the cluster can't lose, and a line that says why. */
+export interface Indispensable {
+  readonly nodes: readonly string[];
+  readonly text: string;
+}
+
+/** `GET /skep/v1/nodes/NODE/loss`. A limited login gets the costs to its own stacks. */
+export interface LossReport {
+  readonly nodeId: string;
+  readonly headline: string;
+  readonly isIndispensable: boolean;
+  readonly costs: readonly Cost[];
+}
+
+export const COST_KINDS = ["managers", "sites", "down", "degraded", "replaced", "volumes"] as const;
+
+export interface Cost {
+  readonly kind: (typeof COST_KINDS)[number];
+  readonly text: string;
+  /** The service, the volume or the address. */
+  readonly name?: string;
+  /** How many managers, edges or replicas would be left. */
+  readonly left?: number;
+  /** When the volume's last good backup was taken. */
+  readonly backupMs?: number;
+}
