@@ -25,6 +25,7 @@ export function tiedTasks(tx: ReadTx, now: number): readonly Task[] {
     const isAlone = tasks.every(({ nodeId }) => nodeId === tasks[0]?.nodeId);
     return tasks.map((task) => ({ service, task, isAlone }));
   });
+  if (!replicas.some(({ isAlone }) => isAlone)) return [];
   const view = SchedulerView.of(tx, now);
   // A task that waits today finds no room with one node less either.
   for (const id of [...view.pending].flatMap(({ tasks }) => [...tasks.keys()])) view.removeTask(id);
@@ -38,7 +39,8 @@ export function tiedTasks(tx: ReadTx, now: number): readonly Task[] {
     const waitOf = ({ spec }: Service): number => failoverMsOf(spec, down);
     const inTurn = own.toSorted((a, b) => waitOf(a.service) - waitOf(b.service));
     const replaced = new Set<Service>();
-    for (const { service, task } of inTurn) {
+    for (const { service, task, isAlone } of inTurn) {
+      if (!isAlone && !takesRoom(view, task)) continue;
       const stays = whyUnreplaced(service) || dataOf(view.volumes, task).some(({ waits }) => waits);
       if (!stays && placeStandIn(view, placer, task, now)) replaced.add(service);
     }
@@ -48,6 +50,11 @@ export function tiedTasks(tx: ReadTx, now: number): readonly Task[] {
       if (!replaced.has(service) || missesData(view.volumes, service, task)) tied.push(task);
   }
   return tied;
+}
+
+function takesRoom(view: SchedulerView, task: Task): boolean {
+  const checks = view.requirementsOf(task)?.class.checks ?? [];
+  return checks.some(({ name }) => name === "resources" || name === "hostPort");
 }
 
 const standInId = ({ id }: Task): TaskId => `${id}+` as TaskId;
