@@ -2,7 +2,8 @@
  * Decides which running tasks get new connections. Tasks on a silent node leave names and
  * balancing, unless they are their service's last ones: a node that only the managers can't reach
  * still serves, and otherwise nothing is lost by trying. The same holds for a node without an
- * address, whose own containers still reach its tasks. A task that fails its traffic check gets none.
+ * address, whose own containers still reach its tasks. A task that fails its traffic check
+ * gets none.
  */
 import { failsCheck } from "../../shared/domain/labels/check-labels.ts";
 import { lacksAddress } from "../../shared/domain/nodes/data-address.ts";

@@ -8,8 +8,8 @@ import { DEFAULTS, type ServiceSpec, type UpdateConfig } from "../spec.ts";
 type Order = NonNullable<UpdateConfig["Order"]>;
 
 /**
- * A site starts its new task first unless its spec says otherwise, so that no request waits. So does
- * a service whose tasks must all pass a traffic check.
+ * A site starts its new task first unless its spec says otherwise, so that no request waits.
+ * So does a service whose tasks must all pass a traffic check.
  */
 export function defaultOrderOf(spec: ServiceSpec): Order {
   const isServed = hasRoutes(spec) || serveOf(spec) === "all";
