@@ -56,7 +56,7 @@ test("a drain moves one member at a time, and the one that serves last", async (
   const status = { ...primary.status, check: { passes: true, detail: "" } };
   await cluster.store.update((tx) => tx.update("task", { ...primary, status }));
   const stopped = new Set<number>();
-  const { onStep } = cluster;
+  const onStep = cluster.onStep.bind(cluster);
   cluster.onStep = () => {
     onStep();
     const tasks = cluster.tasks("db");
