@@ -133,7 +133,7 @@ function awaitedTurn({ tx, view, move }: MoveFacts): Task | undefined {
   if (!["drain", "constraint", "rebalance"].includes(move.cause)) return undefined;
   const isDue = ({ id }: Task): boolean =>
     [...tx.all("volumeMove")]
-      .filter((other) => other.id !== move.id && isUnderWay(other) && other.step !== "starting")
+      .filter((other) => other.id !== move.id && isUnderWay(other))
       .some((other) => tasksOf(view, namesOf(other)).some((task) => task.id === id));
   return tasksOf(view, namesOf(move))
     .filter(({ serviceId }) => serveOf(view.service(serviceId)?.spec) === "one")

@@ -1,5 +1,6 @@
 /** Volumes with `skep.volume=follow`, with the managers' own duties and a model of the disks. */
 import { afterEach, expect, test } from "vitest";
+import { withFromLabels } from "../../../manager/features/devices/from-labels.ts";
 import { newRebalance, planRebalance } from "../../../manager/features/rebalance/rebalance-plan.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { MoveCluster } from "../../lib/move-cluster.ts";
@@ -50,7 +51,9 @@ test("a drain spreads the volumes of a service's slots", async () => {
 test("a drain moves one member at a time, and the one that serves last", async () => {
   const Labels = { ...FOLLOW.Labels, "skep.lb.check": "cmd:ok", "skep.lb.serve": "one" };
   await start({
-    db: mounting(["d{{.Task.Slot}}"], { Labels, Mode: { Replicated: { Replicas: 3 } } }),
+    db: withFromLabels(
+      mounting(["d{{.Task.Slot}}"], { Labels, Mode: { Replicated: { Replicas: 3 } } }),
+    ),
   });
   const primary = cluster.tasks("db").find(({ slot }) => slot === 1);
   const status = { ...primary.status, check: { passes: true, detail: "" } };
