@@ -78,7 +78,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     tests: e2e("migrate"),
   },
   notify: { onHosts: '"notify", "add"', scenarios: ["problems"] },
-  plan: { onHosts: '"plan"', tests: [...e2e("plan", "volumes"), "test/sim/loss.test.ts"] },
+  plan: { onHosts: '"plan"', tests: [...e2e("plan", "volumes"), ...sim("loss")] },
   problems: {
     onHosts: "[data-problem]",
     scenarios: ["problems", "sim-verdict"],
