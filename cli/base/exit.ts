@@ -47,11 +47,11 @@ export class UnreachableError extends CliError {
   override readonly cause: NodeJS.ErrnoException;
 
   /** @param address as the user wrote it */
-  constructor(address: string, cause: NodeJS.ErrnoException) {
+  constructor(address: string, cause: NodeJS.ErrnoException, otherwise?: string) {
     const reason = BEFORE_SENDING.includes(cause.code ?? "")
       ? ({ kind: "not-sent" } as const)
       : undefined;
-    super(EXIT.unavailable, connectionFailure(address, cause), reason);
+    super(EXIT.unavailable, connectionFailure(address, cause, otherwise), reason);
     this.cause = cause;
   }
 }

@@ -45,9 +45,13 @@ export function whyAbsent(error: NodeJS.ErrnoException): string | undefined {
 }
 
 /** @param address as the user wrote it */
-export function connectionFailure(address: string, error: NodeJS.ErrnoException): string {
+export function connectionFailure(
+  address: string,
+  error: NodeJS.ErrnoException,
+  otherwise: string = OTHER_HOST,
+): string {
   const setup = lacksSocket(error) ? ` ${NO_CLUSTER_YET}.` : "";
-  const text = knownFailure(error) ?? `${whyAbsent(error)}. Is it running? ${OTHER_HOST}${setup}`;
+  const text = knownFailure(error) ?? `${whyAbsent(error)}. Is it running? ${otherwise}${setup}`;
   return `cannot reach skepd at ${address}: ${text}${certifiedNames(error)}`;
 }
 

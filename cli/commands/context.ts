@@ -1,9 +1,18 @@
 /** `skep context` shows and chooses the cluster that commands go to. */
 import type { Command } from "commander";
 import { factLines } from "../base/output.ts";
-import { readContext } from "../connection/docker-context.ts";
-import { choiceText, chooseEndpoint, type GlobalOptions } from "../connection/endpoint.ts";
+import { targetFrom } from "../connection/api-client.ts";
+import { readContext, writeContext } from "../connection/docker-context.ts";
+import {
+  atSkepd,
+  choiceText,
+  chooseEndpoint,
+  type GlobalOptions,
+  tlsFrom,
+} from "../connection/endpoint.ts";
+import { checkManager } from "../connection/failover-driver.ts";
 import { readKnownClusters, updateKnownClusters } from "../connection/known-clusters.ts";
+import { readManagers, writeManagers } from "../connection/known-managers.ts";
 import type { CliContext } from "../context/context.ts";
 import { warnIfOverridden } from "../context/default-context.ts";
 
@@ -35,6 +44,19 @@ export function registerContext(program: Command, context: CliContext): void {
       await updateKnownClusters(env, (known) => ({ ...known, default: name }));
       context.write(`${name}\n`);
       warnIfOverridden(context, name);
+    });
+  command
+    .command("update")
+    .description("Point one of docker's contexts at another manager of its cluster")
+    .argument("<name>")
+    .argument("<address>", "ssh://[USER@]HOST, or tcp://HOST:PORT for a login")
+    .action(async (name: string, address: string) => {
+      const endpoint = atSkepd(readContext(name, env));
+      const [before, { host }] = [{ name, host: endpoint.host }, atSkepd({ host: address })];
+      await checkManager(targetFrom(host, tlsFrom(endpoint), "unattended"), before, context.signal);
+      await writeManagers({ name, host }, readManagers(before));
+      await writeContext(name, host, env);
+      context.write(`${name}\n`);
     });
   command
     .command("clear")

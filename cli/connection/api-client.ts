@@ -8,6 +8,7 @@ import { withoutRpcPrefix } from "../../shared/domain/old-texts/rpc-prefix.ts";
 import { isRefusal, readRefusal, readText } from "../../shared/node/docker-client/answers.ts";
 import type { ApiAddress } from "../../shared/node/docker-client/connections.ts";
 import {
+  type ApiRequest,
   DockerClient,
   type Query,
   SilenceError,
@@ -26,15 +27,42 @@ export interface ApiTarget {
   readonly tunnel?: Tunnel;
 }
 
+/** Chooses the skepd for each request. */
+interface Transport {
+  readonly target: ApiTarget;
+  send(request: ApiRequest): Promise<IncomingMessage>;
+  /** Returns the target for work that leaves something on its machine. All later changes go there too. */
+  pin(): Promise<ApiTarget>;
+}
+
+/** True if TLS verifies the server by a CA of its own, as with a login. */
+export function isLogin({ address }: ApiTarget): boolean {
+  const tls = address.kind === "tls" ? address.tls : {};
+  return tls.rejectUnauthorized === true && tls.ca !== undefined;
+}
+
+export function clientOf(target: ApiTarget): DockerClient {
+  return new DockerClient({
+    address: target.address,
+    failure: (error, { signal }) => failureOf(target, error, signal),
+  });
+}
+
+function onlyTo(target: ApiTarget): Transport {
+  const client = clientOf(target);
+  return { target, send: (request) => client.send(request), pin: async () => target };
+}
+
 /** Parses unix:///PATH, tcp://HOST:PORT or ssh://HOST/PATH. */
-export function targetFrom(name: string, tls?: ConnectionOptions): ApiTarget {
+export function targetFrom(name: string, tls?: ConnectionOptions, how?: "unattended"): ApiTarget {
   const [, socketPath] = /^unix:\/\/(\/.+)$/.exec(name) ?? [];
   if (socketPath !== undefined) return { name, address: { kind: "unix", path: socketPath } };
   const ssh = /^ssh:\/\/([^-/\s][^/\s]*@)?([^-@:/\s[][^@:/\s]*|\[[\da-f:.]+\])(?::(\d+))?(\/.+)$/i;
   const [, user = "", server, sshPort, remotePath = ""] = ssh.exec(name) ?? [];
   if (server !== undefined) {
     const host = user + server.replace(/[[\]]/g, "");
-    const tunnel = tunnelOverSsh({ host, port: sshPort, socketPath: remotePath });
+    const isUnattended = how === "unattended";
+    const tunnel = tunnelOverSsh({ host, port: sshPort, socketPath: remotePath, isUnattended });
     return { name, tunnel, address: { kind: "dial", dial: () => connectThrough(tunnel) } };
   }
   const [, host, port] = /^tcp:\/\/(\[[^\]]+\]|[^:/]+):(\d+)$/.exec(name) ?? [];
@@ -67,6 +95,8 @@ const ANSWER_TIMEOUT_MS = 60_000;
 const UPLOAD_TIMEOUT_MS = 180_000;
 
 const PING_TIMEOUT_MS = 2_000;
+/** With -H alone, a login would lack its certificate. */
+const OTHER_MANAGER = "Name another with `skep --context NAME -H tcp://HOST:PORT`.";
 
 interface Listeners {
   /** Is called before each request that is no GET. */
@@ -85,18 +115,22 @@ export function withoutRoute(error: unknown): undefined {
 }
 
 export class ApiClient {
-  readonly target: ApiTarget;
-  readonly #client: DockerClient;
+  readonly #client: Transport;
   readonly #listeners: Listeners;
   #tooOld: Promise<string | undefined> | undefined;
 
-  constructor(target: ApiTarget, listeners: Listeners = {}) {
-    this.target = target;
+  constructor(target: ApiTarget, listeners: Listeners = {}, transport: Transport = onlyTo(target)) {
     this.#listeners = listeners;
-    this.#client = new DockerClient({
-      address: target.address,
-      failure: (error, { signal }) => failureOf(target, error, signal),
-    });
+    this.#client = transport;
+  }
+
+  /** Changes when the command goes on through another manager. */
+  get target(): ApiTarget {
+    return this.#client.target;
+  }
+
+  pin(): Promise<ApiTarget> {
+    return this.#client.pin();
   }
 
   /** Begins a login over ssh, to go on beside other work. The first request reports its failure. */
@@ -137,7 +171,8 @@ export class ApiClient {
 
   /** Opens a connection that becomes a byte stream. */
   async upgrade(path: string, document?: object): Promise<Duplex> {
-    const { answer, socket } = await this.#client.upgrade({ method: "POST", path, document });
+    const client = clientOf(await this.pin());
+    const { answer, socket } = await client.upgrade({ method: "POST", path, document });
     if (socket === undefined) throw errorOf(await readRefusal(answer));
     return socket;
   }
@@ -185,11 +220,13 @@ function interrupted(): CliError {
   return new CliError(EXIT.interrupted, "interrupted");
 }
 
-function failureOf({ name }: ApiTarget, error: Error, signal: AbortSignal | undefined): CliError {
+function failureOf(target: ApiTarget, error: Error, signal: AbortSignal | undefined): CliError {
   if (error instanceof CliError) return error;
   if (signal?.aborted === true) return interrupted();
-  if (!(error instanceof SilenceError)) return new UnreachableError(name, error);
-  const advice = "Is its machine overloaded? Try again, or name another with -H.";
+  const { name } = target;
+  const otherwise = isLogin(target) ? OTHER_MANAGER : undefined;
+  if (!(error instanceof SilenceError)) return new UnreachableError(name, error, otherwise);
+  const advice = `Is its machine overloaded? ${otherwise ?? "Try again, or name another with -H."}`;
   return new CliError(EXIT.unavailable, `${name}: ${error.message}. ${advice}`);
 }
 

@@ -81,10 +81,10 @@ export function hasContext(name: string, env: NodeJS.ProcessEnv): boolean {
 }
 
 /** Returns the text of a context's meta.json. */
-export function contextMeta(name: string, host: string): string {
+export function contextMeta(name: string, host: string, metadata: object = {}): string {
   return JSON.stringify({
     Name: name,
-    Metadata: { Description: "Skep cluster" },
+    Metadata: { Description: "Skep cluster", ...metadata },
     Endpoints: { docker: { Host: host, SkipTLSVerify: false } },
   });
 }

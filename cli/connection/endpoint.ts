@@ -1,5 +1,7 @@
 /** Chooses the skepd that a command talks to. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { type ConnectionOptions, createSecureContext } from "node:tls";
 import { CliError, EXIT } from "../base/exit.ts";
 import {
   currentContext,
@@ -65,7 +67,7 @@ export function chooseEndpoint(
 }
 
 /** Without a path, docker would go to the engine there. */
-function atSkepd(endpoint: DockerEndpoint): DockerEndpoint {
+export function atSkepd(endpoint: DockerEndpoint): DockerEndpoint {
   const host = endpoint.host.replace(/^(ssh:\/\/[^/]+)\/?$/, `$1${SKEPD_SOCKET}`);
   return { ...endpoint, host };
 }
@@ -74,8 +76,35 @@ export function isRemote({ host }: DockerEndpoint): boolean {
   return !/^(?:unix:|tcp:\/\/(?:localhost:|127\.|\[::1\]))/.test(host);
 }
 
+/** Leaves out the usual path of an ssh address. */
+export function hostText(host: string): string {
+  return host.replace(new RegExp(`^(ssh://[^/]+)${SKEPD_SOCKET}$`), "$1");
+}
+
 /** Like "prod (ssh://root@a)". */
 export function choiceText({ endpoint, context }: Choice): string {
-  const host = endpoint.host.replace(new RegExp(`^(ssh://[^/]+)${SKEPD_SOCKET}$`), "$1");
+  const host = hostText(endpoint.host);
   return context === undefined ? host : `${context} (${host})`;
+}
+
+export function tlsFrom(options: DockerEndpoint): ConnectionOptions | undefined {
+  const verify = options.tlsverify ?? (process.env["DOCKER_TLS_VERIFY"] ?? "") !== "";
+  if (options.tls !== true && !verify) return undefined;
+  const folder = process.env["DOCKER_CERT_PATH"];
+  const read = (file: string | undefined, name: string): Buffer | undefined => {
+    const path = file ?? (folder === undefined ? undefined : join(folder, name));
+    return path === undefined ? undefined : readFileSync(path);
+  };
+  const files = {
+    ca: read(options.tlscacert, "ca.pem"),
+    cert: read(options.tlscert, "cert.pem"),
+    key: read(options.tlskey, "key.pem"),
+  };
+  try {
+    createSecureContext(files);
+  } catch {
+    const expected = "a certificate and its unencrypted key, both in PEM";
+    throw new CliError(EXIT.failed, `cannot use --tlscert and --tlskey: expected ${expected}`);
+  }
+  return { ...files, rejectUnauthorized: verify };
 }

@@ -14,8 +14,12 @@ export interface KnownClusters {
   readonly machines: Readonly<Record<string, string>>;
 }
 
+export function settingsFolder(env: NodeJS.ProcessEnv): string {
+  return join(env["XDG_CONFIG_HOME"] || join(homedir(), ".config"), "skep");
+}
+
 function fileOf(env: NodeJS.ProcessEnv): string {
-  return join(env["XDG_CONFIG_HOME"] || join(homedir(), ".config"), "skep", "clusters.json");
+  return join(settingsFolder(env), "clusters.json");
 }
 
 export function readKnownClusters(env: NodeJS.ProcessEnv): KnownClusters {
@@ -43,4 +47,13 @@ export async function updateKnownClusters(
   if (after === before) return;
   await mkdir(dirname(fileOf(env)), { recursive: true });
   await writeFileAtomic(fileOf(env), `${after}\n`, 0o600);
+}
+
+/** By the node's id. A damaged file is reported by the commands that can't do without it. */
+export function knownLogins(env: NodeJS.ProcessEnv): ReadonlyMap<string, string> {
+  try {
+    return new Map(Object.entries(readKnownClusters(env).machines));
+  } catch {
+    return new Map();
+  }
 }

@@ -1,10 +1,11 @@
 /** Reaches skepd's socket on another machine through one ssh process, which needs nothing there. */
-import { once } from "node:events";
+import { once, setMaxListeners } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
+import { duringAll } from "../../shared/node/abort-with.ts";
 import { startProgram } from "../../shared/node/programs/start.ts";
 import { HOUR_MS } from "../../shared/util/time-units.ts";
 
@@ -14,6 +15,8 @@ export interface SshAddress {
   readonly port: string | undefined;
   /** Of skepd's socket there. */
   readonly socketPath: string;
+  /** For a machine that the user has not named: ssh asks nothing, and takes no unknown host key. */
+  readonly isUnattended?: boolean;
 }
 
 /**
@@ -26,6 +29,8 @@ const OPTIONS = [
   "ServerAliveInterval=15",
   "RemoteCommand=none",
 ];
+/** ssh takes the first value of an option. */
+const UNATTENDED = ["BatchMode=yes", "StrictHostKeyChecking=yes", "ConnectTimeout=8", ...OPTIONS];
 
 /**
  * Waits until its input ends, and removes what a tunnel leaves. A shared connection (ControlMaster)
@@ -38,22 +43,28 @@ rm -rf "$folder"
 shared=$(ssh -G "$@" | sed -n 's/^controlpath //p')
 [ -S "$shared" ] && exec ssh -F /dev/null -S "$shared" -O cancel -L "$forwarding" skepd`;
 
-/** Returns the local socket that leads to skepd. After an `early` call, the process may still end. */
-export type Tunnel = (when?: "early") => Promise<string>;
+export interface Tunnel {
+  /** Returns the local socket that leads to skepd. After an `early` call, the process may still end. */
+  (when?: "early"): Promise<string>;
+  /** Ends an ssh that has not logged in yet. */
+  cancelLogin(): void;
+}
 
 /** Starts ssh at the first call. It ends with this process, however that ends. */
 export function tunnelOverSsh(address: SshAddress): Tunnel {
   let tunnel: Promise<string> | undefined;
+  const login = new EventTarget();
   const forget = (): void => {
     tunnel = undefined;
   };
-  return (when) => {
-    tunnel ??= openTunnel(address, forget);
+  const open = (when?: "early"): Promise<string> => {
+    tunnel ??= openTunnel(address, login, forget);
     if (when === "early") return tunnel;
     // Keeps the process alive, which ssh does not.
     const waiting = setTimeout(() => {}, HOUR_MS);
     return tunnel.finally(() => clearTimeout(waiting));
   };
+  return Object.assign(open, { cancelLogin: () => void login.dispatchEvent(new Event("cancel")) });
 }
 
 export async function connectThrough(tunnel: Tunnel): Promise<Socket> {
@@ -69,7 +80,8 @@ export function makeSocketFolder(): string {
 
 /** @returns the local socket that leads to skepd's */
 async function openTunnel(
-  { host, port, socketPath }: SshAddress,
+  { host, port, socketPath, isUnattended }: SshAddress,
+  events: EventTarget,
   onClosed: () => void,
 ): Promise<string> {
   const folder = makeSocketFolder();
@@ -85,7 +97,7 @@ async function openTunnel(
   const child = startProgram(
     [
       "ssh",
-      ...OPTIONS.flatMap((option) => ["-o", option]),
+      ...(isUnattended ? UNATTENDED : OPTIONS).flatMap((option) => ["-o", option]),
       ...["-T", "-L", forwarding, ...login],
       // Says when the tunnel is open, and ends with its input, so with this process.
       "echo open; exec cat >/dev/null",
@@ -97,6 +109,8 @@ async function openTunnel(
     removeFolder();
     child.kill();
   };
+  // A search for another manager opens many tunnels.
+  setMaxListeners(0, process);
   process.once("exit", end);
   child.once("close", () => {
     process.off("exit", end);
@@ -111,6 +125,13 @@ async function openTunnel(
   });
   for (const one of [child, cleaner]) one.unref();
   for (const stream of [...child.stdio, cleaner.stdin]) (stream as Socket).unref();
-  await Promise.all([once(cleaner, "spawn"), Promise.race([opened, failed])]);
+  // A ProxyCommand may keep ssh's pipes open, so a cancelled login does not wait for their end.
+  await duringAll([], async (signal) => {
+    const cancelled = once(events, "cancel", { signal }).then(() => {
+      end();
+      throw new Error("no answer");
+    });
+    await Promise.all([once(cleaner, "spawn"), Promise.race([opened, failed, cancelled])]);
+  });
   return path;
 }

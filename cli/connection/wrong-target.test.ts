@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { programFor } from "../program/program.ts";
 import { SKEPS_DEFAULT } from "./endpoint.ts";
-import { refuseWrongTarget } from "./wrong-target.ts";
+import { isForOneMachine, refuseWrongTarget } from "./wrong-target.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -27,3 +27,17 @@ test.each(["node retire --yes a", "node add --yes a", "upgrade --yes"])(
     await expect(parsed).rejects.toThrow("Use its --dry-run");
   },
 );
+
+test.each([
+  ["leave", [], {}, true],
+  ["migrate move", [["shop"]], {}, true],
+  ["node update", ["self"], {}, true],
+  ["node inspect", [["b", "self"]], {}, true],
+  ["volume import", ["data", "."], {}, true],
+  ["volume import", ["data", "."], { node: "b" }, false],
+  ["node update", ["b"], {}, false],
+  ["join-token", ["worker"], {}, false],
+  ["status", [], {}, false],
+])("`skep %s` %j %j is for one machine: %s", (command, operands, options, expected) => {
+  expect(isForOneMachine(command, operands, options)).toBe(expected);
+});

@@ -1,5 +1,6 @@
 /** What every command receives. */
 import { type Command, Option } from "commander";
+import type { Subject } from "../../shared/domain/verdict/problem.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import type { OutputOptions } from "../base/output.ts";
 import { FORMATS, type Parse } from "../base/units.ts";
@@ -13,6 +14,8 @@ export interface CliContext {
   readonly dockerFlags: () => Promise<readonly string[]>;
   /** Names the cluster that `api` has reached, if it is remote and not named yet. */
   readonly nameCluster?: () => void;
+  /** Makes a text's commands, or one for `node`, work from here. `write` and `note` call it. */
+  readonly advise?: (text: string, node?: Subject) => string;
   /** Removes control characters on a terminal. */
   readonly write: (text: string) => void;
   /** Writes text unchanged. */

@@ -37,7 +37,7 @@ export function programWith(context: CliContext, commands: readonly Register[]):
   return program.helpCommand(true);
 }
 
-function wordsOf(command: Command): readonly string[] {
+export function wordsOf(command: Command): readonly string[] {
   return command.parent ? [...wordsOf(command.parent), command.name()] : [];
 }
 

@@ -1,22 +1,12 @@
 /** Runs a command line of `skep`, a client of skepd's Docker API, and ends with its exit code. */
 
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { type ConnectionOptions, createSecureContext } from "node:tls";
 import { type Command, CommanderError } from "commander";
 import { tooOldText } from "../../shared/domain/live-peers.ts";
 import { escapedLine, plainText } from "../../shared/util/plain-text.ts";
 import { outliveReaders } from "../base/closed-output-driver.ts";
 import { paint, paintTable, paintWarning } from "../base/colour.ts";
-import {
-  asCliError,
-  CliError,
-  EXIT,
-  isBrokenOff,
-  RefusalError,
-  WouldChange,
-} from "../base/exit.ts";
-import { ApiClient, targetFrom } from "../connection/api-client.ts";
+import { asCliError, EXIT, isBrokenOff, RefusalError, WouldChange } from "../base/exit.ts";
+import { ApiClient, isLogin, targetFrom } from "../connection/api-client.ts";
 import type { DockerEndpoint } from "../connection/docker-context.ts";
 import {
   type Choice,
@@ -24,41 +14,24 @@ import {
   chooseEndpoint,
   type GlobalOptions,
   isRemote,
+  tlsFrom,
 } from "../connection/endpoint.ts";
+import { Failover } from "../connection/failover-driver.ts";
+import { isForOneMachine } from "../connection/wrong-target.ts";
 import type { CliContext } from "../context/context.ts";
 import { warn } from "../context/context.ts";
 import { explainRefusal } from "../errors/explain-driver.ts";
+import { type Advise, adviserFor, printsData } from "./advice-target.ts";
+import { wordsOf } from "./root-command.ts";
 
 /**
  * Skep's TLS flags have docker's names. Over ssh, docker uses skep's tunnel: its own way needs
  * docker 24 here, a docker CLI there, a login for each connection and a shell that prints nothing.
  */
 async function dockerFlagsOf(endpoint: DockerEndpoint, api: ApiClient): Promise<readonly string[]> {
-  const { tunnel } = api.target;
+  const { tunnel, name: host } = await api.pin();
   if (tunnel !== undefined) return [`--host=unix://${await tunnel()}`];
-  return Object.entries(endpoint).map(([name, value]) => `--${name}=${value}`);
-}
-
-function tlsFrom(options: DockerEndpoint): ConnectionOptions | undefined {
-  const verify = options.tlsverify ?? (process.env["DOCKER_TLS_VERIFY"] ?? "") !== "";
-  if (options.tls !== true && !verify) return undefined;
-  const folder = process.env["DOCKER_CERT_PATH"];
-  const read = (file: string | undefined, name: string): Buffer | undefined => {
-    const path = file ?? (folder === undefined ? undefined : join(folder, name));
-    return path === undefined ? undefined : readFileSync(path);
-  };
-  const files = {
-    ca: read(options.tlscacert, "ca.pem"),
-    cert: read(options.tlscert, "cert.pem"),
-    key: read(options.tlskey, "key.pem"),
-  };
-  try {
-    createSecureContext(files);
-  } catch {
-    const expected = "a certificate and its unencrypted key, both in PEM";
-    throw new CliError(EXIT.failed, `cannot use --tlscert and --tlskey: expected ${expected}`);
-  }
-  return { ...files, rejectUnauthorized: verify };
+  return Object.entries({ ...endpoint, host }).map(([name, value]) => `--${name}=${value}`);
 }
 
 /** Node.js reads NO_COLOR and TERM. */
@@ -68,37 +41,55 @@ function hasColours(stream: NodeJS.WriteStream): boolean {
 
 function contextFor(
   options: () => GlobalOptions,
+  running: () => Command,
   signal: AbortSignal,
   finishFirst: () => void,
   endWithReader: (exitCode?: number) => void,
 ): CliContext {
   let client: ApiClient | undefined;
-  let notice: string | undefined;
-  const choice = (): Choice => chooseEndpoint(options(), process.env);
+  let unnamed: Choice | undefined;
+  const { env } = process;
+  const choice = (): Choice => chooseEndpoint(options(), env);
+  const name = (): string => wordsOf(running()).join(" ");
+  let adviser: Advise | undefined;
+  const adviseWith = (flags: GlobalOptions): void => {
+    // The docker commands of a migration are for the Swarm's engine.
+    if (!name().startsWith("migrate")) adviser = adviserFor(flags, env, process.stderr.isTTY);
+  };
+  const advise: Advise = (text, node) => adviser?.(text, node) ?? text;
   const nameCluster = (): void => {
-    if (notice !== undefined) process.stderr.write(`${escapedLine(notice)}\n`);
-    notice = undefined;
+    if (unnamed === undefined) return;
+    const reached = choiceText({ ...unnamed, endpoint: { host: api().target.name } });
+    process.stderr.write(`${escapedLine(`Cluster: ${reached}`)}\n`);
+    unnamed = undefined;
   };
   const note = (text: string): void => {
-    const plain = plainText(text);
+    const plain = plainText(advise(text));
     process.stderr.write(hasColours(process.stderr) ? paintWarning(plain) : plain);
   };
   const api = (): ApiClient => {
     if (client !== undefined) return client;
     const chosen = choice();
-    const { endpoint } = chosen;
-    client = new ApiClient(targetFrom(endpoint.host, tlsFrom(endpoint)), {
-      beforeChange: nameCluster,
-      onTooOld: (version) => warn({ note }, tooOldText(endpoint.host, version)),
-    });
-    if (isRemote(endpoint)) notice = `Cluster: ${choiceText(chosen)}`;
+    const { endpoint, context } = chosen;
+    const { host } = endpoint;
+    const target = targetFrom(host, tlsFrom(endpoint));
+    const staysPut = isForOneMachine(name(), running().processedArgs, running().opts());
+    const how = { host, signal, staysPut, note: (line: string) => warn({ note }, line) };
+    const isKnown = context !== undefined && (target.tunnel !== undefined || isLogin(target));
+    const failover = isKnown ? new Failover(target, { ...how, name: context }) : undefined;
+    const onTooOld = (version: string): void => warn({ note }, tooOldText(endpoint.host, version));
+    client = new ApiClient(target, { beforeChange: nameCluster, onTooOld }, failover);
+    if (isRemote(endpoint)) unnamed = chosen;
+    adviseWith(options());
     return client;
   };
   return {
     api,
     dockerFlags: () => dockerFlagsOf(choice().endpoint, api()),
     nameCluster,
-    write: (text) => {
+    advise,
+    write: (given) => {
+      const text = printsData(name(), running().opts()) ? given : advise(given);
       const plain = process.stdout.isTTY ? plainText(text) : text;
       process.stdout.write(hasColours(process.stdout) ? paintTable(plain) : plain);
     },
@@ -141,6 +132,7 @@ export async function runProgram(
   }
   const context = contextFor(
     () => program.opts<GlobalOptions>(),
+    () => running,
     interrupt.signal,
     () => {
       stubborn = true;
@@ -150,7 +142,7 @@ export async function runProgram(
   const program: Command = programFor(context);
   // The subcommands share this object with the program.
   program.configureOutput().outputError = (text, write) => write(asText(text));
-  let running = program;
+  let running: Command = program;
   program.hook("preAction", (_program, command) => {
     running = command;
   });
@@ -168,7 +160,8 @@ export async function runProgram(
     const name = hasColours(process.stderr) ? paint("red", "skep:") : "skep:";
     const message =
       known instanceof RefusalError ? await explainRefusal(context, known, running) : known.message;
-    if (message !== "") process.stderr.write(`${name} ${asText(message)}\n`);
+    if (message !== "")
+      process.stderr.write(`${name} ${asText(context.advise?.(message) ?? message)}\n`);
     if (interrupt.signal.aborted) return EXIT.interrupted;
     const isUsage = known.exitCode === EXIT.usage && !(known instanceof WouldChange);
     return isUsage ? usageCodeOf(program) : known.exitCode;

@@ -6,6 +6,7 @@ import {
   type NextStep,
   type Problem,
   type Severity,
+  type Subject,
   versionText,
 } from "../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../shared/util/clock.ts";
@@ -13,6 +14,7 @@ import { formatAge } from "../../shared/util/duration.ts";
 import { plainLine, splitAtCommands } from "../../shared/util/plain-text.ts";
 import { choiceLines } from "../base/advice-text.ts";
 import { type Colour, paint, withoutColours } from "../base/colour.ts";
+import type { CliContext } from "../context/context.ts";
 
 export interface Style {
   readonly hasColours: boolean;
@@ -20,6 +22,7 @@ export interface Style {
   readonly columns: number;
   /** Leaves out the evidence and the consequences, where a terminal has no room for them. */
   readonly isBrief?: boolean;
+  readonly advise?: CliContext["advise"];
 }
 
 export const SEVERITY_COLOURS: Readonly<Record<Severity, Colour>> = {
@@ -48,7 +51,7 @@ export function problemLines(problem: Problem, nowMs: Instant, style: Style): re
     ...labelled("Since", [`${formatAge(nowMs - startedMs)} ago, ${timeText(startedMs)}`]),
     ...labelled("Cause", wrapped(cause, style)),
     ...(style.isBrief === true ? [] : details),
-    ...nextLines(next, style),
+    ...nextLines(next, style, problem.nodes[0]),
   ];
 }
 
@@ -58,10 +61,10 @@ export function adviceLines({ cause, next }: Problem): readonly string[] {
   return [...labelled("Cause", wrapped(cause, style)), ...nextLines(next, style)];
 }
 
-function nextLines(next: NextStep, style: Style): readonly string[] {
+function nextLines(next: NextStep, style: Style, node?: Subject): readonly string[] {
   const lines = choiceLines(adviceOf(next), {
     wrap: (text, indent) => wrapped(text, { ...style, columns: style.columns - indent }),
-    highlight: (command) => painted(style, "cyan", command),
+    highlight: (command) => painted(style, "cyan", style.advise?.(command, node) ?? command),
   });
   return labelled("Next", lines);
 }
@@ -109,7 +112,7 @@ function consequenceLines({ consequences }: Problem, style: Style): readonly str
 
 /** The bar marks each line as a task's own words, so that none passes for one of Skep's. */
 function quoted(texts: readonly string[], style: Style): readonly string[] {
-  const narrower = { ...style, columns: style.columns - 2 };
+  const narrower = { ...style, columns: style.columns - 2, advise: undefined };
   return texts
     .flatMap((text) =>
       withoutColours(text)
@@ -126,8 +129,8 @@ export function labelled(label: string, lines: readonly string[]): readonly stri
 }
 
 /** Breaks at spaces, inside a word only if it is longer than a line, and never inside a command. */
-export function wrapped(text: string, { columns }: Style): readonly string[] {
-  const line = plainLine(text);
+export function wrapped(text: string, { columns, advise }: Style): readonly string[] {
+  const line = advise?.(plainLine(text)) ?? plainLine(text);
   const width = Math.max(MIN_TEXT_WIDTH, columns - INDENT.length - LABEL_WIDTH);
   if (line.length <= width) return line === "" ? [] : [line];
   const glued = splitAtCommands(line)

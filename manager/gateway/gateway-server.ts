@@ -9,6 +9,7 @@ import type { ApiAnswer } from "../api/route.ts";
 import {
   DISCONNECTED,
   headerIn,
+  managersHeader,
   refusalFor,
   replyHeaders,
   replyOf,
@@ -52,6 +53,8 @@ async function serve(
     // Skips the rest of a refused body.
     if (!request.complete) response.setHeader("Connection", "close");
   }
+  for (const header of Object.entries(managersHeader(request.headers, ports)))
+    response.setHeader(...header);
   await send(answer, request, response, gone.signal);
 }
 

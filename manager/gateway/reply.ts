@@ -1,13 +1,16 @@
 /** What the gateway's two servers do alike with a request and its answer. */
 
+import { createHash } from "node:crypto";
 import {
   formatApiVersion,
   MAX_API_VERSION,
   requireJson,
 } from "../../shared/domain/api/docker-api.ts";
+import { MANAGERS_HEADER } from "../../shared/features/access/api.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { ClusterError, refusalOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
+import type { RouterPorts } from "../api/ports.ts";
 import { isFault } from "../api/refusal.ts";
 import type { ApiAnswer, ApiRequest } from "../api/route.ts";
 
@@ -64,4 +67,15 @@ export function replyOf(answer: WholeAnswer): Reply {
   const headers = replyHeaders(kind === "text" ? "text/plain; charset=utf-8" : "application/json");
   headers["Content-Length"] = Buffer.byteLength(text);
   return { status, headers, text };
+}
+
+/** Returns `MANAGERS_HEADER` if the request has that header. */
+export function managersHeader(asked: object, { store }: RouterPorts): Record<string, string> {
+  if (!(MANAGERS_HEADER in asked)) return {};
+  const managers = store.view((tx) => tx.by("node", "role", "manager"));
+  // A manager that comes back, or is upgraded, reports its addresses again.
+  const facts = managers.map(({ id, status, description }) =>
+    [id, status.state, status.addr, description?.skepVersion].join(),
+  );
+  return { [MANAGERS_HEADER]: createHash("sha256").update(facts.sort().join()).digest("hex") };
 }

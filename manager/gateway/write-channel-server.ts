@@ -8,7 +8,15 @@ import {
 } from "../../shared/node/write-channel.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { RouterPorts } from "../api/ports.ts";
-import { DISCONNECTED, headerIn, type Reply, refusalFor, replyOf, requireJsonIn } from "./reply.ts";
+import {
+  DISCONNECTED,
+  headerIn,
+  managersHeader,
+  type Reply,
+  refusalFor,
+  replyOf,
+  requireJsonIn,
+} from "./reply.ts";
 import type { Router } from "./router.ts";
 
 export function serveWrites(find: Router, ports: RouterPorts, socket: Socket): void {
@@ -22,7 +30,7 @@ export function serveWrites(find: Router, ports: RouterPorts, socket: Socket): v
     const gone = new AbortController();
     running.set(id, gone);
     const { status, headers, text } = await replyTo(find, ports, request, gone.signal);
-    send({ id, status, headers, text });
+    send({ id, status, headers: { ...headers, ...managersHeader(request.headers, ports) }, text });
     end(id);
   };
   const send = openChannel<WriteAnswer, WriteRequest | WriteCancellation>(socket, (message) =>

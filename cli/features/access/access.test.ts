@@ -24,6 +24,8 @@ test("a login's file comes back whole, and another file is refused", async () =>
   const tls = { "ca.pem": "CA", "cert.pem": "CERT", "key.pem": "KEY" };
   const login = { name: "skep-jane", host: "tcp://a.example:2378", tls };
   expect(await unpackLogin(await packLogin(login), "file")).toEqual(login);
+  const withOthers = { ...login, managers: ["tcp://192.0.2.2:2378", "tcp://[2001:db8::3]:2378"] };
+  expect(await unpackLogin(await packLogin(withOthers), "file")).toEqual(withOthers);
   await expect(unpackLogin(Buffer.from("text"), "file")).rejects.toThrow("file is no login");
 });
 

@@ -1,8 +1,13 @@
 /** Chooses and parses the address at which a login reaches a manager. */
-import { DEFAULT_ACCESS_PORT, type PortStatus } from "../../../shared/features/access/api.ts";
+import {
+  addressesOf,
+  DEFAULT_ACCESS_PORT,
+  type PortStatus,
+} from "../../../shared/features/access/api.ts";
 import { formatPeer, type PeerAddress } from "../../../shared/node/listener/peer-address.ts";
 import { parseIp } from "../../../shared/util/ip.ts";
 import { usageError } from "../../base/units.ts";
+import { isPrivate } from "../setup/plan/network.ts";
 
 const ADDRESS = /^(?:(?:tcp|https):\/\/)?(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d+))?\/?$/i;
 
@@ -39,6 +44,16 @@ export function usualAddress(status: PortStatus, usedEndpoint: string): PeerAddr
     certified.find((name) => isFar && name === used.replace(/^\[|\]$/g, "")) ??
     (Managers.find(({ State }) => State === "listening") ?? Managers[0])?.Address;
   return { host: host ?? "localhost", port };
+}
+
+/** Returns `usual`, and an address of each other manager: a public one, unless `usual` is a node's own. */
+export function jobAddresses({ Managers }: PortStatus, usual: PeerAddress): readonly PeerAddress[] {
+  const isInside = Managers.some(({ Address }) => Address === usual.host);
+  const others = Managers.filter((one) => !addressesOf(one).includes(usual.host)).map((one) => ({
+    host: addressesOf(one).find((ip) => isInside || !isPrivate(ip)) ?? one.Address,
+    port: usual.port,
+  }));
+  return [usual, ...(Managers.length > 1 ? others : [])];
 }
 
 /** Returns what keeps a login from reaching the cluster at this address. */

@@ -4,6 +4,7 @@ import { basename } from "node:path";
 import type { Command } from "commander";
 import {
   LOGINS_PATH,
+  loginHosts,
   PORT_PATH,
   type PortStatus,
   type WrittenLogin,
@@ -127,7 +128,8 @@ async function sendWithKey(
     });
   const tls = { "ca.pem": CA, "cert.pem": Certificate, "key.pem": keyPem };
   const host = hostOf(address);
-  await writeFile(file, await packLogin({ name: contextNameOf(Login.Name), host, tls }));
+  const managers = loginHosts(status);
+  await writeFile(file, await packLogin({ name: contextNameOf(Login.Name), host, tls, managers }));
   for (const warning of [...Warnings, ...addressWarnings(status, address)]) warn(context, warning);
   if (options.json === true) {
     return context.write(`${JSON.stringify({ ...Login, Host: host, File: file })}\n`);

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect, type DetailedPeerCertificate } from "node:tls";
 import { type JobLogin, OIDC_PATH } from "../../../shared/features/access/api.ts";
+import { duringAll } from "../../../shared/node/abort-with.ts";
 import { fingerprintOfCa } from "../../../shared/node/access-ca.ts";
 import { formatPeer, type PeerAddress } from "../../../shared/node/listener/peer-address.ts";
 import { createSigningRequest } from "../../../shared/node/pki.ts";
@@ -29,12 +30,19 @@ const CONTEXT = "skep";
 
 export async function logInJob(
   { signal, note }: CliContext,
-  manager: string,
+  managers: string,
   options: JobOptions,
 ): Promise<LoginContext> {
-  const address = parseAddress(manager, "host");
+  const addresses = managers.split(",").map((one) => parseAddress(one, "host"));
   const fingerprint = parseFingerprint(options.fingerprint);
-  const ca = await fetchCa(address, fingerprint, signal);
+  // The first manager that proves itself gets the token.
+  const { address, ca } = await duringAll([signal], (racing) =>
+    Promise.any(
+      addresses.map(async (one) => ({ address: one, ca: await fetchCa(one, fingerprint, racing) })),
+    ),
+  ).catch(({ errors }: AggregateError) => {
+    throw errors.find((error) => error.exitCode !== EXIT.unavailable) ?? errors[0];
+  });
   const Token = await tokenOfJob(options.tokenFile, options.audience ?? fingerprint, signal);
   const { csrPem: CSR, keyPem } = await createSigningRequest();
   const host = hostOf(address);
@@ -45,7 +53,8 @@ export async function logInJob(
   const { Login, Certificate, CertificateExpiresAt: until } = answer;
   const rights = `${Login.Role} of ${stacksText(Login)}`;
   note(`Logged in as ${Login.Name} (${rights}) until ${until.slice(11, 19)} UTC.\n`);
-  return { name: CONTEXT, host, tls: { "ca.pem": ca, "cert.pem": Certificate, "key.pem": keyPem } };
+  const tls = { "ca.pem": ca, "cert.pem": Certificate, "key.pem": keyPem };
+  return { name: CONTEXT, host, tls, managers: addresses.map(hostOf) };
 }
 
 /** Also takes openssl's spelling, in upper case with colons. */

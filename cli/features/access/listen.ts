@@ -57,6 +57,11 @@ async function listen(context: CliContext, options: ListenOptions): Promise<void
   }
   const status = await reportedStatus(context);
   context.write(options.json === true ? `${JSON.stringify(status)}\n` : statusText(status));
+  if (status.Port !== undefined && options.show !== true && options.json !== true) {
+    context.note(
+      `A firewall must allow this port on every manager: \`ufw allow ${status.Port}/tcp\`\n`,
+    );
+  }
   const closed = status.Managers.filter(({ State }) => State !== "listening");
   if (status.Port === undefined || closed.length === 0) return;
   const names = closed.map(({ Node }) => Node).join(", ");

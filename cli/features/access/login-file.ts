@@ -10,6 +10,8 @@ export interface LoginContext {
   /** Like `tcp://HOST:PORT`. */
   readonly host: string;
   readonly tls: TlsFiles;
+  /** The addresses of all managers, so that the login works when the one at `host` is gone. */
+  readonly managers?: readonly string[] | undefined;
 }
 
 const META = "meta.json";
@@ -20,9 +22,9 @@ export function contextNameOf(login: string): string {
   return `skep-${login.replaceAll("@", "-")}`;
 }
 
-export function packLogin({ name, host, tls }: LoginContext): Promise<Uint8Array> {
+export function packLogin({ name, host, tls, managers }: LoginContext): Promise<Uint8Array> {
   const files = [
-    [META, contextMeta(name, host)],
+    [META, contextMeta(name, host, { SkepManagers: managers?.join(" ") })],
     ...Object.entries(tls).map(([file, text]) => [TLS_FOLDER + file, text]),
   ];
   return packTar(
@@ -41,13 +43,15 @@ export async function unpackLogin(bytes: Uint8Array, path: string): Promise<Logi
       if (data === undefined) throw new Error(`it has no ${name}`);
       return Buffer.from(data).toString();
     };
-    const { Name, Endpoints } = JSON.parse(text(META));
+    const { Name, Endpoints, Metadata } = JSON.parse(text(META));
     const tls = {
       "ca.pem": text(`${TLS_FOLDER}ca.pem`),
       "cert.pem": text(`${TLS_FOLDER}cert.pem`),
       "key.pem": text(`${TLS_FOLDER}key.pem`),
     };
-    return { name: String(Name), host: hostOf(parseAddress(Endpoints.docker.Host, "Host")), tls };
+    const host = hostOf(parseAddress(Endpoints.docker.Host, "Host"));
+    const managers = String(Metadata?.SkepManagers ?? "").match(/\S+/g) ?? undefined;
+    return { name: String(Name), host, tls, managers };
   } catch (error) {
     const expected = "expected the unchanged file of `skep access create`";
     throw new CliError(EXIT.usage, `${path} is no login (${messageOf(error)}): ${expected}`);

@@ -11,6 +11,7 @@ import {
   writeContext,
 } from "../../connection/docker-context.ts";
 import { updateKnownClusters } from "../../connection/known-clusters.ts";
+import { writeManagers } from "../../connection/known-managers.ts";
 import type { CliContext } from "../../context/context.ts";
 import { warnIfOverridden } from "../../context/default-context.ts";
 import { type JobOptions, logInJob } from "./job-driver.ts";
@@ -27,7 +28,10 @@ export function registerLogin(program: Command, context: CliContext): void {
   program
     .command("login")
     .description("Log in to a cluster with the file from its admin, or as a CI job")
-    .argument("<file|host>", "The file of `skep access create`; in CI, a manager's HOST[:PORT]")
+    .argument(
+      "<file|host>",
+      "The file of `skep access create`; in CI, managers' HOST[:PORT], with commas",
+    )
     .option("--name <name>", "The docker context to write (default: skep-LOGIN; in CI, skep)")
     .option("--fingerprint <sha256>", "CI: the cluster's, as `skep access trust` prints it")
     .option("--token-file <file>", "CI: the job's token (default: SKEP_ID_TOKEN, else GitHub's)")
@@ -55,6 +59,7 @@ async function logIn(context: CliContext, source: string, options: LoginOptions)
     );
   }
   await writeContext(name, login.host, env, login.tls);
+  await writeManagers({ name, host: login.host }, { logins: login.managers ?? [] });
   await updateKnownClusters(env, (known) => ({ ...known, default: name }));
   context.write(`${name}\n`);
   context.note(

@@ -14,7 +14,7 @@ import { shellWord } from "../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import { type CliContext, gather, warn } from "../../context/context.ts";
-import { addressWarnings, usualAddress } from "./address.ts";
+import { addressWarnings, jobAddresses, usualAddress } from "./address.ts";
 import { PROVIDERS, type Provider, type ProviderOptions, trustedBy } from "./providers.ts";
 import { parseSeconds, type RightsOptions, rightsIn, rightsLines, withRights } from "./rights.ts";
 
@@ -74,13 +74,14 @@ async function trust(
   if (options.json === true) {
     return context.write(`${JSON.stringify({ ...Login, Host, Fingerprint, Audience })}\n`);
   }
+  const managers = jobAddresses(status, address).map(formatPeer).join(",");
   const audience = Trust.Audience === undefined ? "" : ` --audience ${shellWord(Audience)}`;
   context.write(
     rightsLines(Login, context.now(), [
       ["Issuer", Trust.Issuer],
       ["Claims", Trust.Claims.join(", ")],
       ["Audience", Audience],
-      ["In the job", `skep login ${shellWord(Host)} --fingerprint ${Fingerprint}${audience}`],
+      ["In the job", `skep login ${shellWord(managers)} --fingerprint ${Fingerprint}${audience}`],
     ]),
   );
 }

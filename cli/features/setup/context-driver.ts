@@ -1,10 +1,12 @@
 /** Writes the docker context of a cluster on this computer, and makes it skep's default. */
 
 import { outputOf } from "../../../shared/node/programs/run.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
-import { ApiClient, targetFrom } from "../../connection/api-client.ts";
+import { ApiClient, type ApiTarget, targetFrom } from "../../connection/api-client.ts";
 import { contextHosts, writeContext } from "../../connection/docker-context.ts";
 import { readKnownClusters, updateKnownClusters } from "../../connection/known-clusters.ts";
+import { learnManagers } from "../../connection/known-managers.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 import { warnIfOverridden } from "../../context/default-context.ts";
 import { chooseContext } from "./plan/context-name.ts";
@@ -52,7 +54,11 @@ export function localContextOf(context: CliContext, plan: Plan, wanted?: string)
       if (becomesDefault) await updateKnownClusters(env, (one) => ({ ...one, default: name }));
     },
     check: async () => {
-      await tryContext(context, name, host);
+      const target = targetFrom(host);
+      await tryContext(context, name, target);
+      await learnManagers({ name, host }, target).catch((error: unknown) =>
+        warn(context, `the next command will learn of the other managers: ${messageOf(error)}`),
+      );
       const isDefault = becomesDefault || known.default === name;
       if (isDefault) warnIfOverridden(context, name);
       const fault = dockerFault(manager);
@@ -74,9 +80,9 @@ function dockerFault({ login, facts, packages, isQuiet }: MachinePlan): string |
 }
 
 /** Logs in again, as later commands will: without sudo, and with the user's new group. */
-async function tryContext({ signal }: CliContext, name: string, host: string): Promise<void> {
+async function tryContext({ signal }: CliContext, name: string, target: ApiTarget): Promise<void> {
   try {
-    await new ApiClient(targetFrom(host)).call("/_ping", { signal });
+    await new ApiClient(target).call("/_ping", { signal });
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode === EXIT.interrupted) throw error;
     throw new CliError(

@@ -93,6 +93,7 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "GET", path: "/skep/v1/live/usage", answeredBy: "live", access: "read", page: "read-only" },
   { method: "*", path: "/skep/v1/live/*", answeredBy: "live", access: "admin" },
   { method: "GET", path: "/skep/v1/logs", answeredBy: "manager", access: "read", page: "read-only" },
+  { method: "GET", path: "/skep/v1/managers", answeredBy: "manager", access: "read" },
   { method: "*", path: "/skep/v1/migration/nodes/:id/*", answeredBy: "node", access: "admin" },
   { method: "GET", path: "/skep/v1/migration/services", answeredBy: "manager", access: "admin" },
   { method: "POST", path: "/skep/v1/migration/services", answeredBy: "manager", access: "admin" },

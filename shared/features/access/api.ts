@@ -1,5 +1,6 @@
 /** The routes of `skep access` and `skep login`, and their documents. */
 import { ACCESS_ROLES, type AccessRole } from "../../domain/objects.ts";
+import { isLoopback, parseIpAddress } from "../../util/ip.ts";
 
 export const LOGINS_PATH = "/skep/v1/access/logins";
 export const STACK_GRANTS_PATH = "/skep/v1/access/stacks/:id/grants";
@@ -8,6 +9,9 @@ export const SELF_PATH = "/skep/v1/access/self";
 export const PORT_PATH = "/skep/v1/access/port";
 export const OIDC_PATH = "/skep/v1/access/oidc";
 export const TASKS_PATH = "/skep/v1/access/tasks";
+export const MANAGERS_PATH = "/skep/v1/managers";
+/** A request with this header gets it back, with a value that changes when the managers do. */
+export const MANAGERS_HEADER = "skep-managers";
 
 export const DEFAULT_ACCESS_PORT = 2378;
 
@@ -82,6 +86,8 @@ export interface PortStatus {
 }
 
 export interface ManagerPort {
+  /** Absent from a leader of 0.4.0. */
+  readonly ID?: string;
   readonly Node: string;
   /** Without a port. */
   readonly Address: string;
@@ -89,6 +95,24 @@ export interface ManagerPort {
   readonly Error?: string | undefined;
   /** The names and addresses in its certificate. */
   readonly Names: readonly string[];
+}
+
+/** The IP addresses in a manager's certificate. The one that the nodes use comes first. */
+export function addressesOf({ Address, Names }: ManagerPort): readonly string[] {
+  const ips = Names.flatMap((name) => parseIpAddress(name) ?? []);
+  return [Address, ...ips.filter((ip) => !isLoopback(ip))];
+}
+
+/** Returns each `tcp://HOST:PORT` at which a login may reach a manager. */
+export function loginHosts({ Port, Names, Managers }: PortStatus): readonly string[] {
+  const names = [
+    ...Names.filter((name) => !name.startsWith("*")),
+    ...Managers.flatMap(addressesOf),
+  ];
+  const port = Port ?? DEFAULT_ACCESS_PORT;
+  return [...new Set(names)].map(
+    (name) => `tcp://${name.includes(":") ? `[${name}]` : name}:${port}`,
+  );
 }
 
 /** What a manager tells its skepd about the port. */

@@ -29,6 +29,8 @@ export interface ApiRequest {
   readonly timeoutMs?: number | undefined;
   /** If true, a client with kept connections opens one for this request alone. */
   readonly newConnection?: boolean | undefined;
+  /** Gets the request before it is sent, for a caller that watches its connection. */
+  readonly onStart?: ((outgoing: ClientRequest) => void) | undefined;
 }
 
 export interface UpgradeAnswer {
@@ -129,6 +131,7 @@ export class DockerClient {
       else fail(this.#failure(error, request));
     });
     listen(outgoing);
+    request.onStart?.(outgoing);
     if (body instanceof Readable) pipeBody(body, outgoing);
     else outgoing.end(body);
   }

@@ -1,7 +1,12 @@
 import { longTests } from "../../programs/tests.ts";
 
 export const program = longTests({
-  files: ["setup", "setup-troubles", "setup-upgrade", "setup-retire", "tutorial"].map(
-    (name) => `test/e2e/${name}.test.ts`,
-  ),
+  files: [
+    "setup",
+    "setup-troubles",
+    "setup-upgrade",
+    "setup-retire",
+    "setup-losses",
+    "tutorial",
+  ].map((name) => `test/e2e/${name}.test.ts`),
 });

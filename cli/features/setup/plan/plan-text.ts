@@ -1,4 +1,5 @@
 /** Words a plan for the operator. */
+import { DEFAULT_ACCESS_PORT } from "../../../../shared/features/access/api.ts";
 import { joinLines, table } from "../../../base/output.ts";
 import { systemText } from "./checks.ts";
 import type { MachinePlan, Plan } from "./plan.ts";
@@ -61,6 +62,7 @@ export function firewallText({ firewall: { ips, ports } }: Plan): string {
     "Skep changes no firewall. If the machines or their provider have one, it must allow",
     ...between(`  ${ports.join(", ")} from ${ips.join(", ")}`),
     "  80/tcp, 443/tcp from everywhere, for sites",
+    `  ${DEFAULT_ACCESS_PORT}/tcp on the managers, if people or CI jobs get logins`,
     "With ufw, run on each machine of the cluster:",
     ...between(
       `  for ip in ${ips.join(" ")}; do`,
@@ -69,6 +71,7 @@ export function firewallText({ firewall: { ips, ports } }: Plan): string {
       "  done",
     ),
     "  ufw allow 80,443/tcp",
+    `  ufw allow ${DEFAULT_ACCESS_PORT}/tcp   # only for logins`,
   ]);
 }
 

@@ -46,7 +46,7 @@ export async function detourAround(context: CliContext, { ID }: ApiNode): Promis
         machines: others,
       }));
       for (const name of next ? [] : names) {
-        const update = `docker context update ${name} --docker host=${contextHostOf("USER@HOST")}`;
+        const update = `skep context update ${name} ssh://USER@HOST`;
         warn(context, `the context "${name}" leads to the retired node. Name a manager: ${update}`);
       }
     },

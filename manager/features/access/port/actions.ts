@@ -103,6 +103,7 @@ function statusOf(node: Node, report: PortReport | undefined): ManagerPort {
   const { names = [], error } = report ?? {};
   const told = report === undefined ? "unknown" : error === undefined ? "listening" : "failed";
   return {
+    ID: node.id,
     Node: hostnameOf(node),
     Address: bareAddress(node.manager?.addr ?? node.status.addr),
     State: node.status.state === "down" ? "down" : told,

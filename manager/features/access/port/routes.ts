@@ -1,5 +1,9 @@
 /** The routes of the port for logins. */
-import { PORT_PATH, type PortOrder } from "../../../../shared/features/access/api.ts";
+import {
+  MANAGERS_PATH,
+  PORT_PATH,
+  type PortOrder,
+} from "../../../../shared/features/access/api.ts";
 import { certifyPort } from "../../../../shared/node/access-ca.ts";
 import { conform, list, object, parseJson, string } from "../../../../shared/util/document.ts";
 import { acting, asking } from "../../../api/ask-leader.ts";
@@ -37,6 +41,13 @@ const orderPort: Handler = async ({ body, signal, now }, ports) => {
 };
 
 export const PORT_ROUTES: readonly Route[] = [
+  {
+    method: "GET",
+    path: MANAGERS_PATH,
+    access: "read",
+    handler: asking("show-access-port"),
+    about: "Lists the managers and their addresses, for a client whose manager may be lost.",
+  },
   {
     method: "GET",
     path: PORT_PATH,

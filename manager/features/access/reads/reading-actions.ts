@@ -41,6 +41,7 @@ const READING_ACTIONS: Readonly<Record<string, (asked: Asked) => object>> = {
   "show-copy-deletion": onVisible,
   "follow-backup": onVisible,
   "list-floating-addresses": ({ answerOn, whole }) => answerOn(whole),
+  "show-access-port": ({ answerOn, whole }) => answerOn(whole),
   "list-disks": listDisks,
   "list-http-routes": listSites,
   "survey-copies": surveyCopies,

@@ -50,6 +50,7 @@ const REQUESTS = {
     ["by=service", `service=${web}`, `tasks=${web}`, "tasks="].map((of) => `?${of}&${RANGE}`),
   "/skep/v1/logs": ({ stack, web }) => [`?name=${stack}`, `?name=${stack}_web`, `?name=${web}`],
   "/skep/v1/nodes/:id/loss": () => [NODE_ID],
+  "/skep/v1/managers": () => [""],
   "/skep/v1/page/:file": () => ["index.html"],
   "/skep/v1/plans/:id": ({ plan }) => [plan],
   "/skep/v1/plans/:id/docker/*": ({ plan }) => [plan],

@@ -1,0 +1,195 @@
+/** Sends a command's requests to another manager when that of its context is silent. See README.md. */
+import { once } from "node:events";
+import type { ClientRequest, IncomingMessage } from "node:http";
+import { Readable } from "node:stream";
+import { MANAGERS_HEADER, SELF_PATH } from "../../shared/features/access/api.ts";
+import { duringAll } from "../../shared/node/abort-with.ts";
+import { isRefusal, readRefusal, readText } from "../../shared/node/docker-client/answers.ts";
+import type { ApiRequest } from "../../shared/node/docker-client/docker-client.ts";
+import { withTimeout } from "../../shared/node/with-timeout.ts";
+import { cached } from "../../shared/util/cached.ts";
+import { abridgedLine, shellWord } from "../../shared/util/plain-text.ts";
+import { CliError, EXIT, UnreachableError } from "../base/exit.ts";
+import { reasonOf } from "../base/system-errors.ts";
+import { type ApiTarget, clientOf, errorOf, isLogin, targetFrom } from "./api-client.ts";
+import { hostText } from "./endpoint.ts";
+import {
+  type ContextAddress,
+  candidatesOf,
+  learnManagers,
+  readManagers,
+} from "./known-managers.ts";
+
+interface FailoverOptions extends ContextAddress {
+  readonly signal: AbortSignal;
+  /** True for a command that acts on one machine. It only learns of the managers. */
+  readonly staysPut: boolean;
+  readonly note: (line: string) => void;
+}
+
+/** A request waits this long before its manager is probed, and the probe before the others are. */
+const PATIENCE_MS = 1_000;
+const PROBE_TIMEOUT_MS = 8_000;
+
+/** A manager answers these routes without a quorum. Only the first is open to every login. */
+function probeOf(target: ApiTarget, signal: AbortSignal): ApiRequest {
+  const path = isLogin(target) ? SELF_PATH : "/skep/v1/raft/status";
+  return { method: "GET", path, signal, timeoutMs: PROBE_TIMEOUT_MS };
+}
+
+/** Throws unless a manager of the context's cluster answers. For a login, TLS checks the CA. */
+export async function checkManager(
+  target: ApiTarget,
+  context: ContextAddress,
+  signal: AbortSignal,
+): Promise<ApiTarget> {
+  const answer = await clientOf(target).send(probeOf(target, signal));
+  if (isRefusal(answer)) throw errorOf(await readRefusal(answer));
+  const members: { readonly NodeID: string }[] = JSON.parse(await readText(answer)).Members ?? [];
+  const { ids } = candidatesOf(context);
+  if (isLogin(target) || members.some(({ NodeID }) => ids.includes(NodeID))) return target;
+  throw new CliError(
+    EXIT.failed,
+    `its cluster has no manager that skep knows for "${context.name}"`,
+  );
+}
+
+export class Failover {
+  target: ApiTarget;
+  readonly #options: FailoverOptions;
+  readonly #targets: Map<string, ApiTarget>;
+  /** The requests that wait for `target`, and may be repeated elsewhere. */
+  readonly #waiting = new Set<ClientRequest>();
+  #search: Promise<void> | undefined;
+  /** Why the last search could use no other manager, a line for each. */
+  #failures: string[] = [];
+  #pinned: ApiTarget | undefined;
+  #hasAnswered = false;
+  #version: string | undefined;
+
+  constructor(target: ApiTarget, options: FailoverOptions) {
+    this.target = target;
+    this.#options = options;
+    this.#targets = new Map([[target.name, target]]);
+    this.#version = readManagers(options).version;
+  }
+
+  async pin(): Promise<ApiTarget> {
+    await this.#settle();
+    this.#pinned ??= this.target;
+    return this.#pinned;
+  }
+
+  async send(request: ApiRequest, isRepeat = false): Promise<IncomingMessage> {
+    const isRead = request.method === "GET";
+    if (!isRead && (this.#pinned !== undefined || request.body instanceof Readable)) {
+      return clientOf(await this.pin()).send(request);
+    }
+    // TLS sends nothing before its handshake, which therefore serves as a login's probe.
+    if (!isRead && !isLogin(this.target)) await this.#settle();
+    const from = this.target;
+    let mayRepeat = (isRead || isLogin(from)) && !isRepeat;
+    const onStart = (outgoing: ClientRequest): void => {
+      if (!mayRepeat) return;
+      const timer = setTimeout(() => {
+        timer.refresh();
+        void this.#leave(from);
+      }, PATIENCE_MS);
+      const unwatch = (): void => {
+        clearTimeout(timer);
+        this.#waiting.delete(outgoing);
+      };
+      const onSent = (): void => {
+        mayRepeat = false;
+        unwatch();
+      };
+      this.#waiting.add(outgoing.once("response", unwatch).once("error", unwatch));
+      if (!isRead) outgoing.once("socket", (socket) => socket.once("secureConnect", onSent));
+    };
+    const headers = { ...request.headers, [MANAGERS_HEADER]: "ask" };
+    try {
+      const answer = await clientOf(from).send({ ...request, headers, onStart });
+      const version = answer.headers[MANAGERS_HEADER];
+      if (typeof version === "string" && version !== this.#version) {
+        this.#version = version;
+        // The list serves later commands. The next one tries again, so this one must not fail for it.
+        learnManagers(this.#options, from).catch(() => {});
+      }
+      // The skepd of a former or a locked manager refuses in the manager's place.
+      const isManager = version !== undefined || answer.statusCode !== 503;
+      this.#hasAnswered ||= isManager;
+      if (isManager || !mayRepeat || !(await this.#leave(from))) return answer;
+      answer.resume();
+    } catch (error) {
+      const isLost = error instanceof CliError && error.exitCode === EXIT.unavailable;
+      if (!mayRepeat || !isLost) throw error;
+      if (!(await this.#leave(from, error))) {
+        throw Object.assign(error, { message: error.message + this.#failures.toSorted().join("") });
+      }
+    }
+    return this.send(request, true);
+  }
+
+  /** Makes sure that a manager answers, before it gets a request that can't be repeated. */
+  async #settle(): Promise<void> {
+    if (this.#hasAnswered || this.#others().length === 0) return;
+    (await this.send(probeOf(this.target, this.#options.signal))).resume();
+  }
+
+  #others(): readonly string[] {
+    const hosts = this.#options.staysPut ? [] : candidatesOf(this.#options).hosts;
+    return hosts.filter((host) => host !== this.target.name);
+  }
+
+  /** Resolves with true if the requests go to another manager now. They share one search. */
+  async #leave(from: ApiTarget, failure?: CliError): Promise<boolean> {
+    if (this.target === from && this.#others().length > 0) {
+      this.#search ??= duringAll([this.#options.signal], (end) => this.#race(from, failure, end));
+      await this.#search;
+      this.#search = undefined;
+    }
+    return this.target !== from;
+  }
+
+  /** The first manager that answers gets the requests. `from` has a head start, unless it has failed. */
+  async #race(from: ApiTarget, failure: CliError | undefined, signal: AbortSignal): Promise<void> {
+    const { name, host: usual, note } = this.#options;
+    const tls = from.address.kind === "tls" ? from.address.tls : undefined;
+    const own = failure ? Promise.reject(failure) : checkManager(from, this.#options, signal);
+    const late = once(withTimeout(signal, PATIENCE_MS), "abort").then(() => "no answer");
+    const headStart = Promise.race([late, own.catch(briefly)]);
+    const failures: string[] = [];
+    const tries = this.#others().map(async (host) => {
+      try {
+        if ((await headStart) === from || signal.aborted) return from;
+        const target = cached(this.#targets, host, () => targetFrom(host, tls, "unattended"));
+        return await checkManager(target, this.#options, signal);
+      } catch (error) {
+        failures.push(`\ncannot use ${hostText(host)} instead: ${briefly(error)}`);
+        throw error;
+      }
+    });
+    const winner = await Promise.any([own, ...tries]).catch(() => from);
+    this.#failures = failures;
+    for (const one of this.#targets.values()) if (one !== winner) one.tunnel?.cancelLogin();
+    if (winner === from) return;
+    this.target = winner;
+    for (const outgoing of this.#waiting) outgoing.destroy(new Error("no answer"));
+    const next = hostText(winner.name);
+    const line = `cannot use ${hostText(from.name)} (${await headStart}), so skep goes on through ${next}`;
+    const update = `\`skep context update ${shellWord(name)} ${shellWord(next)}\``;
+    note(winner.name === usual ? line : `${line}. To point the context there: ${update}`);
+  }
+}
+
+/** The first sentence of the cause. ssh says it in its last line. */
+function briefly(error: unknown): string {
+  const text = reasonOf(error instanceof UnreachableError ? error.cause : error);
+  return abridgedLine(
+    text
+      .split("\n")
+      .at(-1)
+      ?.split(/\.(?: |$)/)[0] ?? "",
+    120,
+  );
+}

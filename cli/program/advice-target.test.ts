@@ -1,0 +1,66 @@
+import { expect, test } from "vitest";
+import { tempFolder } from "../../test/lib/temp-folder.ts";
+import { writeContext } from "../connection/docker-context.ts";
+import { updateKnownClusters } from "../connection/known-clusters.ts";
+import { adviserFor, printsData } from "./advice-target.ts";
+
+const newEnv = () => ({ DOCKER_CONFIG: tempFolder(), XDG_CONFIG_HOME: tempFolder() });
+const advise = adviserFor({ host: "ssh://b" }, newEnv(), false);
+
+test.each([
+  ["Run `skep why web`.", "Run `skep -H ssh://b why web`."],
+  [
+    "  1. skep node demote a && skep node rm a",
+    "  1. skep -H ssh://b node demote a && skep -H ssh://b node rm a",
+  ],
+  ["Then: `docker node rm x`", "Then: `skep -H ssh://b node rm x`"],
+  ["`docker swarm unlock-key` prints it", "`skep -H ssh://b unlock-key` prints it"],
+  ["`docker network ls`", "`docker -H ssh://b/run/skep/skep.sock network ls`"],
+  ["`skep init` starts one", "`skep -H ssh://b init` starts one"],
+])("%s gets the way to the cluster, once", (text, expected) => {
+  expect(advise(text)).toBe(expected);
+  expect(advise(expected)).toBe(expected);
+});
+
+test.each([
+  "Before you use the machine, run `skep leave`",
+  "On the survivor, run skep init --force-new-cluster",
+  "Join another machine, and run `skep recover` there",
+  "`skep join-token worker` on a manager prints it",
+  "Hand it to jane, who runs: skep login jane.dockercontext",
+  "Try `docker --context skep node ls`",
+  "run docker pull web on a, or `docker swarm leave`",
+  "  Log:      | try `skep up` again",
+  'invalid value "skep up": skep works with any version',
+])("%s stays as it is", (text) => {
+  expect(advise(text)).toBe(text);
+});
+
+test("a command for a node's own system goes there over ssh", async () => {
+  const env = newEnv();
+  await writeContext("prod", "ssh://root@a", env);
+  await updateKnownClusters(env, () => ({ machines: { n2: "admin@c:2222" } }));
+  const own = adviserFor({}, { ...env, DOCKER_CONTEXT: "prod" }, false);
+  const [b, c] = [
+    { id: "n1", name: "b" },
+    { id: "n2", name: "c" },
+  ];
+  expect(own("docker system df", b)).toBe("ssh ssh://root@b 'docker system df'");
+  expect(own("du -x /", c)).toBe("ssh -t ssh://admin@c:2222 'sudo du -x /'");
+  expect(own("skep why web", b)).toBe("skep why web");
+  expect(own("docker swarm ca --rotate", b)).toBe("docker --context prod swarm ca --rotate");
+});
+
+test("a script at a local socket gets flags only on a computer that has set up machines", async () => {
+  const [env, local] = [newEnv(), { host: "unix:///tmp/my skep.sock" }];
+  const flagged = "skep -H 'unix:///tmp/my skep.sock' ps";
+  expect(adviserFor(local, env, false)).toBeUndefined();
+  expect(adviserFor(local, env, true)("skep ps")).toBe(flagged);
+  await updateKnownClusters(env, () => ({ machines: { n1: "root@a" } }));
+  expect(adviserFor(local, env, false)("skep ps")).toBe(flagged);
+});
+
+test("data is never reworded", () => {
+  expect([printsData("service logs", {}), printsData("ps", { json: true })]).toEqual([true, true]);
+  expect(printsData("why", {})).toBe(false);
+});
