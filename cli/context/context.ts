@@ -16,6 +16,8 @@ export interface CliContext {
   readonly nameCluster?: () => void;
   /** Makes a text's commands, or one for `node`, work from here. `write` and `note` call it. */
   readonly advise?: (text: string, node?: Subject) => string;
+  /** From now on, advice is about the cluster of this docker context. */
+  readonly adviseFor?: (name: string) => void;
   /** Removes control characters on a terminal. */
   readonly write: (text: string) => void;
   /** Writes text unchanged. */

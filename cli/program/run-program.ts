@@ -88,6 +88,7 @@ function contextFor(
     dockerFlags: () => dockerFlagsOf(choice().endpoint, api()),
     nameCluster,
     advise,
+    adviseFor: (context) => adviseWith({ context }),
     write: (given) => {
       const text = printsData(name(), running().opts()) ? given : advise(given);
       const plain = process.stdout.isTTY ? plainText(text) : text;

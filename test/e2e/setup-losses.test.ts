@@ -1,6 +1,11 @@
-/** A laptop keeps its cluster when a manager is lost. */
+/** A laptop keeps its cluster when a manager is lost, and gets it back when all machines are. */
+import { mkdtempSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { setupCommand, startServers } from "../features/setup/operator.ts";
+import { nodesOf, setupCommand, startServers } from "../features/setup/operator.ts";
+import { LABELS, startStorage } from "../features/volume-backups/storage.ts";
+import { layOutBusybox } from "../lib/engine.ts";
+import { lacksConda } from "../lib/hosts/conda.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
@@ -53,5 +58,46 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a laptop", { ...LONG, timeout: 900_
     const list = await ok("cat .config/skep/managers/skep-jane.json");
     expect(list).toContain(`tcp://${machines[1].station.address}:2378`);
     expect(JSON.parse(list).nodes).toHaveLength(3);
+  });
+
+  test.skipIf(lacksConda("rclone"))("recovers onto bare machines with one command", async () => {
+    const { laptop, machines, folder, ok } = await start("a", "e", "f");
+    const [a, e] = machines;
+    await laptop.terminal(setupCommand([a], "--yes")).succeeds();
+    const storage = await startStorage({ client: laptop.station, folder });
+    onTestFinished(() => storage.stop());
+    for (const [name, file] of Object.entries(storage.secrets))
+      await a.runOk("docker", "secret", "create", name, file);
+    const root = layOutBusybox(mkdtempSync(join(folder, "image-")));
+    await a.runOk("tar", "-C", root, "-cf", `${root}.tar`, ".");
+    await a.engine("import", `${root}.tar`, "notes:1");
+    await a.runOk(
+      ...["docker", "service", "create", "--quiet", "--name", "notes"],
+      ...Object.entries(LABELS).flatMap(([name, text]) => ["--label", `${name}=${text}`]),
+      ...["--mount", "source=notes,target=/data", "notes:1", "sh", "-c"],
+      "trap exit TERM; echo start >> /data/file; sleep 1d & wait",
+    );
+    await ok("skep volume backup notes");
+    const sheet = await ok(
+      "skep backup schedule manual --repository url --password password --credentials keys",
+    );
+    a.powerOff();
+
+    const { password, keys } = storage.secrets;
+    const files = `--password-file ${password} --credentials-file ${keys}`;
+    const command = `${/skep recover --repository \S+/.exec(sheet)[0]} ${files} root@e root@f --yes`;
+    const shown = await laptop.terminal(command).succeeds();
+    console.log(shown);
+    expect(shown).toContain("The cluster is recovered");
+    await ok(/`(skep --context skep-2 node rm \w+)`/.exec(shown)[1]);
+    expect(await nodesOf(laptop, "skep-2")).toEqual([
+      "e ready manager 10.0.0.2",
+      "f ready worker 10.0.0.3",
+    ]);
+    await eventually("the task has its data", WAIT_MS, async () => {
+      const id = await e.engine("ps", "--quiet", "--filter", "name=^notes.1");
+      return (await e.engine("exec", id, "cat", "/data/file")) === "start\nstart";
+    });
+    expect(await ok(command)).toContain("its state is not restored again");
   });
 });

@@ -45,7 +45,8 @@ export function sheetText(sheet: Sheet): string {
     "",
     `  skep recover --repository ${shellWord(Place)} ${options.join(" ")}`,
     "",
-    "With --dry-run, that command tests your copy of this sheet, and changes nothing.",
+    "From another computer, add the logins of bare machines, like root@203.0.113.1: it sets them up first.",
+    "With --dry-run and without machines, that command tests your copy of this sheet, and changes nothing.",
     "Print the sheet again when one of these secrets changes.",
   ]);
 }

@@ -26,6 +26,8 @@ export interface Work {
   readonly manager: ApiClient;
   /** Called for one node at a time, as soon as it is ready. */
   readonly onNode: (login: string, node: ClusterNode) => Promise<void>;
+  /** Runs on the manager before any machine joins. It has the terminal to itself. */
+  readonly recover?: ((job: Job) => Promise<void>) | undefined;
 }
 
 export interface Applied {
@@ -43,6 +45,7 @@ export async function applyPlan(context: CliContext, work: Work): Promise<Applie
   const steps = new Steps(context, work);
   try {
     await steps.prepare(jobs.filter(({ own }) => hasSteps(own)));
+    await steps.recover();
     await steps.enter(members);
     // Raft changes its members one at a time.
     for (const job of managers) await steps.enter([job]);
@@ -60,7 +63,7 @@ class Steps {
   aptMs = 0;
   readonly #context: CliContext;
   readonly #work: Work;
-  readonly #progress: MachineProgress;
+  #progress: MachineProgress;
   readonly #records = new SerialQueue();
   readonly #warnings: string[] = [];
 
@@ -77,6 +80,18 @@ class Steps {
       this.aptMs = Math.max(this.aptMs, aptMs);
       show("waiting for the others");
     });
+  }
+
+  async recover(): Promise<void> {
+    const { jobs, manager, recover } = this.#work;
+    const job = jobs.find(({ machine }) => machine.api === manager);
+    if (recover === undefined || job === undefined) return;
+    this.#progress.finish();
+    await recover(job);
+    this.#progress = new MachineProgress(
+      this.#context,
+      jobs.map(({ own }) => own.login),
+    );
   }
 
   enter(jobs: readonly Job[]): Promise<void> {

@@ -16,29 +16,19 @@ import { readCluster } from "./survey/facts-driver.ts";
 import type { ClusterFacts } from "./survey/survey.ts";
 import { surveyMachines } from "./survey/survey-driver.ts";
 
-interface Options extends SetupOptions, LoginOptions {
+export interface Options extends SetupOptions, LoginOptions {
   readonly name?: string;
 }
 
 export function registerSetup(program: Command, context: CliContext): void {
-  const command = program
+  const setup = program
     .command("setup")
-    .description("Install Skep on machines over ssh, and make them a cluster")
-    .addOption(parsed("--name <context>", "Docker context to write (default: skep)", parseName))
-    .addOption(
-      parsed("--managers <n>", "An odd number (default: 3, or 1 of fewer machines)", parseManagers),
-    )
+    .description("Install Skep on machines over ssh, and make them a cluster");
+  const command = withClusterOptions(setup)
     .option("--encrypt", "Encrypt all networks, also on a private network")
     .option("--no-encrypt", "Don't encrypt all networks, even on public addresses");
   withMachineOptions(command).action((names: readonly string[], options: Options) => {
     const addresses = parseAddresses(names, options);
-    if ((options.managers ?? 0) > addresses.length) {
-      throw usageError(
-        "--managers",
-        `${options.managers}`,
-        `at most ${addresses.length}, the number of machines`,
-      );
-    }
     return withMachines(context, addresses, options, async (machines) => {
       const sinceMs = context.now();
       const survey = await surveyMachines(context, machines);
@@ -81,22 +71,44 @@ export function registerNodeAdd(node: Command, context: CliContext): void {
   });
 }
 
-function withMachineOptions(command: Command): Command {
+export function withClusterOptions(command: Command): Command {
+  return command
+    .addOption(parsed("--name <context>", "Docker context to write (default: skep)", parseName))
+    .addOption(
+      parsed("--managers <n>", "An odd number (default: 3, or 1 of fewer machines)", parseManagers),
+    );
+}
+
+export function withMachineFlags(command: Command): Command {
   return withLoginOptions(command)
-    .argument("<machine...>", "[USER@]HOST[:PORT]; the user is root, or may use sudo")
     .addOption(
       parsed("--network <cidr>", "Network on which the machines reach each other", parseNetwork),
     )
-    .addOption(packageOption())
+    .addOption(packageOption());
+}
+
+function withMachineOptions(command: Command): Command {
+  return withMachineFlags(command)
+    .argument("<machine...>", "[USER@]HOST[:PORT]; the user is root, or may use sudo")
     .option("--dry-run", "Check the machines and print the plan; change nothing")
     .option("-y, --yes", "Don't ask; fail if a machine can't be used");
 }
 
-function parseAddresses(names: readonly string[], options: Options): readonly MachineAddress[] {
+export function parseAddresses(
+  names: readonly string[],
+  options: Options,
+): readonly MachineAddress[] {
   if (options.sudoPasswordFile === "-" && options.yes !== true && options.dryRun !== true) {
     throw new CliError(EXIT.usage, "--sudo-password-file - uses up standard input. Add --yes");
   }
   const addresses = names.map(parseMachineAddress);
+  if ((options.managers ?? 0) > addresses.length) {
+    throw usageError(
+      "--managers",
+      `${options.managers}`,
+      `at most ${addresses.length}, the number of machines`,
+    );
+  }
   const twice = addresses.find(
     ({ text }, at) => addresses.findIndex((one) => one.text === text) < at,
   );

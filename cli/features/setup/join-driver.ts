@@ -20,7 +20,7 @@ const DOCTOR_TIMEOUT_MS = 45_000;
 const DOCTOR_ANSWER_MS = 120_000;
 const POLL_MS = 500;
 
-function addressesOf({ ip }: MachinePlan): object {
+export function addressesOf({ ip }: MachinePlan): Record<"ListenAddr" | "AdvertiseAddr", string> {
   const any = ip.includes(":") ? "[::]" : "0.0.0.0";
   return { ListenAddr: `${any}:${CONTROL_PORT}`, AdvertiseAddr: ip };
 }

@@ -1,10 +1,10 @@
-/** The course that `skep setup` and `skep node add` share: survey, plan, ask, apply. */
+/** The course that `skep setup`, `skep node add` and `skep recover` share: survey, plan, ask, apply. */
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { updateKnownClusters } from "../../connection/known-clusters.ts";
 import { confirm } from "../../context/confirm-driver.ts";
 import { type CliContext, warn } from "../../context/context.ts";
-import { applyPlan, type Job } from "./apply-driver.ts";
+import { applyPlan, type Job, type Work } from "./apply-driver.ts";
 import type { LocalContext } from "./context-driver.ts";
 import { architectureOf } from "./packages/layout.ts";
 import { type ServerPackage, serverPackages } from "./packages/server-packages-driver.ts";
@@ -13,7 +13,7 @@ import { count, firewallText, planText } from "./plan/plan-text.ts";
 import { nodeOf } from "./survey/survey.ts";
 import type { Survey } from "./survey/survey-driver.ts";
 
-export interface SetupOptions extends Omit<Wanted, "version"> {
+export interface SetupOptions extends Omit<Wanted, "version" | "recovers"> {
   readonly package?: readonly string[];
   readonly dryRun?: boolean;
   readonly yes?: boolean;
@@ -24,15 +24,16 @@ export interface Setup {
   readonly options: SetupOptions;
   /** When the machines were logged in to. */
   readonly sinceMs: number;
-  /** Only `skep setup` has a context to write. */
+  /** `skep node add` has no context to write. */
   readonly localContextOf?: (plan: Plan) => LocalContext;
+  readonly recover?: Work["recover"];
 }
 
 export async function setUp(context: CliContext, setup: Setup): Promise<void> {
-  const { survey, options } = setup;
+  const { survey, options, recover } = setup;
   const packages = await packagesFor(context, survey, options.package ?? []);
   const version = [...packages.values()][0]?.version ?? SKEP_VERSION;
-  const wanted = { ...options, version };
+  const wanted = { ...options, version, recovers: recover !== undefined };
   const plan = planSetup(survey.machines, survey.cluster?.facts, survey.probes, wanted);
   const refusals = new Map([...survey.refusals, ...plan.refusals]);
   for (const [login, reason] of refusals) context.note(`✘ ${login}: ${reason}.\n`);
@@ -44,7 +45,9 @@ export async function setUp(context: CliContext, setup: Setup): Promise<void> {
   const local = setup.localContextOf?.(plan);
   const changes = hasWork || local?.text !== undefined;
   context.write(`${planText(plan)}${local?.text ?? ""}\n`);
-  context.write(hasWork ? `${firewallText(plan)}\n` : changes ? "" : "Nothing to change.\n");
+  context.write(
+    hasWork ? `${firewallText(plan)}\n` : changes || recover ? "" : "Nothing to change.\n",
+  );
   for (const warning of [...survey.warnings, ...plan.warnings]) warn(context, warning);
   if (options.dryRun === true) {
     if (refusals.size > 0) throw unusable(refusals);
@@ -59,10 +62,11 @@ export async function setUp(context: CliContext, setup: Setup): Promise<void> {
   const jobs = jobsOf(plan, survey, packages);
   const manager = survey.cluster?.api ?? jobs[0]?.machine.api;
   if (manager === undefined) throw unusable(refusals);
-  const { nodes, aptMs } = await applyPlan(context, {
+  const { nodes: all, aptMs } = await applyPlan(context, {
     plan,
     jobs,
     manager,
+    recover,
     onNode: async (login, { id }) => {
       await local?.onNode(login);
       await updateKnownClusters(process.env, (known) => ({
@@ -71,6 +75,8 @@ export async function setUp(context: CliContext, setup: Setup): Promise<void> {
       }));
     },
   });
+  // A recovery says itself what to do with the lost nodes.
+  const nodes = all.filter(({ isReady }) => isReady || recover === undefined);
   const usage = (await local?.check()) ?? "";
   const managers = count(nodes.filter(({ isManager }) => isManager).length, "manager");
   const down = nodes.filter(({ isReady }) => !isReady).map(({ name }) => name);

@@ -49,7 +49,8 @@ const PROBES_AT_ONCE = 64;
 const HEARING_MS = 60_000;
 const LOOK_AGAIN_MS = 1_000;
 const IN_A_CLUSTER =
-  "this machine is in a cluster, and a recovery needs one that is in none. --dry-run reads the backups anywhere";
+  "this machine is in a cluster, and a recovery needs one that is in none. --dry-run reads the backups anywhere. " +
+  "If that cluster is new and holds nothing, run `skep leave --force` on each of its machines first";
 
 export function recoveryCalls(host: RecoveryHost): Record<"survey" | "state" | "folder", Call> {
   // The work for a client that was interrupted may not have ended when the next one calls.

@@ -38,7 +38,9 @@ const FILES = {
 
 type FileRole = keyof typeof FILES;
 
-interface RecoverOptions extends NodeChoices, Partial<Readonly<Record<`${FileRole}File`, string>>> {
+export interface RecoverOptions
+  extends NodeChoices,
+    Partial<Readonly<Record<`${FileRole}File`, string>>> {
   readonly repository?: string;
   readonly snapshot?: string;
   readonly take?: readonly string[];
@@ -50,18 +52,26 @@ interface RecoverOptions extends NodeChoices, Partial<Readonly<Record<`${FileRol
   readonly yes?: boolean;
 }
 
-export function registerRecover(program: Command, context: CliContext): void {
+interface Request {
+  readonly Sheet: SecretTexts | undefined;
+  readonly Snapshot: string | undefined;
+  readonly Take: Readonly<Record<string, string>>;
+}
+
+/** The feature setup adds the machines, and the action. */
+export function declareRecover(program: Command): Command {
   const command = program
     .command("recover")
     .summary("Bring a lost cluster back from its backups")
     .description(
-      "Make this machine the manager of the cluster in a repository of `skep backup schedule`, with its " +
-        "built images, volumes and folders. It shows its plan and asks first. On a manager of the " +
+      "Bring back the cluster in a repository of `skep backup schedule`, with its built images, volumes " +
+        "and folders. It sets up the machines that you name, as `skep setup` does; without any, this " +
+        "machine becomes the manager. It shows its plan and asks first. On a manager of the " +
         "recovered cluster it goes on with what is left, and needs no sheet.",
     )
     .option("--repository <place>", "The place of the backups, as the sheet has it");
   for (const [flag, help] of Object.values(FILES)) command.option(`${flag} <file>`, help);
-  command
+  return command
     .option("--snapshot <id>", "The backup of the state. Default: the newest")
     .option(
       "--lost <node>",
@@ -91,9 +101,11 @@ export function registerRecover(program: Command, context: CliContext): void {
     .option("--without-images", "Leave out the built images")
     .option("--advertise-addr <address>", "Address or interface to advertise to other nodes")
     .option("--listen-addr <address>", "Address to listen on", "0.0.0.0:2377")
-    .option("--dry-run", "Read the backups and show the plan; works on any machine")
-    .option("-y, --yes", "Don't ask. You confirm that the nodes that don't answer are off for good")
-    .action((options: RecoverOptions) => recover(context, options));
+    .option("--dry-run", "Read the backups and show the plan; with machines, only check those")
+    .option(
+      "-y, --yes",
+      "Don't ask. You confirm that the nodes that don't answer are off for good",
+    );
 }
 
 async function readSheet(options: RecoverOptions): Promise<SecretTexts | undefined> {
@@ -144,13 +156,25 @@ function checkVolumeNames(
   else throw new CliError(EXIT.usage, escapedLine(problem));
 }
 
-async function recover(context: CliContext, options: RecoverOptions): Promise<void> {
-  const { snapshot, dryRun: DryRun } = options;
+export async function readRequest(options: RecoverOptions): Promise<Request> {
+  const { snapshot } = options;
   if (snapshot !== undefined && !/^([0-9a-f]{4,64}|latest)$/.test(snapshot))
     throw usageError("--snapshot", snapshot, "the id of a backup");
   const Take = parseTakes(options.take ?? []);
-  const Sheet = await readSheet(options);
-  const Snapshot = snapshot === "latest" ? undefined : snapshot;
+  return {
+    Take,
+    Sheet: await readSheet(options),
+    Snapshot: snapshot === "latest" ? undefined : snapshot,
+  };
+}
+
+/** Returns a function that prints what is left to do, and throws if the recovery is not complete. */
+export async function recover(
+  context: CliContext,
+  { Sheet, Snapshot, Take }: Request,
+  options: RecoverOptions,
+): Promise<(() => void) | undefined> {
+  const { dryRun: DryRun } = options;
   let survey = await callRecovery<Survey>(context, "survey", { Sheet, Snapshot, Take, DryRun });
   checkVolumeNames(context, survey, [...Object.keys(Take), ...(options.start ?? [])]);
   checkChoices(survey, options);
@@ -164,7 +188,7 @@ async function recover(context: CliContext, options: RecoverOptions): Promise<vo
         EXIT.failed,
         "the backups of some volumes can't be read, or lack snapshots",
       );
-    return;
+    return undefined;
   }
   const { Backup } = survey;
   const obstacle = Backup && managerObstacle(agreed);
@@ -193,7 +217,7 @@ async function recover(context: CliContext, options: RecoverOptions): Promise<vo
     if (survey.HasAutolock) context.write(`${UNLOCK_KEY_NOTE}\n`);
     survey = await callRecovery<Survey>(context, "survey", { Take });
   }
-  await takeOver(context, survey, agreed, options);
+  return takeOver(context, survey, agreed, options);
 }
 
 function question({ losing }: NodePlan): string {
@@ -207,7 +231,7 @@ async function takeOver(
   survey: Survey,
   agreed: NodePlan,
   choices: RecoverOptions,
-): Promise<void> {
+): Promise<() => void> {
   const alive = agreed.awaited.map(({ ID }) => ID);
   const nodes = planNodes(survey.Nodes, { ...choices, alive });
   const Node = survey.Self?.ID ?? "";
@@ -222,7 +246,9 @@ async function takeOver(
     steps: planVolumes(survey, nodes, takenBy(choices)),
     mayStart: (volume) => isCalled(volume, choices.start),
   });
-  context.write(closingText(survey, nodes, Labels, waiting));
-  if (waiting.length + nodes.awaited.length > 0)
-    throw new CliError(EXIT.notConverged, "the cluster runs, but its recovery is not complete");
+  return () => {
+    context.write(closingText(survey, nodes, Labels, waiting));
+    if (waiting.length + nodes.awaited.length > 0)
+      throw new CliError(EXIT.notConverged, "the cluster runs, but its recovery is not complete");
+  };
 }

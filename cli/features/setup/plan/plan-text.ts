@@ -25,7 +25,9 @@ export function planText(plan: Plan): string {
   const names = plan.cluster?.nodes.map(({ name }) => name).toSorted();
   const sentences = [
     names && `The cluster exists already, with ${names.join(", ")}.`,
-    networkText(plan),
+    plan.machines[0]?.entry === "recover"
+      ? "The cluster keeps the networks and the encryption of its backup, which is read once Skep is installed."
+      : networkText(plan),
     plan.pool &&
       `Networks get their subnets from ${plan.pool}, because the machines use parts of 10.0.0.0/8.`,
   ];
@@ -40,6 +42,7 @@ function stepsOf(machine: MachinePlan, version: string): readonly string[] {
     startsPodman && "start Podman's socket",
     grantsSocket && `let ${facts.user} use skepd without sudo`,
     entry === "init" && "create the cluster",
+    entry === "recover" && "recover the cluster",
     entry === "join" && "join",
   ].filter((step) => typeof step === "string");
 }

@@ -19,6 +19,8 @@ export interface Wanted {
   readonly network?: IpNetwork | undefined;
   /** By default, a cluster on public addresses is encrypted. */
   readonly encrypt?: boolean | undefined;
+  /** The first machine gets its cluster from a backup, which can't be read before the plan. */
+  readonly recovers?: boolean;
   /** Of Skep, for new machines. */
   readonly version: string;
 }
@@ -27,7 +29,7 @@ export interface MachinePlan extends Surveyed {
   readonly ip: string;
   readonly isManager: boolean;
   readonly ports: Ports;
-  readonly entry: "init" | "join" | "none";
+  readonly entry: "init" | "recover" | "join" | "none";
   readonly installsSkep: boolean;
   /** The distribution's packages to install. */
   readonly packages: readonly string[];
@@ -80,7 +82,7 @@ function planAll(
   probes: readonly Probe[],
   wanted: Wanted,
 ): Plan {
-  const { network, version } = wanted;
+  const { network, version, recovers = false } = wanted;
   const refusals = new Map<string, string>();
   const newcomers = all.flatMap((machine) => {
     if (nodeOf(machine, cluster) !== undefined) return [];
@@ -101,10 +103,12 @@ function planAll(
   const known = (cluster?.nodes ?? []).map(({ ip }) => ip).filter((ip) => ip !== "");
   const ips = [...new Set([...known, ...addresses.values()])];
   const arePrivate = ips.every(isPrivate);
-  const encryptsNew = cluster?.encryptsByDefault ?? wanted.encrypt ?? !arePrivate;
+  // A backup may have encrypted networks, so its machines get WireGuard.
+  const encryptsNew = cluster?.encryptsByDefault ?? wanted.encrypt ?? (recovers || !arePrivate);
   const isEncrypted = encryptsNew && (cluster?.plainNetworks ?? []).length === 0;
   const needsWireguard = encryptsNew || cluster?.hasEncryptedNetwork === true;
   const managers = newManagers(newcomers.length, cluster, wanted);
+  const founding = recovers ? "recover" : "init";
   const machines = all.flatMap((machine): MachinePlan | readonly [] => {
     const { login, facts } = machine;
     const node = nodeOf(machine, cluster);
@@ -117,7 +121,7 @@ function planAll(
       ip,
       isManager,
       ports: portsOf(facts, cluster),
-      entry: node ? "none" : cluster === undefined && place === 0 ? "init" : "join",
+      entry: node ? "none" : cluster === undefined && place === 0 ? founding : "join",
       installsSkep: !node && facts.skepVersion !== version,
       packages: node ? [] : packagesFor(facts, needsWireguard),
       startsPodman: !node && facts.engine === "podman",
@@ -138,7 +142,7 @@ function planAll(
     version,
     isPrivate: arePrivate,
     isEncrypted,
-    pool: cluster === undefined ? choosePool(newcomers) : undefined,
+    pool: cluster === undefined && !recovers ? choosePool(newcomers) : undefined,
     refusals,
     warnings: cautions(joining, cluster, wanted, !arePrivate && !isEncrypted),
     firewall: { ips, ports: [...new Set(machines.flatMap(({ ports }) => ports.all))] },

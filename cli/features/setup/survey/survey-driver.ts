@@ -34,11 +34,15 @@ export interface Existing extends Cluster {
   readonly witness: Machine | undefined;
 }
 
-/** @param existing without it, the cluster is one that the machines are in, if any */
+/**
+ * @param existing without it, the cluster is one that the machines are in, if any
+ * @param accepts says whether the other machines are to join that one
+ */
 export async function surveyMachines(
   context: CliContext,
   logins: readonly (Machine | MachineError)[],
   existing?: Existing,
+  accepts: typeof isMeant = isMeant,
 ): Promise<Survey> {
   const known = readKnownClusters(process.env).machines;
   const refusals = new Map<string, string>();
@@ -64,7 +68,7 @@ export async function surveyMachines(
     const all = [...logins, ...(existing?.witness ? [existing.witness] : [])];
     const examined = (await Promise.all(all.map(examine))).flat();
     const named = examined.filter(({ login }) => names.includes(login));
-    const cluster = existing ?? (await findCluster(context, named, known));
+    const cluster = existing ?? (await findCluster(context, named, known, accepts));
     const members = examined.filter((one) => nodeOf(one, cluster?.facts) !== undefined);
     const witnesses = members.filter((one) => !named.includes(one));
     const checked = checkMachines(named, cluster?.facts, known, witnesses);
@@ -86,6 +90,7 @@ async function findCluster(
   { signal }: CliContext,
   machines: readonly Prober[],
   known: KnownLogins,
+  accepts: typeof isMeant,
 ): Promise<Cluster | undefined> {
   const isFirstMember = machines[0]?.facts.membership?.state === "active";
   for (const { login, machine, facts } of machines) {
@@ -95,7 +100,7 @@ async function findCluster(
       if (!(error instanceof CliError) || error.exitCode === EXIT.interrupted) throw error;
       throw new CliError(error.exitCode, `${login}: cannot read its cluster: ${error.message}`);
     });
-    if (isMeant(found, machines, known)) return { api: machine.api, facts: found };
+    if (accepts(found, machines, known)) return { api: machine.api, facts: found };
   }
   return undefined;
 }
