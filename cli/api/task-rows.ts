@@ -77,7 +77,8 @@ async function noteChoices(
     warn(context, `the advice on volumes is missing: ${error.message}`);
   });
   const own = volumes?.filter(({ Services }) => Services.some((name) => names.includes(name)));
-  for (const choice of choicesOf(own ?? [])) context.note(choiceText("warning: ", choice));
+  for (const choice of choicesOf(own ?? []))
+    context.note(choiceText("warning: ", choice, context.advise));
 }
 
 /** Sorts each slot's tasks newest first. */

@@ -34,8 +34,12 @@ export function choicesOf(reports: readonly { readonly Choice?: Advice }[]): rea
 }
 
 /** Begins the first line with `head`, and indents the others as far. */
-export function choiceText(head: string, advice: Advice): string {
-  return choiceLines(advice)
+export function choiceText(
+  head: string,
+  advice: Advice,
+  highlight: Layout["highlight"] = UNWRAPPED.highlight,
+): string {
+  return choiceLines(advice, { ...UNWRAPPED, highlight })
     .map((line, at) => `${at === 0 ? head : " ".repeat(head.length)}${line}\n`)
     .join("");
 }

@@ -14,8 +14,8 @@ export interface CliContext {
   readonly dockerFlags: () => Promise<readonly string[]>;
   /** Names the cluster that `api` has reached, if it is remote and not named yet. */
   readonly nameCluster?: () => void;
-  /** Makes a text's commands, or one for `node`, work from here. `write` and `note` call it. */
-  readonly advise?: (text: string, node?: Subject) => string;
+  /** Makes one whole advised command work from here. It may be one for the system of `node`. */
+  readonly advise?: (command: string, node?: Subject) => string;
   /** From now on, advice is about the cluster of this docker context. */
   readonly adviseFor?: (name: string) => void;
   /** Removes control characters on a terminal. */

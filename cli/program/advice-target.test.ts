@@ -2,36 +2,33 @@ import { expect, test } from "vitest";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { writeContext } from "../connection/docker-context.ts";
 import { updateKnownClusters } from "../connection/known-clusters.ts";
-import { adviserFor, printsData } from "./advice-target.ts";
+import { adviserFor } from "./advice-target.ts";
 
 const newEnv = () => ({ DOCKER_CONFIG: tempFolder(), XDG_CONFIG_HOME: tempFolder() });
 const advise = adviserFor({ host: "ssh://b" }, newEnv(), false);
 
 test.each([
-  ["Run `skep why web`.", "Run `skep -H ssh://b why web`."],
+  ["skep why web", "skep -H ssh://b why web"],
   [
-    "  1. skep node demote a && skep node rm a",
-    "  1. skep -H ssh://b node demote a && skep -H ssh://b node rm a",
+    "skep node demote a && skep node rm a",
+    "skep -H ssh://b node demote a && skep -H ssh://b node rm a",
   ],
-  ["Then: `docker node rm x`", "Then: `skep -H ssh://b node rm x`"],
-  ["`docker swarm unlock-key` prints it", "`skep -H ssh://b unlock-key` prints it"],
-  ["`docker network ls`", "`docker -H ssh://b/run/skep/skep.sock network ls`"],
-  ["`skep init` starts one", "`skep -H ssh://b init` starts one"],
+  ["docker node rm x", "skep -H ssh://b node rm x"],
+  ["docker swarm unlock-key", "skep -H ssh://b unlock-key"],
+  ["docker network ls", "docker -H ssh://b/run/skep/skep.sock network ls"],
+  ["skep run web echo 'skep up'", "skep -H ssh://b run web echo 'skep up'"],
 ])("%s gets the way to the cluster, once", (text, expected) => {
   expect(advise(text)).toBe(expected);
   expect(advise(expected)).toBe(expected);
 });
 
 test.each([
-  "Before you use the machine, run `skep leave`",
-  "On the survivor, run skep init --force-new-cluster",
-  "Join another machine, and run `skep recover` there",
-  "`skep join-token worker` on a manager prints it",
-  "Hand it to jane, who runs: skep login jane.dockercontext",
-  "Try `docker --context skep node ls`",
-  "run docker pull web on a, or `docker swarm leave`",
-  "  Log:      | try `skep up` again",
-  'invalid value "skep up": skep works with any version',
+  "skep leave",
+  "skep init --force-new-cluster",
+  "skep recover",
+  "skep login jane.dockercontext",
+  "docker --context skep node ls",
+  "docker swarm leave",
 ])("%s stays as it is", (text) => {
   expect(advise(text)).toBe(text);
 });
@@ -58,9 +55,4 @@ test("a script at a local socket gets flags only on a computer that has set up m
   expect(adviserFor(local, env, true)("skep ps")).toBe(flagged);
   await updateKnownClusters(env, () => ({ machines: { n1: "root@a" } }));
   expect(adviserFor(local, env, false)("skep ps")).toBe(flagged);
-});
-
-test("data is never reworded", () => {
-  expect([printsData("service logs", {}), printsData("ps", { json: true })]).toEqual([true, true]);
-  expect(printsData("why", {})).toBe(false);
 });

@@ -21,7 +21,7 @@ import { isForOneMachine } from "../connection/wrong-target.ts";
 import type { CliContext } from "../context/context.ts";
 import { warn } from "../context/context.ts";
 import { explainRefusal } from "../errors/explain-driver.ts";
-import { type Advise, adviserFor, printsData } from "./advice-target.ts";
+import { type Advise, adviserFor } from "./advice-target.ts";
 import { wordsOf } from "./root-command.ts";
 
 /**
@@ -53,8 +53,7 @@ function contextFor(
   const name = (): string => wordsOf(running()).join(" ");
   let adviser: Advise | undefined;
   const adviseWith = (flags: GlobalOptions): void => {
-    // The docker commands of a migration are for the Swarm's engine.
-    if (!name().startsWith("migrate")) adviser = adviserFor(flags, env, process.stderr.isTTY);
+    adviser = adviserFor(flags, env, process.stderr.isTTY);
   };
   const advise: Advise = (text, node) => adviser?.(text, node) ?? text;
   const nameCluster = (): void => {
@@ -64,7 +63,7 @@ function contextFor(
     unnamed = undefined;
   };
   const note = (text: string): void => {
-    const plain = plainText(advise(text));
+    const plain = plainText(text);
     process.stderr.write(hasColours(process.stderr) ? paintWarning(plain) : plain);
   };
   const api = (): ApiClient => {
@@ -89,8 +88,7 @@ function contextFor(
     nameCluster,
     advise,
     adviseFor: (context) => adviseWith({ context }),
-    write: (given) => {
-      const text = printsData(name(), running().opts()) ? given : advise(given);
+    write: (text) => {
       const plain = process.stdout.isTTY ? plainText(text) : text;
       process.stdout.write(hasColours(process.stdout) ? paintTable(plain) : plain);
     },
@@ -161,8 +159,7 @@ export async function runProgram(
     const name = hasColours(process.stderr) ? paint("red", "skep:") : "skep:";
     const message =
       known instanceof RefusalError ? await explainRefusal(context, known, running) : known.message;
-    if (message !== "")
-      process.stderr.write(`${name} ${asText(context.advise?.(message) ?? message)}\n`);
+    if (message !== "") process.stderr.write(`${name} ${asText(message)}\n`);
     if (interrupt.signal.aborted) return EXIT.interrupted;
     const isUsage = known.exitCode === EXIT.usage && !(known instanceof WouldChange);
     return isUsage ? usageCodeOf(program) : known.exitCode;

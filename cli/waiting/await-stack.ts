@@ -169,7 +169,9 @@ async function failure(
   const evidence = await Promise.all(
     own.map(async ({ id, name, task }) => {
       const found = await readEvidence(context, name, task);
-      const advice = problems.filter((problem) => names(problem, id)).flatMap(adviceLines);
+      const advice = problems
+        .filter((problem) => names(problem, id))
+        .flatMap((one) => adviceLines(one, context.advise));
       return [id, { ...found, advice }] as const;
     }),
   );

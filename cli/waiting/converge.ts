@@ -193,12 +193,12 @@ async function follow(
   });
   if (state === "over") return service;
   const { Name } = service.Spec;
-  if (blocker !== undefined) throw failure(`${Name} cannot converge.`, [blocker.problem]);
+  if (blocker !== undefined) throw failure(context, `${Name} cannot converge.`, [blocker.problem]);
   const next = `The cluster keeps trying: see \`skep why ${Name}\``;
-  throw failure(`not converged within the time given${why}. ${next}`, problems);
+  throw failure(context, `not converged within the time given${why}. ${next}`, problems);
 }
 
-function failure(message: string, problems: readonly Problem[]): CliError {
-  const lines = problems.flatMap((one) => [plainLine(one.title), ...adviceLines(one)]);
+function failure({ advise }: CliContext, message: string, problems: readonly Problem[]): CliError {
+  const lines = problems.flatMap((one) => [plainLine(one.title), ...adviceLines(one, advise)]);
   return new CliError(EXIT.notConverged, [message, ...lines].join("\n"));
 }

@@ -56,9 +56,12 @@ export function problemLines(problem: Problem, nowMs: Instant, style: Style): re
 }
 
 /** The cause and the next step, for a command whose wait has met the problem. */
-export function adviceLines({ cause, next }: Problem): readonly string[] {
-  const style = { hasColours: false, columns: Number.POSITIVE_INFINITY };
-  return [...labelled("Cause", wrapped(cause, style)), ...nextLines(next, style)];
+export function adviceLines(
+  { cause, next, nodes }: Problem,
+  advise?: Style["advise"],
+): readonly string[] {
+  const style = { hasColours: false, columns: Number.POSITIVE_INFINITY, advise };
+  return [...labelled("Cause", wrapped(cause, style)), ...nextLines(next, style, nodes[0])];
 }
 
 function nextLines(next: NextStep, style: Style, node?: Subject): readonly string[] {
@@ -112,7 +115,7 @@ function consequenceLines({ consequences }: Problem, style: Style): readonly str
 
 /** The bar marks each line as a task's own words, so that none passes for one of Skep's. */
 function quoted(texts: readonly string[], style: Style): readonly string[] {
-  const narrower = { ...style, columns: style.columns - 2, advise: undefined };
+  const narrower = { ...style, columns: style.columns - 2 };
   return texts
     .flatMap((text) =>
       withoutColours(text)
@@ -129,8 +132,8 @@ export function labelled(label: string, lines: readonly string[]): readonly stri
 }
 
 /** Breaks at spaces, inside a word only if it is longer than a line, and never inside a command. */
-export function wrapped(text: string, { columns, advise }: Style): readonly string[] {
-  const line = advise?.(plainLine(text)) ?? plainLine(text);
+export function wrapped(text: string, { columns }: Style): readonly string[] {
+  const line = plainLine(text);
   const width = Math.max(MIN_TEXT_WIDTH, columns - INDENT.length - LABEL_WIDTH);
   if (line.length <= width) return line === "" ? [] : [line];
   const glued = splitAtCommands(line)

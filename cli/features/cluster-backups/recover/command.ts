@@ -247,7 +247,7 @@ async function takeOver(
     mayStart: (volume) => isCalled(volume, choices.start),
   });
   return () => {
-    context.write(closingText(survey, nodes, Labels, waiting));
+    context.write(closingText(survey, nodes, Labels, waiting, context.advise));
     if (waiting.length + nodes.awaited.length > 0)
       throw new CliError(EXIT.notConverged, "the cluster runs, but its recovery is not complete");
   };
