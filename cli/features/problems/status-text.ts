@@ -169,7 +169,8 @@ function calmLine(
 
 function isSilentNode({ Spec, Status, ManagerStatus }: ApiNode): boolean {
   const reachability = ManagerStatus?.Reachability;
-  return isSilent({ state: Status.State, availability: Spec.Availability, reachability });
+  const [{ State: state, Message: message }, { Role: role, Availability }] = [Status, Spec];
+  return isSilent({ state, message, role, availability: Availability, reachability });
 }
 
 /** A drained node may be down without being a problem. */

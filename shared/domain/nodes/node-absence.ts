@@ -23,7 +23,11 @@ export type Absence =
 export function absenceOf(node: Pick<Node, "status"> | undefined): Absence | undefined {
   if (node === undefined) return "gone";
   const { state, message } = node.status;
-  if (state !== "down") return undefined;
+  return state === "down" ? absenceIn(message) : undefined;
+}
+
+/** @param message of a node that is down */
+export function absenceIn(message: string): Absence {
   const kind = nodeReasonIn(message)?.kind;
   if (kind === "left" || kind === "restored" || kind === "lost") return "gone";
   return kind === "shutdown" ? "stopping" : "silent";

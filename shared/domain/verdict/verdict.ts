@@ -6,6 +6,7 @@
  */
 
 import { abridgedLine, plainLine } from "../../util/plain-text.ts";
+import { absenceIn } from "../nodes/node-absence.ts";
 import { HELD_REASON } from "../specs/migration-stage.ts";
 import { isTerminal } from "../task-state.ts";
 import type { ServiceFacts } from "./facts.ts";
@@ -199,9 +200,15 @@ export function isSilent(node: {
   readonly state: string;
   readonly availability?: string | undefined;
   readonly reachability?: string | undefined;
+  readonly role?: string | undefined;
+  readonly message?: string | undefined;
 }): boolean {
-  const isExpected = node.availability === "drain" || node.state === "down";
-  return !isExpected && (node.state !== "ready" || node.reachability === "unreachable");
+  const { state, availability, reachability, role, message = "" } = node;
+  const isOutsideRaft = role === "manager" && reachability === undefined;
+  const isGone = state === "down" && (absenceIn(message) === "gone" || isOutsideRaft);
+  return (
+    availability !== "drain" && !isGone && (state !== "ready" || reachability === "unreachable")
+  );
 }
 
 export interface Headline {
