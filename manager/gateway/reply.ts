@@ -6,8 +6,8 @@ import {
   MAX_API_VERSION,
   requireJson,
 } from "../../shared/domain/api/docker-api.ts";
-import { MANAGERS_HEADER } from "../../shared/features/access/api.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import { MANAGERS_HEADER } from "../../shared/features/access/api.ts";
 import { ClusterError, refusalOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { RouterPorts } from "../api/ports.ts";
