@@ -11,6 +11,7 @@ import { isUnsureSuccessor } from "./fallback.ts";
 import { desire } from "./orchestrator-actions.ts";
 import { endedByItself, isPerNode, shouldRestart } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
+import { hasArrived } from "./turns.ts";
 
 export function planGap(plan: Plan, service: Service, slot: Slot, task: Task, goal: Goal): void {
   const { context, view } = plan;
@@ -18,7 +19,7 @@ export function planGap(plan: Plan, service: Service, slot: Slot, task: Task, go
   const failsAt = failsOverAt(service.spec, task, context);
   const endsAt = keptUntil(task, context);
   const hasTakenOver = (other: Task): boolean =>
-    other.status.state === goal || other.status.state === "running";
+    hasArrived(service, other) || (goal === "complete" && other.status.state === goal);
   if (others.some((other) => hasTakenOver(other) && !plan.isOutOfTouch(other))) {
     if (context.now < endsAt) plan.wake(endsAt, slot.key);
     else plan.act(desire(task, "shutdown"));

@@ -18,7 +18,7 @@ export interface UpdateRun {
   readonly inFlight: Map<string, TaskId>;
   /** Workers whose task runs, and when their delay began. */
   readonly resting: Map<string, Instant>;
-  /** When each new task was first seen running. */
+  /** When each new task was first seen to have arrived: see turns.ts. */
   readonly made: Map<TaskId, Instant | null>;
   /** The new tasks that replace a running one. */
   readonly relieving: Set<TaskId>;

@@ -178,7 +178,7 @@ function maybeFail({ plan, service, run, rules }: Input, touched: readonly strin
     if (startedAt === undefined || run.failed.has(task.id)) continue;
     if (hasEndedWell(plan, service, run, task)) continue;
     if (!endedByItself(task)) {
-      if (startedAt === null && task.status.state === "running") {
+      if (startedAt === null && hasArrived(service, task)) {
         run.made.set(task.id, context.now);
       }
       continue;
