@@ -135,6 +135,32 @@ describe.each(["stop-first", "start-first"] as const)("where one serves, with %s
     expect(db.model.service("s").updateStatus?.state).toBe("completed");
   });
 
+  test("so does a new leader, which finds that task's successor prepared", async () => {
+    const db = await database();
+    await db.update();
+    db.passes = ({ slot }) => slot === 2;
+    db.model.fate = ({ slot, specVersion }) =>
+      slot !== 2 && specVersion > 1 ? "preparing" : undefined;
+    await db.run(10);
+    await db.model.failOver();
+    db.model.fate = () => undefined;
+    await db.run(90);
+    expect([db.stopped.length, db.stoppedSlots.at(-1)]).toEqual([3, "2"]);
+  });
+
+  test("a member that is not restarted is missing too", async () => {
+    const RestartPolicy = { Condition: "on-failure" } as const;
+    const db = await database({ TaskTemplate: { ...template("db:1"), RestartPolicy } });
+    db.model.fate = ({ slot }) => (slot === 3 ? "complete" : undefined);
+    await db.run(5);
+    await db.drain();
+    await db.run();
+    expect(db.stopped).toEqual([]);
+    await db.scale(2);
+    await db.run();
+    expect(db.stoppedSlots).toEqual(["2", "1"]);
+  });
+
   test("an update ends although several tasks serve, or none", async () => {
     for (const passes of [true, false]) {
       const db = await database();
@@ -204,6 +230,26 @@ describe("where all serve", () => {
     await web.update();
     await web.run();
     expect(web.stoppedSlots).toEqual(["1"]);
+  });
+
+  test("a task that ends before it has passed fails its update, however long it ran", async () => {
+    const web = await warming({ UpdateConfig: { Order: "stop-first", Parallelism: 1 } });
+    await web.update();
+    await web.run(200);
+    web.model.fate = ({ specVersion }) => (specVersion > 1 ? "failed" : undefined);
+    await web.run();
+    expect(web.stoppedSlots).toEqual(["1"]);
+    expect(web.model.service("s").updateStatus?.state).toBe("paused");
+  });
+
+  test("a task on a silent node stays until its replacement passes", async () => {
+    const web = await warming();
+    await web.set("spare", "active");
+    await web.model.nodeGoesDown("n1");
+    await web.run(150);
+    await web.model.nodeReturns("n1");
+    await web.run(10);
+    expect(web.model.tasks("s").filter(isWanted).map(web.passes)).toEqual([true, true, true]);
   });
 
   test("an update that never passes times out, and its rollback keeps the old tasks", async () => {

@@ -45,12 +45,16 @@ export function awaitedBefore(
   const slotOf = ({ slot, nodeId }: Task): number | string => slot || nodeId;
   const healthy = tasks.filter((other) => isHealthy(other, nodeOf));
   const sound = new Set(healthy.map(slotOf));
+  // A replica that is not restarted keeps its slot.
+  const isMissing = (other: Task): boolean =>
+    (other.slot > 0 ? other.desiredState !== "remove" : isWanted(other)) &&
+    !sound.has(slotOf(other));
   const isStopping = (other: Task): boolean =>
-    isOnNode(other) && !isUnreachable(nodeOf(other.nodeId));
+    !isWanted(other) && isOnNode(other) && !isUnreachable(nodeOf(other.nodeId));
   const goesFirst = (other: Task): boolean =>
     !passesCheck(other) && (nodeOf(other.nodeId)?.spec.Availability === "drain" || isDue(other));
   return (
-    tasks.find((other) => (isWanted(other) ? !sound.has(slotOf(other)) : isStopping(other))) ??
+    tasks.find((other) => isMissing(other) || isStopping(other)) ??
     (passesCheck(task) ? healthy.find(goesFirst) : undefined)
   );
 }
@@ -76,7 +80,11 @@ function isNext({ view, context }: Plan, task: Task): boolean {
   const key = view.slotKey(task);
   const node = context.nodes.get(task.nodeId);
   const constraints = view.service?.spec.TaskTemplate?.Placement?.Constraints;
-  const isQueued = view.update?.queue.includes(key) || view.update?.inFlight.has(key);
+  const state = view.service?.updateStatus?.state;
+  // A new leader plans the slots before it takes the update up.
+  const isQueued = view.update
+    ? view.update.queue.includes(key) || view.update.inFlight.has(key)
+    : state === "updating" || state === "rollback_started";
   if (isQueued && view.isDirty(task, context.nodes)) return true;
   if (view.mode === "global") return node !== undefined && !nodeMeets(constraints, node);
   const { tasks = [] } = view.slots.get(key) ?? {};
