@@ -1,5 +1,6 @@
 /** Lists the routes and the edges, and says why a route does not answer. */
 
+import { failsCheck } from "../../../shared/domain/labels/check-labels.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { wakes } from "../../../shared/domain/specs/replica-range.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
@@ -128,6 +129,7 @@ function whyNoTask(tx: ReadTx, service: Service, tasks: readonly Task[]): string
   if (wanted.length === 0 && wakes(spec)) return "";
   const running = wanted.filter(({ status }) => status.state === "running");
   if (running.length > 0) {
+    if (running.every(failsCheck)) return "its tasks run, but none passes its traffic check";
     const isOnIngress = ({ networks }: Task): boolean =>
       networks.some(({ networkId }) => tx.get("network", networkId)?.spec.Ingress === true);
     return running.some(isOnIngress)

@@ -1,5 +1,6 @@
 /** Decides what the edges must know of one service. */
 
+import { failsCheck } from "../../../shared/domain/labels/check-labels.ts";
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { STICKY_LABEL } from "../../../shared/domain/network/labels.ts";
 import { isUnreachable } from "../../../shared/domain/nodes/node-absence.ts";
@@ -175,7 +176,8 @@ function holdsUntilOf(tasks: readonly Task[], inheritedMs: Instant): Instant {
     const stoppedMs =
       before !== undefined && before.id === next.replaces ? before.meta.updatedMs : 0;
     const sinceMs = relieves ? Math.max(inheritedMs, next.meta.createdMs, stoppedMs) : inheritedMs;
-    const endMs = next.status.state === "running" ? next.meta.updatedMs + SETTLE_MS : Infinity;
+    const serves = next.status.state === "running" && !failsCheck(next);
+    const endMs = serves ? next.meta.updatedMs + SETTLE_MS : Infinity;
     until = Math.max(until, Math.min(sinceMs + REPLACEMENT_MS, endMs));
   }
   // A service that is new has no tasks yet.

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { NetworkView } from "../../../manager/dispatcher/network-view.ts";
 import { EDGE_REPORTS } from "../../../manager/features/sites/edge-reports.ts";
 import { checkFirstSite } from "../../../manager/features/sites/site-check.ts";
-import { REPLACEMENT_MS } from "../../../manager/features/sites/site-order.ts";
+import { REPLACEMENT_MS, SETTLE_MS } from "../../../manager/features/sites/site-order.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { EDGE_KEY, loadKey, tasksKey } from "../../../shared/features/sites/sites-topic.ts";
 import { member } from "../../lib/order-cluster.ts";
@@ -80,6 +80,23 @@ describe("a deploy of one replica", () => {
     elect();
     expect(await visit(20)).toEqual(new Set(["wait", "task"]));
     expect(orderOf().holds).toBe(false);
+  });
+
+  test("lets requests wait until the new task passes its traffic check, and says why", async () => {
+    const { cluster, visit, orderOf, report, list } = await serving(site(1, undefined, STOP_FIRST));
+    await cluster.send(site(2, undefined, STOP_FIRST));
+    await visit(20);
+    const holdsIf = async (passes: boolean): Promise<boolean> => {
+      const [task] = cluster.running("web");
+      const status = { ...task.status, check: { passes, detail: "" } };
+      await cluster.store.update((tx) => tx.update("task", { ...task, status }));
+      await cluster.clock.advance(2 * SETTLE_MS);
+      return orderOf().holds;
+    };
+    expect(await holdsIf(false)).toBe(true);
+    report("a", EDGE_KEY, RUNNING);
+    expect(list().Routes[0].Problem).toBe("its tasks run, but none passes its traffic check");
+    expect(await holdsIf(true)).toBe(false);
   });
 
   test("that is stuck ends the waiting", async () => {
