@@ -82,6 +82,7 @@ const GONE = {
   needsAction: true,
   next: { text: "Restore its backup.", command: "skep volume restore shop_data" },
   services: [{ id: "web" }],
+  nodes: [],
 };
 
 test("ends with a problem that needs a person, and offers its next step", async () => {

@@ -148,6 +148,7 @@ const GONE = {
   needsAction: true,
   next: { text: "Restore it.", command: "skep volume restore data" },
   services: [{ id: "s" }],
+  nodes: [],
 };
 const DB = service({ Spec: { Name: "db" } });
 
