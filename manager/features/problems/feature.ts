@@ -146,6 +146,7 @@ function statusOf(keeper: ProblemKeeper, store: Store): ProblemList {
   // The ledger keeps a problem for some seconds, and this one advises a removal that is done.
   const isRemoved = ({ id, kind, nodes }: Problem): boolean =>
     kind === "lost-node" &&
+    nodes.length > 0 &&
     store.view((tx) => nodes.every((one) => tx.get("node", one.id as NodeId) === undefined)) &&
     !services.some(({ problem }) => problem === id);
   return { ...list, problems: list.problems.filter((one) => !isRemoved(one)), services };
