@@ -29,7 +29,7 @@ export interface Life {
   readonly isDone: boolean;
 }
 
-/** Lasts from the kill of the leader's skepd until all nodes are ready again. */
+/** Lasts from the kill of the leader's skepd until all nodes are ready, and it takes logins again. */
 export interface Election {
   readonly killed: string;
   readonly began: number;

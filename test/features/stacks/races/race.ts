@@ -126,6 +126,10 @@ export class Race {
     );
     await leader.start();
     await this.#stage.ready();
+    await eventually("its port for logins is open again", SOON_MS, async () => {
+      const { code } = await leader.run("bash", "-c", `: </dev/tcp/${leader.address}/2378`);
+      return code === 0;
+    });
     this.#elections.push({ killed: leader.name, began, ended: uptime() });
     this.#note(`the leader ${leader.name} was killed, and is back`);
   }
