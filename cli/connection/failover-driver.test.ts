@@ -145,6 +145,20 @@ describe("over ssh", { timeout: 60_000 }, () => {
     expect(writes()).toEqual([]);
   });
 
+  test("a slow request stays at its manager, also if the list is that of an earlier cluster", async () => {
+    const answer = managerAs("a", { does: "answer" }, ["x"]);
+    const slowly = (request, response) => {
+      if (request.url !== "/nodes") answer(request, response);
+      else setTimeout(answer, 3_500, request, response);
+    };
+    await listen(createServer(slowly), join(folder, "a.sock"));
+    await start("b");
+    const api = clientAt(ssh("a"));
+    await api.target.tunnel();
+    expect(await api.call("/nodes")).toMatchObject({ name: "a" });
+    expect(notes).toEqual([]);
+  });
+
   test("a command for one machine stays there", async () => {
     await start("a", "break");
     await start("b");

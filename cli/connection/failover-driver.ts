@@ -37,15 +37,21 @@ function probeOf(target: ApiTarget, signal: AbortSignal): ApiRequest {
   return { method: "GET", path, signal, timeoutMs: PROBE_TIMEOUT_MS };
 }
 
+/** Throws unless a manager answers. */
+async function probe(target: ApiTarget, signal: AbortSignal): Promise<string> {
+  const answer = await clientOf(target).send(probeOf(target, signal));
+  if (isRefusal(answer)) throw errorOf(await readRefusal(answer));
+  return readText(answer);
+}
+
 /** Throws unless a manager of the context's cluster answers. For a login, TLS checks the CA. */
 export async function checkManager(
   target: ApiTarget,
   context: ContextAddress,
   signal: AbortSignal,
 ): Promise<ApiTarget> {
-  const answer = await clientOf(target).send(probeOf(target, signal));
-  if (isRefusal(answer)) throw errorOf(await readRefusal(answer));
-  const members: { readonly NodeID: string }[] = JSON.parse(await readText(answer)).Members ?? [];
+  const members: { readonly NodeID: string }[] =
+    JSON.parse(await probe(target, signal)).Members ?? [];
   const { ids } = candidatesOf(context);
   if (isLogin(target) || members.some(({ NodeID }) => ids.includes(NodeID))) return target;
   throw new CliError(
@@ -155,7 +161,8 @@ export class Failover {
   async #race(from: ApiTarget, failure: CliError | undefined, signal: AbortSignal): Promise<void> {
     const { name, host: usual, note } = this.#options;
     const tls = from.address.kind === "tls" ? from.address.tls : undefined;
-    const own = failure ? Promise.reject(failure) : checkManager(from, this.#options, signal);
+    // The list may be older than the cluster that `from` manages, so it is not held against `from`.
+    const own = failure ? Promise.reject(failure) : probe(from, signal).then(() => from);
     const late = once(withTimeout(signal, PATIENCE_MS), "abort").then(() => "no answer");
     const headStart = Promise.race([late, own.catch(briefly)]);
     const failures: string[] = [];
