@@ -10,7 +10,7 @@ import { certifyPort, createAccessCa } from "../../shared/node/access-ca.ts";
 import { createSigningRequest } from "../../shared/node/pki.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { ApiClient, targetFrom } from "./api-client.ts";
-import { Failover } from "./failover-driver.ts";
+import { checkManager, Failover } from "./failover-driver.ts";
 import { updateKnownClusters } from "./known-clusters.ts";
 import { candidatesOf, readManagers, writeManagers } from "./known-managers.ts";
 
@@ -157,6 +157,14 @@ describe("over ssh", { timeout: 60_000 }, () => {
     await api.target.tunnel();
     expect(await api.call("/nodes")).toMatchObject({ name: "a" });
     expect(notes).toEqual([]);
+  });
+
+  test("a context whose managers skep does not know is told another way to move", async () => {
+    await start("b");
+    const unknown = { name: "new", host: ssh("a") };
+    await expect(
+      checkManager(targetFrom(ssh("b")), unknown, new AbortController().signal),
+    ).rejects.toThrow(/`docker context update new --docker '?host=ssh:\/\/root@b\/run\/skep/);
   });
 
   test("a command for one machine stays there", async () => {

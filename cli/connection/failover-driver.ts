@@ -54,9 +54,10 @@ export async function checkManager(
     JSON.parse(await probe(target, signal)).Members ?? [];
   const { ids } = candidatesOf(context);
   if (isLogin(target) || members.some(({ NodeID }) => ids.includes(NodeID))) return target;
+  const anyway = `docker context update ${shellWord(context.name)} --docker ${shellWord(`host=${target.name}`)}`;
   throw new CliError(
     EXIT.failed,
-    `its cluster has no manager that skep knows for "${context.name}"`,
+    `its cluster has no manager that skep knows for "${context.name}". If it is the right one: \`${anyway}\``,
   );
 }
 
