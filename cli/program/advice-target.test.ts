@@ -13,6 +13,7 @@ test.each([
     "skep node demote a && skep node rm a",
     "skep -H ssh://b node demote a && skep -H ssh://b node rm a",
   ],
+  ["skep recover", "skep -H ssh://b recover"],
   ["docker node rm x", "skep -H ssh://b node rm x"],
   ["docker swarm unlock-key", "skep -H ssh://b unlock-key"],
   ["docker network ls", "docker -H ssh://b/run/skep/skep.sock network ls"],
@@ -25,7 +26,6 @@ test.each([
 test.each([
   "skep leave",
   "skep init --force-new-cluster",
-  "skep recover",
   "skep login jane.dockercontext",
   "docker --context skep node ls",
   "docker swarm leave",

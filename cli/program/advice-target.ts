@@ -15,7 +15,7 @@ const LIKE_SKEP = /^(?:(?:node|service|secret) (?:create|update|rm|inspect)|join
 const OF_DOCKER = ["network", "volume create", "volume inspect", "swarm ca", "stack deploy"];
 /** These need no cluster, or could change the manager instead of the machine that is meant. */
 const UNTOUCHED = [
-  ...["login", "context", "setup", "local", "recover", "join", "leave", "reconnect", "info"],
+  ...["login", "context", "setup", "local", "join", "leave", "reconnect", "info"],
   ...["raft resume", "init"],
 ];
 
