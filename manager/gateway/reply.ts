@@ -13,6 +13,7 @@ import type { Logger } from "../../shared/util/logger.ts";
 import type { RouterPorts } from "../api/ports.ts";
 import { isFault } from "../api/refusal.ts";
 import type { ApiAnswer, ApiRequest } from "../api/route.ts";
+import { theCluster } from "../store/the-cluster.ts";
 
 /** One error ends all requests, because a stack trace for each costs more than its routing. */
 export const DISCONNECTED: ClusterError = new ClusterError("CANCELLED", "the client disconnected");
@@ -73,9 +74,11 @@ export function replyOf(answer: WholeAnswer): Reply {
 export function managersHeader(asked: object, { store }: RouterPorts): Record<string, string> {
   if (!(MANAGERS_HEADER in asked)) return {};
   const managers = store.view((tx) => tx.by("node", "role", "manager"));
+  const port = JSON.stringify(store.view(theCluster)?.accessPort);
   // A manager that comes back, or is upgraded, reports its addresses again.
   const facts = managers.map(({ id, status, description }) =>
     [id, status.state, status.addr, description?.skepVersion].join(),
   );
-  return { [MANAGERS_HEADER]: createHash("sha256").update(facts.sort().join()).digest("hex") };
+  const hash = createHash("sha256").update([port, ...facts.sort()].join());
+  return { [MANAGERS_HEADER]: hash.digest("hex") };
 }
