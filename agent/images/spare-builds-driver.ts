@@ -38,6 +38,7 @@ export class SpareBuilds implements Pruner {
   readonly #turns = new SerialQueue();
   /** Each deploy of an image makes a new record of it. */
   readonly #deployed = new WeakSet<KeptImage>();
+  #seenMs: ReadonlyMap<string, Instant> = new Map();
   #dropped: readonly Digest[] = [];
 
   constructor(options: SpareBuildsOptions) {
@@ -94,12 +95,15 @@ export class SpareBuilds implements Pruner {
     const needed = kept.filter(({ digest }) => keys.has(digest));
     for (const image of needed) this.#deployed.add(image);
     const marked = engine ? await this.#marked(engine, needed) : [];
+    const tags = marked.flatMap((image) => tagsOf(image, port));
+    const seenMs = new Map(tags.map((tag) => [tag, this.#seenMs.get(tag) ?? clock.now()]));
+    this.#seenMs = seenMs;
     const hasSpare = kept.some(({ isBuild, digest }) => isBuild && !keys.has(digest));
     if (marked.length === 0 && !hasSpare) return [];
     const withContainer = new Set(engine && (await imagesWithContainer(engine, signal)));
     // A deploy may have been stored, and have ended its hold, since the first list.
     const used = [...before, ...(await readUsed())];
-    const view = { kept, marked, used, withContainer, port, lifeMs, isAsked };
+    const view = { kept, marked, seenMs, used, withContainer, port, lifeMs, isAsked };
     return spareBuilds({ ...view, deployed: this.#deployed, now: clock.now() });
   }
 

@@ -26,7 +26,7 @@ const marked = (n, tags = [], ageMs = 10 - n) => ({
 function decide(view) {
   const spare = spareBuilds({
     ...{ kept: [kept(1), kept(2)], marked: [marked(1)], used: [pinOf(2)] },
-    ...{ deployed: { has: () => true }, withContainer: new Set(), port: 5000 },
+    ...{ deployed: { has: () => true }, withContainer: new Set(), port: 5000, seenMs: new Map() },
     ...{ now: NOW, lifeMs: LIFE_MS, isAsked: false, ...view },
   });
   return spare.map(({ kept, inEngine, isDue }) =>
@@ -63,7 +63,11 @@ test.for([
   ["C: never sent, and without a name", { kept: [] }, ["engine 1, now"]],
   ["D: never sent", { kept: [], marked: [marked(1, [NAME])] }, ["engine 1, if crowded"]],
   ["D: a day ago", { kept: [], marked: [marked(1, [NAME], LIFE_MS)] }, ["engine 1, now"]],
-  ["a killed client's", { marked: [marked(1, [HOLD], HOLD_LIFE_MS)] }, [BOTH]],
+  [
+    "a killed client's",
+    { marked: [marked(1, [HOLD])], seenMs: new Map([[HOLD, NOW - HOLD_LIFE_MS]]) },
+    [BOTH],
+  ],
   ["a refused deploy's, when asked", { deployed: NEVER, isAsked: true }, [BOTH]],
   ["a refused deploy's, an hour later", { deployed: NEVER, now: NOW + HOUR_MS }, [BOTH]],
 ])("removes %s", ([, view, expected]) => {
@@ -81,6 +85,10 @@ test.for([
   ],
   ["a deploy holds", { marked: [marked(1, [HOLD])] }],
   ["a deploy holds, and has not sent yet", { kept: [], marked: [marked(1, [HOLD])] }],
+  [
+    "a deploy holds, with a tag that is dated back",
+    { kept: [], marked: [marked(1, [HOLD], NOW - 1)] },
+  ],
   ["a deploy holds in Podman", { marked: [{ ...marked(1, [HOLD]), Metadata: {} }] }],
   ["a deploy has just uploaded", { kept: [kept(1, upload)], marked: [], deployed: NEVER }],
   ["a user has built", { kept: [kept(1, { isBuild: false }), kept(2)] }],

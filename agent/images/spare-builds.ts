@@ -29,6 +29,8 @@ export interface BuildsView {
   readonly deployed: Pick<ReadonlySet<KeptImage>, "has">;
   /** The engine's images with a mark or a hold, but for needed ones. They must be read before `used`. */
   readonly marked: readonly EngineImage[];
+  /** Since when this skepd has seen each of their tags. */
+  readonly seenMs: ReadonlyMap<string, Instant>;
   /** The images of the services, and of all versions that a service or a stack can go back to. */
   readonly used: readonly string[];
   /** The ids of the images that have a container. */
@@ -56,7 +58,7 @@ const SHORT_ID = /^(?:sha256:)?[0-9a-f]{4,64}$/;
 
 /** Returns the oldest first. */
 export function spareBuilds(view: BuildsView): readonly SpareBuild[] {
-  const { kept, deployed, marked, used, withContainer, port, now, lifeMs, isAsked } = view;
+  const { kept, deployed, marked, seenMs, used, withContainer, port, now, lifeMs, isAsked } = view;
   const keys = new Set(used.map(keyOf));
   const ids = used.filter((image) => SHORT_ID.test(image));
   const needed = kept.filter(({ digest }) => keys.has(digest));
@@ -67,7 +69,7 @@ export function spareBuilds(view: BuildsView): readonly SpareBuild[] {
     isAmong(image, keys) ||
     isAmong(image, names) ||
     ids.some((id) => image.Id.includes(id)) ||
-    (tagsOf(image, port).some(isHold) && now - taggedMsOf(image, now) < HOLD_LIFE_MS);
+    tagsOf(image, port).some((tag) => isHold(tag) && now - (seenMs.get(tag) ?? now) < HOLD_LIFE_MS);
   const mayLeave = (image: EngineImage): boolean =>
     (isAsked || lifeMs > 0) &&
     !withContainer.has(image.Id) &&
@@ -106,7 +108,7 @@ export function tagsOf(image: EngineImage, port: number): readonly string[] {
   return referencesOf({ ...image, RepoDigests: [] }).filter((name) => !isOwn(port, name));
 }
 
-/** Podman does not say when an image got its last tag, so its holds last. */
+/** Podman does not say when an image got its last tag. */
 function taggedMsOf({ Metadata }: EngineImage, now: Instant): Instant {
   const atMs = Date.parse(Metadata?.LastTagTime ?? "");
   return atMs > 0 ? atMs : now;

@@ -11,7 +11,7 @@
  */
 import { taggedImage } from "./image-name.ts";
 
-/** A hold is a killed client's once its image has had no new tag for this long, by the engine's clock. */
+/** A hold is a killed client's once skepd has seen it this long. An engine may date a tag back to `SOURCE_DATE_EPOCH`. */
 export const HOLD_LIFE_MS: number = 6 * 3_600_000;
 
 export const BUILD_REPOSITORY = "skep-build";
