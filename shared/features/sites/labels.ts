@@ -71,7 +71,7 @@ export const CANARY_SHARE_LABEL: Label<number> = {
   parse: (text) => (/^(?:[1-9]?\d|100)%$/.test(text) ? Number.parseInt(text, 10) : undefined),
   respell: (text) => text.replace(/^0*(\d+)(?:[.,]0+)? *(?:%|percent)$/i, "$1%"),
   misplaced: (spec) => lacks(spec, HTTP_LABEL.name),
-  about: "An update's canary gets [that share of the requests](../guides/https.md#canaries).",
+  about: "An update's canary gets [that share of the visitors](../guides/https.md#canaries).",
 };
 
 export const HTTP_LABELS: readonly Label[] = [
