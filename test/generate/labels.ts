@@ -69,7 +69,7 @@ spelling again changes nothing.
 | \`skep.after\` | \`db: Healthy\`, \`db:service_healthy\` | \`db:healthy\` | \`db\` |
 | an address | \`localhost\`, \`[::1]\` | \`127.0.0.1\`, \`::1\` | a port, a network |
 
-[Schedules and time zones](../guides/jobs.md#writing-a-schedule) have their own table.
+[Schedules and time zones](scheduling.md#cron-expressions) have their own table.
 
 ## Labels of nodes
 
