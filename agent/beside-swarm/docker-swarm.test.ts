@@ -16,7 +16,7 @@ const LOCKED: SwarmFacts = {
   hostPorts: [],
   hostSubnets: [],
 };
-const APART = { listenPort: 2378, raftPort: 7950, wireguardPort: 7950 };
+const APART = { listenPort: 2387, raftPort: 7950, wireguardPort: 7950 };
 
 function ingress(Subnet: string): EngineNetwork {
   return { Id: "id", Driver: "overlay", Ingress: true, IPAM: { Config: [{ Subnet }] } };
@@ -47,7 +47,7 @@ test("a refusal of init names all that is shared, and whose flags change it", ()
       "numbers), addresses of 10.0.0.0/8. " +
       "Take the engine out of that Swarm, or keep the two apart:\n" +
       "- restart skepd with: --raft-port 7950 --wireguard-port 7950\n" +
-      "- repeat this command with: --listen-addr 0.0.0.0:2378 --data-path-port 4790 " +
+      "- repeat this command with: --listen-addr 0.0.0.0:2387 --data-path-port 4790 " +
       "--default-addr-pool 172.16.0.0/16",
   );
   const apart = { port: 4790, pools: ["172.16.0.0/16"], ingress: [] };
@@ -61,9 +61,9 @@ test.each(["join", "restore"] as const)("%s has no flags for the cluster's port"
 });
 
 test("the advice avoids what the machine uses", () => {
-  const used = { hostPorts: [2378, 4790, 7951], hostSubnets: ["172.16.5.1/24"] };
+  const used = { hostPorts: [2387, 4790, 7951], hostSubnets: ["172.16.5.1/24"] };
   expect(advice(beside(used, { listenHost: "::", advertiseHost: "eth0" }))).toBe(
-    "--listen-addr [::]:2379 --advertise-addr eth0:2379 --raft-port 7950 --wireguard-port 7952 " +
+    "--listen-addr [::]:2388 --advertise-addr eth0:2388 --raft-port 7950 --wireguard-port 7952 " +
       "--data-path-port 4791 --default-addr-pool 172.31.0.0/16",
   );
 });
@@ -87,13 +87,13 @@ test.each<[string, Partial<SwarmFacts>]>([
 });
 
 test("a Swarm with another control port leaves 2377 free", () => {
-  const info = { RemoteManagers: [{ Addr: "[2001:db8::1]:2378" }] };
+  const info = { RemoteManagers: [{ Addr: "[2001:db8::1]:2387" }] };
   expect(advice(beside({ info }))).not.toContain("--listen-addr");
-  expect(advice(beside({ info }, APART))).toContain("--listen-addr 0.0.0.0:2379");
+  expect(advice(beside({ info }, APART))).toContain("--listen-addr 0.0.0.0:2388");
 });
 
 test("the doctor warns of what is shared", () => {
   const { level, message } = swarmFinding({ node: beside({}), dataPath: DEFAULT_DATA_PATH });
   expect(level).toBe("warning");
-  expect(message).toContain("skep reconnect --listen-addr 0.0.0.0:2378");
+  expect(message).toContain("skep reconnect --listen-addr 0.0.0.0:2387");
 });

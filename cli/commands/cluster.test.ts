@@ -37,12 +37,12 @@ async function join(raftPort: number, ...flags: string[]): Promise<string> {
   const api = new ApiClient(targetFrom(`tcp://127.0.0.1:${server.address().port}`));
   const program = new Command();
   registerCluster(program, { api: () => api, write: () => {}, note: () => {} });
-  await program.parseAsync(["join", "--token", "t", ...flags, "192.0.2.1:2378"], { from: "user" });
+  await program.parseAsync(["join", "--token", "t", ...flags, "192.0.2.1:2387"], { from: "user" });
   return joined;
 }
 
 test("join takes a free port beside a Swarm, unless the user has chosen one", async () => {
-  expect(await join(7950)).toBe("0.0.0.0:2378");
+  expect(await join(7950)).toBe("0.0.0.0:2387");
   await expect(join(7950, "--listen-addr", "0.0.0.0:2377")).rejects.toThrow("in a Docker Swarm");
 });
 

@@ -48,6 +48,8 @@ export interface Overlap {
 export const DEFAULT_DATA_PATH: DataPath = { port: 4789, pools: ["10.0.0.0/8"], ingress: [] };
 /** TCP and UDP; Swarm has no flag for it. */
 const GOSSIP_PORT = 7946;
+/** The ports right after 2377 belong to the logins (2378) and to etcd. */
+const SPARE_CONTROL_PORT = 2387;
 /** The engine's own pools begin at 172.17.0.0, and fill up from there. */
 const SPARE_POOLS = [
   "172.16.0.0/16",
@@ -85,7 +87,8 @@ export function findOverlaps(node: BesideSwarm, dataPath: DataPath): readonly Ov
   };
   const found: Overlap[] = [];
   if (swarms.includes(listenPort)) {
-    const at = (host: string): string => `${host.includes(":") ? `[${host}]` : host}:${free(2378)}`;
+    const port = free(SPARE_CONTROL_PORT);
+    const at = (host: string): string => `${host.includes(":") ? `[${host}]` : host}:${port}`;
     const advertise = advertiseHost === undefined ? "" : ` --advertise-addr ${at(advertiseHost)}`;
     const flags = `--listen-addr ${at(listenHost)}${advertise}`;
     found.push({ what: `port ${listenPort}/tcp (control)`, of: "node", flags });

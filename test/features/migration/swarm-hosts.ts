@@ -7,7 +7,7 @@ import { choice } from "../../lib/options.ts";
 import { eventually } from "../../lib/wait.ts";
 
 const WAIT_MS = 120_000;
-const CONTROL_PORT = 2378;
+const CONTROL_PORT = 2387;
 /** These are the flags that `skep migrate check` names beside a Swarm with the defaults. */
 const SKEPD_FLAGS = ["--raft-port", "7950", "--wireguard-port", "7950"];
 const CLUSTER_FLAGS = ["--data-path-port", "4790", "--default-addr-pool", "172.16.0.0/16"];

@@ -37,15 +37,15 @@ test("shows each group, each gap, and how to start Skep", () => {
 
     To start Skep beside the Swarm on one, two:
     1. Open these ports:
-         2378/tcp from all nodes to the managers
+         2387/tcp from all nodes to the managers
          7950/tcp between the managers
          4790/udp between all nodes
     2. Install Skep, add this to /etc/skep/skepd.json, and run \`systemctl restart skepd\`:
          "raft-port": 7950, "wireguard-port": 7950
     3. On this machine:
-         skep init --advertise-addr 192.0.2.1 --listen-addr 0.0.0.0:2378 --data-path-port 4790 --default-addr-pool 172.16.0.0/16
+         skep init --advertise-addr 192.0.2.1 --listen-addr 0.0.0.0:2387 --data-path-port 4790 --default-addr-pool 172.16.0.0/16
     4. On each other node, with the token of \`skep join-token worker\`:
-         skep join --token TOKEN --listen-addr 0.0.0.0:2378 192.0.2.1:2378
+         skep join --token TOKEN --listen-addr 0.0.0.0:2387 192.0.2.1:2387
     5. On this machine:
          skep migrate import
     "
@@ -53,16 +53,16 @@ test("shows each group, each gap, and how to start Skep", () => {
 });
 
 test("chooses ports and addresses that neither the Swarm nor the machine uses", () => {
-  const web = { ...service("web"), Endpoint: { Ports: [{ PublishedPort: 2378 }] } };
+  const web = { ...service("web"), Endpoint: { Ports: [{ PublishedPort: 2387 }] } };
   const swarm = swarmOf([web], { networks: [network("n", { Options: { encrypted: "" } })] });
   swarm.cluster.Spec = { EncryptionConfig: { AutoLockManagers: true } };
   const { init, ports } = check(swarm, { hostSubnets: ["172.16.4.2/24"] }).sideBySide;
   expect(init).toBe(
-    "skep init --advertise-addr 192.0.2.1 --listen-addr 0.0.0.0:2379 --data-path-port 4790 " +
+    "skep init --advertise-addr 192.0.2.1 --listen-addr 0.0.0.0:2388 --data-path-port 4790 " +
       "--default-addr-pool 172.31.0.0/16 --autolock",
   );
   expect(ports.map(({ port }) => port).join(" ")).toBe(
-    "2379/tcp 7950/tcp 4790/udp 7950/udp 7951/udp",
+    "2388/tcp 7950/tcp 4790/udp 7950/udp 7951/udp",
   );
 });
 

@@ -58,7 +58,7 @@ show("nsenter --net=/run/docker/netns/ingress_sbox cat /proc/net/ip_vs");
 
 await eventually("skepd listens", WAIT_MS, () => existsSync("/run/skep/skep.sock"));
 show(
-  `${SKEP} init --advertise-addr ${ADDRESS} --listen-addr 0.0.0.0:2378 --data-path-port 4790 ` +
+  `${SKEP} init --advertise-addr ${ADDRESS} --listen-addr 0.0.0.0:2387 --data-path-port 4790 ` +
     "--default-addr-pool 172.16.0.0/16 >/dev/null",
 );
 show(`${SKEP} migrate import`);

@@ -116,7 +116,7 @@ export function besideSwarm(site: Site): void {
       const [, ...joining] = /docker swarm (join .*)/.exec(said)?.[0].split(" ").slice(1) ?? [];
       const refusal = await refusalOf(worker, ...joining);
       await restart(worker, flagsAfter("restart skepd", refusal));
-      expect(flagsAfter("this command", refusal)).toEqual(["--listen-addr", "0.0.0.0:2378"]);
+      expect(flagsAfter("this command", refusal)).toEqual(["--listen-addr", "0.0.0.0:2387"]);
       // Unlike the docker CLI, skep takes that port automatically.
       await worker.skepOk(...joining);
 
@@ -145,7 +145,7 @@ export function besideSwarm(site: Site): void {
       await endSwarm();
       await startSwarm("--data-path-port", "4800", "--default-addr-pool", "172.16.0.0/16");
       await tasksMeet("old");
-      const listen = ["--listen-addr", "0.0.0.0:2378"];
+      const listen = ["--listen-addr", "0.0.0.0:2387"];
       const same = ["--data-path-port", "4800", "--default-addr-pool", "172.16.128.0/17"];
       const refusal = await refusalOf(worker, "init", ...listen, ...same);
       expect(flagsAfter("this command", refusal).join(" ")).toBe(
