@@ -9,13 +9,10 @@ import { eventually } from "./wait.ts";
 
 const PAGE = "docs/start/cluster.md";
 const READY_TIMEOUT_MS = 60_000;
-/** The hosts reach no registry, so a small web server takes the place of each image. */
-const IMAGES = ["nginx:alpine", "redis:7-alpine"];
+/** The hosts reach no registry, so a small web server takes the place of this image. */
+const IMAGE = "nginx:alpine";
 
-const BY_HAND = blocksOf(PAGE, "By hand");
-const [useSkepd = "", init = "", joinCommand = ""] = BY_HAND;
-/** The first block is `skep setup`, which the tutorial's test runs. */
-const rest = blocksOf(PAGE).slice(1, -BY_HAND.length);
+const [useSkepd = "", init = "", joinCommand = "", ...rest] = blocksOf(PAGE);
 
 /** Runs a block in root's home folder, and fails at its first command that fails. */
 function type(host: Host, block: string): Promise<string> {
@@ -48,15 +45,12 @@ export async function useFirstCluster(hosts: Hosts): Promise<void> {
   const root = layOutBusybox(mkdtempSync(join(hosts.folder, "image-")));
   const engines = hosts.nodes.map((host) => host.engineAddress);
   const serve = 'CMD ["httpd","-f","-p","80","-h","/www"]';
-  for (const image of IMAGES) importRoot(root, engines, image, [serve]);
+  importRoot(root, engines, IMAGE, [serve]);
 
-  const [service = "", composeFile = "", deploy = "", cleanUp = "", ...unknown] = rest;
+  const [service = "", cleanUp = "", ...unknown] = rest;
   expect(unknown, `${PAGE} has blocks that this test does not run`).toEqual([]);
-  expect(await type(manager, service)).toMatch(/^skep$/m);
-  writeFileSync(manager.file("/root/compose.yaml"), composeFile);
-  const deployed = await type(manager, deploy);
+  const deployed = await type(manager, service);
   expect(deployed).toMatch(/^skep$/m);
-  expect(deployed).toMatch(/^hello_data +host-\d +ready +hello_store/m);
   expect(deployed).toContain("All is well");
 
   const checks = blocksOf("docs/start/production.md").join("");
