@@ -60,6 +60,15 @@ test.each(["join", "restore"] as const)("%s has no flags for the cluster's port"
   );
 });
 
+test.each([
+  [2387, 2387],
+  [2378, 2378],
+  [2377, 2378],
+])("a node that joins a manager on port %i gets port %i", (manager, port) => {
+  const node = beside({}, { managerPorts: [manager] });
+  expect(advice(node)).toContain(`--listen-addr 0.0.0.0:${port} `);
+});
+
 test("the advice avoids what the machine uses", () => {
   const used = { hostPorts: [2387, 4790, 7951], hostSubnets: ["172.16.5.1/24"] };
   expect(advice(beside(used, { listenHost: "::", advertiseHost: "eth0" }))).toBe(

@@ -7,6 +7,7 @@ import { sleep } from "../../shared/node/sleep.ts";
 import { anonymousCredentials } from "../../shared/node/tls.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
+import { portOf } from "../../shared/util/host-port.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { ManagerAddr, SwarmJoinRequest } from "../membership/lifecycle.ts";
 import {
@@ -71,7 +72,7 @@ export async function joinCluster(options: JoinOptions, signal: AbortSignal): Pr
       // Before the certificate, with which the managers would count this node.
       if (beside !== undefined) {
         const dataPath = await fetchDataPath(remotes, credentials, first.token, signal);
-        checkBesideSwarm("join", beside, dataPath);
+        checkBesideSwarm("join", { ...beside, managerPorts: remotes.map(portOf) }, dataPath);
       }
       const issued = await issueCertificate(remotes, credentials, rootPem, first, signal);
       return await persist(options, issued, remotes, signal);

@@ -34,6 +34,8 @@ export interface BesideSwarm {
   readonly listenPort: number;
   /** Set if the advertised address has the listening port spelled out, which must change too. */
   readonly advertiseHost?: string;
+  /** Set for a join: the control ports of the managers that it names. */
+  readonly managerPorts?: readonly number[];
   readonly raftPort: number;
   readonly wireguardPort: number;
 }
@@ -50,6 +52,8 @@ export const DEFAULT_DATA_PATH: DataPath = { port: 4789, pools: ["10.0.0.0/8"], 
 const GOSSIP_PORT = 7946;
 /** The ports right after 2377 belong to the logins (2378) and to etcd. */
 const SPARE_CONTROL_PORT = 2387;
+/** `skep join` takes this port in other clusters, since their firewalls may be open for it. */
+const RELEASED_SPARE_CONTROL_PORT = 2378;
 /** The engine's own pools begin at 172.17.0.0, and fill up from there. */
 const SPARE_POOLS = [
   "172.16.0.0/16",
@@ -87,7 +91,8 @@ export function findOverlaps(node: BesideSwarm, dataPath: DataPath): readonly Ov
   };
   const found: Overlap[] = [];
   if (swarms.includes(listenPort)) {
-    const port = free(SPARE_CONTROL_PORT);
+    const isSpare = node.managerPorts?.includes(SPARE_CONTROL_PORT) ?? true;
+    const port = free(isSpare ? SPARE_CONTROL_PORT : RELEASED_SPARE_CONTROL_PORT);
     const at = (host: string): string => `${host.includes(":") ? `[${host}]` : host}:${port}`;
     const advertise = advertiseHost === undefined ? "" : ` --advertise-addr ${at(advertiseHost)}`;
     const flags = `--listen-addr ${at(listenHost)}${advertise}`;
