@@ -28,6 +28,7 @@ import { Dispatcher } from "../dispatcher/dispatcher-server.ts";
 import { readOverGrpc } from "../features/logs/broker/leader-logs-driver.ts";
 import { LogBroker } from "../features/logs/broker/log-broker-server.ts";
 import { PlanThreads } from "../features/plan/plans-driver.ts";
+import { LAST_COMPARISON } from "../features/problems/differing-states.ts";
 import { COPY_PROBLEMS } from "../features/problems/feature.ts";
 import { ProblemsLoop } from "../features/problems/problems-loop.ts";
 import { exhaustedPathOf } from "../features/problems/sickness.ts";
@@ -155,6 +156,7 @@ export async function openServices(base: ManagerBase): Promise<ManagerServices> 
   });
   const withImage = { ...common, image: () => store.image() };
   const consistency = new Consistency({ ...withImage, managers: managersOverGrpc(tls) }, signal);
+  common.views.publish(LAST_COMPARISON, () => consistency.last, signal);
   const ownControl = sentBy(control, SKEPD);
   const plans = new PlanThreads({ ...withImage, nodeId, control: ownControl });
   onStop(() => plans.closeAll());

@@ -143,6 +143,9 @@ describe.skipIf(unavailable("docker"))("managers whose states differ", () => {
     expect(await metrics.text()).toMatch(/^skep_raft_state_differences [1-9]/m);
     expect(shown + right.log()).not.toContain("hunter");
     expect((await right.skep("raft", "check")).code).toBe(1);
+    await eventually("it is a problem", 60_000, async () =>
+      (await right.skep("status")).stdout.includes("The managers' states differ"),
+    );
   });
 
   test("a repair is refused without a backup, and while a manager is away", async () => {

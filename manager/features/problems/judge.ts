@@ -27,6 +27,7 @@ import {
   type ValidityOf,
 } from "./certificates.ts";
 import { closedPortFindings } from "./closed-ports.ts";
+import { differingStateFindings } from "./differing-states.ts";
 import { disputeFindings } from "./disputed-volumes.ts";
 import { drillFindings } from "./drills.ts";
 import { engineFaultFindings } from "./engine-faults.ts";
@@ -156,6 +157,7 @@ export class Judge {
       ...lostNodeFindings(scene, this.#tally.down.keys(), verdicts, members),
       ...unreachableFindings(scene, members),
       ...secondClusterFindings(scene),
+      ...differingStateFindings(scene),
       ...engineFindings(scene, seen.silentEngines),
       ...engineFaultFindings(scene, seen.silentEngines),
       ...diskFindings(scene, this.#disks),

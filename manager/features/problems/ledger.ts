@@ -49,6 +49,7 @@ const ORDER: readonly ProblemKind[] = [
   "quorum",
   "lost-node",
   "second-cluster",
+  "differing-states",
   "engine",
   "disk",
   "lost-rules",

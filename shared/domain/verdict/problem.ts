@@ -31,6 +31,7 @@ export const PROBLEM_KINDS = [
   "notifications",
   "access-port",
   "closed-ports",
+  "differing-states",
   "failing-check",
   "full-audit",
   "waiting-logins",

@@ -26,6 +26,7 @@ const TOLD: Readonly<Record<ProblemKind, "words" | "title" | "effect">> = {
   engine: "words",
   "lost-rules": "words",
   "second-cluster": "title",
+  "differing-states": "title",
   disk: "title",
   edge: "title",
   "crash-loop": "effect",
