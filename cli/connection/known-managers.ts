@@ -49,13 +49,17 @@ export async function writeManagers(context: ContextAddress, known: KnownManager
   await writeFileAtomic(fileOf(context), JSON.stringify({ host: context.host, ...known }), 0o600);
 }
 
-export async function learnManagers(context: ContextAddress, from: ApiTarget): Promise<void> {
+/** Stores the list and returns it. It is empty if the manager refuses. */
+export async function learnManagers(
+  context: ContextAddress,
+  from: ApiTarget,
+): Promise<KnownManagers> {
   const request = { method: "GET", path: MANAGERS_PATH, headers: { [MANAGERS_HEADER]: "ask" } };
   const answer = await clientOf(from).send({ ...request, timeoutMs: LEARN_TIMEOUT_MS });
   const text = await readText(answer);
   // A cluster of 0.4.0 has no list, so a stored one is that of an earlier cluster at this address.
   if (answer.statusCode === 404) await rm(fileOf(context), { force: true });
-  if (isRefusal(answer)) return;
+  if (isRefusal(answer)) return {};
   const port: PortStatus = JSON.parse(text);
   // A new manager reports the addresses of its port a moment later.
   const isEarly = port.Port !== undefined && port.Managers.some(({ State }) => State === "unknown");
@@ -63,6 +67,7 @@ export async function learnManagers(context: ContextAddress, from: ApiTarget): P
   const nodes = port.Managers.map(({ ID = "", Node, Address }) => ({ ID, Node, Address }));
   const known = { version, nodes, logins: loginHosts(port) };
   if (!isSame(known, readManagers(context))) await writeManagers(context, known);
+  return known;
 }
 
 /** Returns the addresses that may lead to the context's cluster, and its managers' node ids. */

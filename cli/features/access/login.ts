@@ -13,7 +13,7 @@ import {
 } from "../../connection/docker-context.ts";
 import { tlsFrom } from "../../connection/endpoint.ts";
 import { updateKnownClusters } from "../../connection/known-clusters.ts";
-import { learnManagers, readManagers, writeManagers } from "../../connection/known-managers.ts";
+import { learnManagers, writeManagers } from "../../connection/known-managers.ts";
 import type { CliContext } from "../../context/context.ts";
 import { warnIfOverridden } from "../../context/default-context.ts";
 import { type JobOptions, logInJob } from "./job-driver.ts";
@@ -74,11 +74,9 @@ async function logIn(context: CliContext, source: string, options: LoginOptions)
 
 /** A job may name only some managers. A failure stops no login: the next command asks again. */
 async function askForManagers(name: string, host: string): Promise<readonly string[]> {
-  // A stored list may be that of an earlier cluster at this address.
-  await writeManagers({ name, host }, {});
   const target = targetFrom(host, tlsFrom(readContext(name, process.env)));
   return learnManagers({ name, host }, target).then(
-    () => readManagers({ name, host }).logins ?? [],
+    ({ logins = [] }) => logins,
     () => [],
   );
 }
