@@ -22,7 +22,7 @@ export const PASSWORD = "it's a $ecret";
 
 export type SystemName = "debian-12" | "debian-13" | "prepared" | "podman";
 
-const OFFERED = [...FOR_SKEP, "keepalived"];
+const OFFERED = [...FOR_SKEP, "conntrack", "keepalived"];
 
 /** With what their repository offers. A prepared machine has an empty one. */
 const SYSTEMS: Readonly<Record<SystemName, readonly [DebianRelease, (readonly string[])?]>> = {
