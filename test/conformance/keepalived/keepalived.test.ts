@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { FloatingLoop } from "../../../agent/features/sites/floating/floating-loop.ts";
 import { parseOrder } from "../../../agent/features/sites/floating/order.ts";
@@ -11,6 +12,7 @@ import { dialDirectly } from "../../../agent/sockets/dial/dial-driver.ts";
 import { HEALTHY_TEXT } from "../../../shared/features/sites/route.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
+import { runCommand } from "../../lib/cluster.ts";
 import { Lan, Station } from "../../lib/hosts/lan.ts";
 import { Sandbox } from "../../lib/hosts/sandbox.ts";
 import { LONG } from "../../lib/later.ts";
@@ -25,6 +27,7 @@ const POLL = { timeout: 30_000, interval: 100 };
 class Edge {
   answer = { status: 200, text: HEALTHY_TEXT };
   readonly reports = new Map();
+  readonly session = { connected: true };
   readonly #server = createServer((_, response) =>
     response.writeHead(this.answer.status).end(this.answer.text),
   );
@@ -43,12 +46,14 @@ class Edge {
     await once(this.#server.listen(0, "127.0.0.1"), "listening");
     this.answer = { status: 200, text: HEALTHY_TEXT };
     this.reports.clear();
+    this.session.connected = true;
     this.loop = new FloatingLoop({
       folder: this.folder,
       scriptFile: this.scriptFile,
       commands: new NetCommands(this.station.enter),
       dial: dialDirectly,
       edge: { host: "127.0.0.1", port: this.#server.address().port },
+      session: this.session,
       report: (address, report) => this.reports.set(address, report),
       clock: systemClock,
       logger: silentLogger,
@@ -68,9 +73,10 @@ class Edge {
 describe.skipIf(unavailable("ip", "curl", "keepalived"))("floating addresses", () => {
   const sandbox = new Sandbox();
   let [a, b]: Edge[] = [];
+  let lan: Lan;
 
   beforeAll(() => {
-    const lan = new Lan(sandbox);
+    lan = new Lan(sandbox);
     [a, b] = ["a", "b"].map((name, at) => {
       const station = new Station(sandbox, name, at + 1);
       lan.attach(station);
@@ -134,6 +140,29 @@ describe.skipIf(unavailable("ip", "curl", "keepalived"))("floating addresses", (
     await begin([V4, V6], "address6");
     a.answer = { status: 200, text: "Welcome to another web server" };
     await heldBy(b);
+  });
+
+  test.for([
+    ["stay where they are when an edge returns from a cut", false],
+    ["are announced at once by the edge that wins them after a cut", true],
+  ])("%s", LONG, async ([, isConnected]) => {
+    await begin([V4]);
+    const router = (...words) => runCommand(lan.enter[0], [...lan.enter.slice(1), "ip", ...words]);
+    const entry = [V4.address, "dev", "br0"];
+    const [winner, loser] = isConnected ? [b, a] : [a, b];
+    // Among equals, the edge with the higher node address wins.
+    b.session.connected = isConnected;
+    lan.block({ from: b.station }, { to: b.station });
+    await comesTo(b, V4, { state: "holding" });
+    // keepalived repeats a new holder's announcement after 5 s.
+    await pause(6_000);
+    await router("neigh", "replace", ...entry, "lladdr", loser.station.mac, "nud", "stale");
+    lan.unblock(b.station);
+    await heldBy(winner, [V4]);
+    // This wait ends before keepalived's next regular announcement.
+    await expect
+      .poll(async () => (await router("neigh", "show", ...entry)).stdout, { timeout: 2_000 })
+      .toContain(winner.station.mac);
   });
 
   test("leave an edge whose keepalived is killed", LONG, async () => {

@@ -41,6 +41,7 @@ async function start(node: CapabilityNode): Promise<RunningCapability> {
     commands: new NetCommands(pid === undefined ? [] : ["nsenter", "-t", pid, "-n", "--"]),
     dial: kernel?.dial ?? dialDirectly,
     edge: { host: LOCAL_CHECK_ADDRESS, port: HTTP_PORT },
+    session,
     report: (address, report) => topic.report(address, report),
     clock,
     logger,

@@ -26,12 +26,17 @@ export function priorityText(priority: number | undefined): string {
   return `${priority === undefined ? -254 : priority - 1}\n`;
 }
 
+/**
+ * When two holders meet after a cut, the loser sends a last advertisement. That makes the winner
+ * announce the address at once, or the router would send to the loser for up to 10 s.
+ */
 export function configurationOf(vrrp: Vrrp, folder: string): CommandText {
   const instances = vrrp.addresses.map((one) => instanceText(one, vrrp, filePath(folder)));
   return cmd`global_defs {
   router_id skep
   vrrp_version 3
   vrrp_garp_master_refresh 10
+  vrrp_higher_prio_send_advert true
   max_auto_priority -1
   dynamic_interfaces
 }

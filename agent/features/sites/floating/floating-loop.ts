@@ -15,6 +15,7 @@ import { AddressScript, type ScriptOptions, scriptLack } from "./script-driver.t
 export interface FloatingOptions
   extends Omit<KeepalivedOptions & ScriptOptions, "onChange">,
     HealthOptions {
+  readonly session: { readonly connected: boolean };
   /** Without a report, the address is no longer this edge's concern. */
   readonly report: (address: IpAddress, report: HolderReport | undefined) => void;
 }
@@ -102,6 +103,7 @@ export class FloatingLoop {
       priorityOf(order, {
         serves: this.#serves,
         holds: this.#holds(one),
+        isConnected: this.#options.session.connected,
         hasFailed: this.#scripts.get(one.address)?.isShunned === true,
       }),
     );

@@ -43,9 +43,9 @@ test("priorities fall from a well holder to an edge whose script has failed", ()
     [true, false],
     [false, true],
   ].flatMap(([isDrained, hasFailed]) => {
-    const of = (own, holds) =>
-      priorityOf({ edges: EDGES, own, isDrained }, { serves: true, holds, hasFailed });
-    return [of(EDGES[2], true), ...EDGES.map((own) => of(own, false))];
+    const of = (own, holds, isConnected = true) =>
+      priorityOf({ edges: EDGES, own, isDrained }, { serves: true, holds, isConnected, hasFailed });
+    return [of(EDGES[2], true), of(EDGES[2], true, false), ...EDGES.map((own) => of(own, false))];
   });
   expect(all).toEqual([...new Set(all)].sort((a, b) => b - a));
   expect(all.filter((priority) => priority < 1 || priority > 254)).toEqual([]);

@@ -46,6 +46,8 @@ export function place(
 export interface Standing {
   readonly serves: boolean;
   readonly holds: boolean;
+  /** The edge has a session with the leader. */
+  readonly isConnected: boolean;
   /** The operator's script has recently failed to take the address. */
   readonly hasFailed: boolean;
 }
@@ -56,15 +58,17 @@ const BAND = 80;
  * Returns the edge's VRRP priority, or undefined if it must not hold the address.
  *
  * An edge takes the address from any edge of a lower band: failed, drained, well. The holder has
- * its band's highest priority, so an edge that returns moves nothing. The others' priorities are
- * far apart, so that one of them is clearly the first to take a free address.
+ * its band's highest priority, so an edge that returns moves nothing. An edge that is cut off takes
+ * the address too, and has stale routes, so it yields to a holder that hears the leader. The others'
+ * priorities are far apart, so that one of them is clearly the first to take a free address.
  */
 export function priorityOf(
   { edges, own, isDrained }: Order,
-  { serves, holds, hasFailed }: Standing,
+  { serves, holds, isConnected, hasFailed }: Standing,
 ): number | undefined {
   if (!serves) return undefined;
   const band = hasFailed ? 0 : 2 - Number(isDrained);
-  const share = holds ? 1 : 0.9 * (1 - edges.indexOf(own) / edges.length);
+  const asHolder = isConnected ? 1 : 0.95;
+  const share = holds ? asHolder : 0.9 * (1 - edges.indexOf(own) / edges.length);
   return band * BAND + 2 + Math.floor(share * (BAND - 2));
 }
