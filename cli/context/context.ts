@@ -44,9 +44,9 @@ export interface CliContext {
   readonly now: () => number;
 }
 
-/** Writes a message for people to standard output. Data must go through `write`, and stay as they are. */
-export function say({ write, advise }: CliContext, text: string): void {
-  write(advise?.(text) ?? text);
+/** Writes a message for people to standard output, or `json` in its place. Data stay as they are. */
+export function say({ write, advise }: CliContext, text: string, json?: object | false): void {
+  write(json ? `${JSON.stringify(json, null, 2)}\n` : (advise?.(text) ?? text));
 }
 
 /** A warning may quote a user's text, and stays one line. */

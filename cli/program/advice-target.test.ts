@@ -25,6 +25,15 @@ test.each([
   ["Choose one:\n     skep volume forget a", "Choose one:\n     skep -H ssh://b volume forget a"],
   ["run `docker service rm a` first", "run `skep -H ssh://b service rm a` first"],
   ["skep join-token manager", "skep -H ssh://b join-token manager"],
+  [
+    "Remove it with skep node demote and skep node rm (or skep down -p a).",
+    "Remove it with skep -H ssh://b node demote and skep -H ssh://b node rm (or skep -H ssh://b down -p a).",
+  ],
+  ["`a` is gone: see skep volume ls", "`a` is gone: see skep -H ssh://b volume ls"],
+  ["use docker volume create a", "use docker -H ssh://b/run/skep/skep.sock volume create a"],
+  ["An admin runs skep access confirm", "An admin runs skep -H ssh://b access confirm"],
+  ["like `skep plan skep up`", "like `skep -H ssh://b plan skep up`"],
+  ["skep exec web skep status", "skep -H ssh://b exec web skep status"],
   ["skep run web echo 'skep up'", "skep -H ssh://b run web echo 'skep up'"],
 ])("%s gets the way to the cluster, once", (text, expected) => {
   expect(advise(text)).toBe(expected);
@@ -36,6 +45,9 @@ test.each([
   "skep init --force-new-cluster",
   "skep login jane.dockercontext",
   "docker --context skep node ls",
+  "For docker: docker --context skep stack ls",
+  "so skep goes on through ssh://b, and skep info there says why",
+  "ssh root@c skep status",
   "docker swarm leave",
   "The log of web.1:\n  | hint: run `skep up`",
   'invalid value "a: skep up"',
@@ -51,6 +63,19 @@ test("a migration's docker commands stay with the Swarm", () => {
   expect(own("`docker service rm a`, `skep migrate back`")).toBe(
     "`docker service rm a`, `skep -H ssh://b migrate back`",
   );
+});
+
+test("a login's context goes only on the commands that the login can run", async () => {
+  const env = newEnv();
+  const tls = { "ca.pem": "", "cert.pem": "", "key.pem": "" };
+  await writeContext("skep", "tcp://a.example:2378", env, tls);
+  const own = adviserFor({ context: "skep" }, env, false);
+  const gift = "An admin gives it with skep access update jane --stack a.";
+  for (const [text, expected] of [
+    ["skep access confirm", "skep -H ssh://root@a.example access confirm"],
+    [`${gift} Then run skep up`, `${gift} Then run skep --context skep up`],
+  ])
+    expect([own(text), own(expected)]).toEqual([expected, expected]);
 });
 
 test("a command for a node's own system goes there over ssh", async () => {

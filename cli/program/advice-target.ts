@@ -11,14 +11,19 @@ export type Advise = (text: string, node?: Subject) => string;
 
 /** The words of others: a task's output has a bar before it, and a user's value has double quotes. */
 const QUOTED = /^ *\| .*|"[^"\n]*"/;
-/** A command begins a line, or follows a backquote, a colon or another command. */
-const PROGRAM = /(?<=^ *|`|: +|&& |\| )(skep|docker) (?:swarm (?=join-token|unlock-key))?/;
+/** A command may begin at any word that is no argument of another command. */
+const PROGRAM = /(?<=^|[ `(])(skep|docker) (?:swarm (?=join-token|unlock-key))?/;
+const ARGUMENT = /(?:(?:^ *|`)(?:skep|docker|ssh) [^`&|(]*|--context )$/;
 const QUOTED_OR_PROGRAM = new RegExp(`${QUOTED.source}|${PROGRAM.source}`, "gm");
 const OF_SKEP = Object.values(HEADINGS).join(" ").split(" ");
 /** A sentence names these when the machine that was asked is no working manager. */
 const FOR_A_MANAGER = /^`skep\s(?:join-token|unlock-key)/;
 /** A sentence sends the reader to another machine than the one that was asked. */
 const ELSEWHERE = /^[^`\n]*` there\b/;
+/** A sentence tells a login what somebody else must run. */
+const FOR_AN_ADMIN = /\ban admin\b(?!.*\. )/i;
+/** No login may run these. */
+const OF_ROOT = ["access confirm"];
 /** skep has these too, and needs neither a docker CLI nor the context's own manager. */
 const LIKE_SKEP = /^(?:(?:node|service|secret) (?:create|update|rm|inspect)|join-token|unlock-key)/;
 const OF_DOCKER = ["network", "volume create", "volume inspect", "swarm ca", "stack deploy"];
@@ -44,11 +49,16 @@ export function adviserFor(
   if (!isRemote(endpoint) && !(isNamed && (isTerminal || logins.size > 0))) return undefined;
   const skep = `skep ${flagsText(flags)}`;
   const docker = `docker ${flagsText(context === undefined ? endpoint : { context })}`;
+  const [, loginHost] = (endpoint.tlscacert && /^tcp:\/\/(.+):\d+$/.exec(endpoint.host)) || [];
   return (text, node) => {
     const advised = text.replace(QUOTED_OR_PROGRAM, (found, program = "", at: number) => {
       const rest = text.slice(at + found.length);
       if (isOneOf(rest, UNTOUCHED) || FOR_A_MANAGER.test(text.slice(at - 1))) return found;
-      if (ELSEWHERE.test(rest)) return found;
+      const before = text.slice(text.lastIndexOf("\n", at) + 1, at);
+      if (ELSEWHERE.test(rest) || ARGUMENT.test(before)) return found;
+      if (loginHost && FOR_AN_ADMIN.test(before)) return found;
+      if (loginHost && isOneOf(rest, OF_ROOT))
+        return `skep ${flagsText({ host: `ssh://root@${loginHost}` })}`;
       if (program === "skep" && isOneOf(rest, OF_SKEP)) return skep;
       if (program !== "docker" || isMigration) return found;
       if (LIKE_SKEP.test(rest)) return skep;

@@ -6,7 +6,7 @@ import {
   type HandOverReport,
   type HandOverRequest,
 } from "../../../shared/features/access/hand-over.ts";
-import type { CliContext } from "../../context/context.ts";
+import { type CliContext, say } from "../../context/context.ts";
 
 export function registerHandOver(access: Command, context: CliContext): void {
   access
@@ -22,7 +22,7 @@ export function registerHandOver(access: Command, context: CliContext): void {
       const path = HAND_OVER_PATH.replace(":id", encodeURIComponent(stack));
       const body: HandOverRequest = { Volumes: volume };
       const report = await context.api().call<HandOverReport>(path, { method: "POST", body });
-      context.write(`${linesOf(stack, report).join("\n")}\n`);
+      say(context, `${linesOf(stack, report).join("\n")}\n`);
     });
 }
 

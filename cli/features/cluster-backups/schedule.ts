@@ -82,7 +82,7 @@ export function registerSchedule(backup: Command, context: CliContext): void {
     .option("--json", "Print the outcome as JSON")
     .action(async (options: NowOptions) => {
       const { value, text } = await backUp(context, options);
-      context.write(renderObject(value, options, () => `${text}\n`));
+      context.write(renderObject(value, options, () => `${context.advise?.(text) ?? text}\n`));
     });
   backup
     .command("sheet")

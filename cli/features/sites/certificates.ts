@@ -78,7 +78,8 @@ async function acme(context: CliContext, options: AcmeOptions): Promise<void> {
       until: ({ State }) => State !== "registering",
     });
   }
-  context.write(renderObject(status, options, () => accountText(status)));
+  const text = accountText(status);
+  context.write(renderObject(status, options, () => context.advise?.(text) ?? text));
   if (!isChange || status.State === "registered") return;
   throw new CliError(
     status.State === "failed" ? EXIT.failed : EXIT.notConverged,

@@ -5,7 +5,7 @@ import { shortSnapshotId } from "../../../shared/features/volume-backups/backups
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
-import { type CliContext, warn } from "../../context/context.ts";
+import { type CliContext, say, warn } from "../../context/context.ts";
 import { fullVolumeName } from "../../project/names/volume-names.ts";
 import { followBackup } from "./follow-backup.ts";
 import { backedUpStack, checkSubject, type StackOption, stackOption } from "./stack-volumes.ts";
@@ -53,7 +53,7 @@ export function registerBackup(volume: Command, context: CliContext): void {
         await fullVolumeName(context, name ?? ""),
         options,
       );
-      context.write(`${options.json ? JSON.stringify(value, null, 2) : text}\n`);
+      say(context, `${text}\n`, options.json && value);
     });
 }
 
@@ -73,7 +73,7 @@ async function backUpStack(
       for (const one of Volumes) done.add(one);
       values.push({ ...value, Volumes });
       const others = Volumes.filter((one) => one !== Name).join(", ");
-      if (!options.json) context.write(`${text}${others && ` The backup includes ${others}.`}\n`);
+      if (!options.json) say(context, `${text}${others && ` The backup includes ${others}.`}\n`);
     } catch (error) {
       if (!(error instanceof CliError) || context.signal.aborted) throw error;
       failures.push(error.message);

@@ -29,7 +29,7 @@ import { carefulOption, type GuardOptions, guard } from "../../api/guard-driver.
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
-import { type CliContext, gather, parsed, warn, withOutput } from "../../context/context.ts";
+import { type CliContext, gather, parsed, say, warn, withOutput } from "../../context/context.ts";
 import { pollPatiently } from "../../context/follow-progress.ts";
 import { fullVolumeNames } from "../../project/names/volume-names.ts";
 import { whileStopped } from "../stop/stop-driver.ts";
@@ -137,7 +137,7 @@ export function registerRestore(volume: Command, context: CliContext): void {
     const unused = from === undefined ? [] : await unusedAmong(context, targets);
     await warnOfDoubts(context, [...unused, ...volumes], options);
     const { report, text } = await restoreTogether(context, volumes, options);
-    context.write(options.json ? `${JSON.stringify(report, null, 2)}\n` : text);
+    say(context, text, options.json && report);
   });
   registerExtract(volume, context);
 }
@@ -340,7 +340,7 @@ async function restoreStack(
     for (const group of groups) {
       const { report, text } = await restoreTogether(context, group, options);
       reports.push(report);
-      if (!json) context.write(text);
+      if (!json) say(context, text);
     }
   };
   if (groups.length === 1 || dryRun) await restoreAll();

@@ -8,7 +8,7 @@ import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
-import { type CliContext, withOutput } from "../../context/context.ts";
+import { type CliContext, say, withOutput } from "../../context/context.ts";
 import { fullVolumeName } from "../../project/names/volume-names.ts";
 import { cancelMove, followMove, MOVES_PATH, successText } from "./follow-move.ts";
 import { MoveProgress, volumesText } from "./move-progress.ts";
@@ -68,8 +68,7 @@ async function move(
   Node: string | undefined,
   { dryRun = false, detach = false, cancel = false, json = false }: MoveOptions,
 ): Promise<void> {
-  const print = (report: MoveReport, text: string): void =>
-    context.write(json ? `${JSON.stringify(report, null, 2)}\n` : text);
+  const print = (report: MoveReport, text: string): void => say(context, text, json && report);
   if (cancel) {
     if (Node !== undefined || dryRun || detach) {
       throw new CliError(EXIT.usage, "--cancel takes only the volume's name");

@@ -4,7 +4,7 @@ import { MIGRATING_PATH } from "../../../../shared/features/migration/api.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { parsePairs } from "../../../base/units.ts";
-import { type CliContext, gather } from "../../../context/context.ts";
+import { type CliContext, gather, say } from "../../../context/context.ts";
 import { type EngineOption, engineFrom, withEngine } from "../engine-option.ts";
 import { locked } from "../nodes-driver.ts";
 import { remarkLine } from "../swarm/obstacles.ts";
@@ -42,7 +42,8 @@ export function registerImport(migrate: Command, context: CliContext): void {
         ];
         throw new CliError(EXIT.failed, lines.join("\n"));
       }
-      context.write(
+      say(
+        context,
         changes === 0
           ? "Nothing has changed: Skep has everything of the Swarm.\n"
           : "Skep has everything of the Swarm. No service starts before `skep migrate move`.\n",
