@@ -33,6 +33,8 @@ services:
         skep.lb.check: 8008/primary
         skep.lb.check.standby: 8008/quorum?lag=64MB
         skep.lb.serve: one
+        # Connections to a lost primary end before Patroni has elected the next one.
+        skep.failover: 10s
         skep.volume.replicated: "on"
         # A new member copies the whole database before it is healthy.
         skep.start.timeout: 24h

@@ -105,9 +105,9 @@ run_db() {
     else
       echo "creating a new database"
     fi
-  elif ! has_key sync; then
-    touch $UNCOMPARED
   fi
+  # This holds for an empty member too, which may copy the data of one that is behind.
+  has_key sync || touch $UNCOMPARED
   exec patroni /dev/shm/patroni
 }
 
@@ -128,7 +128,10 @@ may_promote() {
 check_health() {
   local ready=http://127.0.0.1:2381/readyz alive=http://127.0.0.1:2381/livez
   [ "$PROGRAM" = etcd ] || ready="$(api)/read-only-quorum?lag=64MB" alive=$(api)/liveness
-  if [ -e $JOINED ]; then passes "$alive"; else passes "$ready" && touch $JOINED; fi
+  if [ -e $JOINED ]; then passes "$alive"; return; fi
+  # A member that may_promote has stopped leaves a list of candidates, which lacks the later ones.
+  if [ -e $UNCOMPARED ] && ! has_key sync; then ask_etcd del $KEYS/failsafe >/dev/null; fi
+  passes "$ready" && touch $JOINED && rm -f $UNCOMPARED
 }
 
 set_up() {
@@ -150,6 +153,7 @@ case ${1-} in
   set-up) set_up "$2" ;;
   # Nobody writes during the checkpoint of a stopping primary. This one leaves it little to do.
   hand-over) if passes "$(api)/primary"; then psql --command CHECKPOINT; fi ;;
+  psql) PGPASSWORD=$(secret admin_password) exec psql --host db "${@:2}" ;;
   ctl) configure_patroni && exec patronictl --config-file /etc/patroni.yml "${@:2}" ;;
-  *) echo "usage: member db | etcd | health | may-promote | set-up URL | hand-over | ctl COMMAND" >&2 && exit 2 ;;
+  *) echo "usage: member db | etcd | health | may-promote | set-up URL | hand-over | psql | ctl COMMAND" >&2 && exit 2 ;;
 esac

@@ -11,23 +11,34 @@ export const SETTLE_MS = 60_000;
 const COMMAND_MS = 600_000;
 const WRITER = readFileSync(new URL("./writer.py", import.meta.url), "utf8");
 
+/** Returns what it has shown. */
+export type Step = (db: Database) => Promise<string>;
+
 export class Database {
   readonly stage: Stage;
   readonly name: string;
-  readonly #folder: string;
+  readonly folder: string;
 
   constructor(stage: Stage, name: string) {
     this.stage = stage;
     this.name = name;
     // Each copy has the same folder name, so only the stack's name tells them apart.
-    this.#folder = copyProject(stage.hosts.folder, "postgres-ha");
+    this.folder = copyProject(stage.hosts.folder, "postgres-ha");
   }
 
   /** Runs `skep` in the project's folder. The command must succeed. */
   skep(...args: readonly string[]): Promise<string> {
     const { manager } = this.stage;
     const skep = [process.execPath, SKEP, "-H", manager.host];
-    return manager.runLong(COMMAND_MS, "env", "-C", this.#folder, ...skep, ...args);
+    return manager.runLong(COMMAND_MS, "env", "-C", this.folder, ...skep, ...args);
+  }
+
+  /** Like `skep`, for a line of the shell. */
+  type(line: string): Promise<string> {
+    const { manager } = this.stage;
+    const skep = `skep() { "${process.execPath}" "${SKEP}" -H "${manager.host}" "$@"; }`;
+    const shell = ["sh", "-c", `exec </dev/null; ${skep}; ${line}`];
+    return manager.runLong(COMMAND_MS, "env", "-C", this.folder, ...shell);
   }
 
   /** Deploys the stack, and starts a container `NAME-app` on the applications' network. */
@@ -85,11 +96,19 @@ export class Database {
   async primaryAwayFromClient(): Promise<Host> {
     const { primary, standbys } = await this.roles();
     if (primary.host !== this.stage.manager) return primary.host;
-    const [next] = standbys;
+    await this.switchTo(standbys[0]);
+    return standbys[0].host;
+  }
+
+  async switchTo(next: Container): Promise<void> {
     const candidate = await inside(next, "hostname");
-    await inside(primary, "member", "ctl", "switchover", "--force", "--candidate", candidate);
+    await eventually(`${candidate} is the primary`, SETTLE_MS, async () => {
+      if ((await asAdmin(next, "SELECT pg_is_in_recovery()")) === "f") return true;
+      await inside(next, "member", "ctl", "switchover", "--force", "--candidate", candidate);
+      return false;
+    });
+    await this.nextWrite();
     await this.whole();
-    return next.host;
   }
 
   async startWriter(): Promise<void> {

@@ -65,6 +65,20 @@ test("after etcd's loss, a member is promoted only by an election among all", ()
   expect(tries()).toEqual([1, 0]);
 });
 
+test("after etcd's loss, a member that was empty waits for the others too", () => {
+  const member = memberWith({ [`${KEYS}/initialize`]: "1", "up/db1": "", "up/db3": "" });
+  member.run("db");
+  expect(member.run("may-promote").status).toBe(1);
+});
+
+test("after etcd's loss, a member that starts late becomes a candidate", () => {
+  const member = memberWith({ "dev/shm/uncompared": "", [`${KEYS}/failsafe`]: '{"db1":""}' });
+  expect([member.run("health").status, member.list(KEYS)]).toEqual([1, []]);
+  for (const key of ["sync", "failsafe"]) member.write(`${KEYS}/${key}`, "{}");
+  member.run("health");
+  expect(member.list(KEYS)).toEqual(["failsafe", "sync"]);
+});
+
 test("a member is promoted at once while etcd knows who has all commits", () => {
   const usual = memberWith({ ...DATA, [`${KEYS}/sync`]: "{}" });
   const later = memberWith(DATA);

@@ -5,11 +5,9 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { eventually } from "../../lib/wait.ts";
 import { type Container, ok } from "../volumes/sequences/stage.ts";
-import { asAdmin, Database, inside, SETTLE_MS } from "./database.ts";
+import { asAdmin, Database, inside, SETTLE_MS, type Step } from "./database.ts";
+import { RECIPES } from "./recipes.ts";
 import { APP_URL } from "./stack.ts";
-
-/** Returns what it has shown. */
-type Step = (db: Database) => Promise<string>;
 
 /** Longer than Patroni's ttl, and than several runs of the health check. */
 const TROUBLE_MS = 25_000;
@@ -226,4 +224,5 @@ export const STEPS: Readonly<Record<string, Step>> = {
   "second-copy": secondCopy,
   "lost-member": lostMember,
   "cold-start": coldStart,
+  ...RECIPES,
 };

@@ -1,0 +1,166 @@
+/** The repairs and changes of docs/guides/postgres-ha.md, with the commands that it prints. */
+import assert from "node:assert/strict";
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { addressFlags } from "../../lib/cluster.ts";
+import type { Host } from "../../lib/hosts.ts";
+import { eventually } from "../../lib/wait.ts";
+import type { Container } from "../volumes/sequences/stage.ts";
+import { asAdmin, type Database, inside, SETTLE_MS, type Step } from "./database.ts";
+import { SECRETS } from "./stack.ts";
+
+const ELECTION_MS = 3 * SETTLE_MS;
+
+const nameOf = (member: Container): Promise<string> => inside(member, "hostname");
+
+const dataOf = (host: Host, volume: string): string =>
+  join(host.folder, "engine/data/volumes", volume, "_data/postgres");
+
+async function membersByName(db: Database): Promise<Record<string, Container>> {
+  const members = await db.members();
+  return Object.fromEntries(
+    await Promise.all(members.map(async (one) => [await nameOf(one), one])),
+  );
+}
+
+async function logOf({ host, id }: Container): Promise<string> {
+  const { stdout, stderr } = await host.run("docker", "-H", host.engineAddress, "logs", id);
+  return stdout + stderr;
+}
+
+const reinit: Step = async (db) => {
+  const [standby] = (await db.roles()).standbys;
+  const sinceMs = Date.now();
+  await inside(standby, "touch", "/data/postgres/old");
+  await db.type(`skep exec pg_db member ctl reinit postgres ${await nameOf(standby)} --force`);
+  await eventually("the standby has a new copy", SETTLE_MS, () =>
+    inside(standby, "sh", "-c", "test ! -e /data/postgres/old && pg_isready"),
+  );
+  await db.whole();
+  return `a standby copies its data again, and writes pause for ${await db.gapSince(sinceMs)} s`;
+};
+
+const passwords: Step = async (db) => {
+  const set = (role: string, password: string) =>
+    db.type(
+      `printf '%s\\n' ${password} ${password} | skep exec -i pg_db member psql -c '\\password ${role}'`,
+    );
+  const sinceMs = Date.now();
+  await set("app", "new-app");
+  await db.inApp("psql", "postgresql://app:new-app@db/app", "-c", "");
+  // The writer knows only this one.
+  await set("app", SECRETS.app_password);
+  for (const [role, secret] of Object.entries({ replicator: "replication", postgres: "admin" })) {
+    await set(role, `new-${role}`);
+    await db.type(`echo new-${role} > secrets/${secret}_password`);
+  }
+  await db.type("skep up pg");
+  await db.whole();
+  await db.type("skep exec pg_db member psql -c ''");
+  await db.type("skep volume backup pg_dump");
+  return `new passwords pause writes for ${await db.gapSince(sinceMs)} s`;
+};
+
+/** db1 is behind, db2 is empty, and db3, which alone has all commits, starts last. */
+const emptyEtcd: Step = async (db) => {
+  const { db1, db2, db3 } = await membersByName(db);
+  await db.switchTo(db3);
+  const behind = dataOf(db1.host, "pg_db1");
+  await db1.host.engine("pause", db1.id);
+  await db1.host.runOk("cp", "-a", behind, `${behind}.old`);
+  await db1.host.engine("unpause", db1.id);
+  await db.nextWrite();
+  const confirmed = await db.confirmed();
+  await db.stage.manager.dockerOk("rm", "--force", "pg-app");
+  await db.type("skep down pg --yes");
+  await db.type("skep volume rm pg_etcd1 pg_etcd2 pg_etcd3");
+  for (const path of [behind, dataOf(db2.host, "pg_db2")]) rmSync(path, { recursive: true });
+  await db1.host.runOk("mv", `${behind}.old`, behind);
+
+  const override = join(db.folder, "compose.override.yaml");
+  writeFileSync(override, JSON.stringify({ services: { db: { deploy: { replicas: 2 } } } }));
+  await db.type("skep up pg --detach").finally(() => rmSync(override));
+  const early = await eventually("db1 waits for db3", ELECTION_MS, async () => {
+    const members = await membersByName(db);
+    assert.match(await logOf(members.db2), /db2 is empty: it waits/);
+    assert.match(await logOf(members.db1), /db3 may have the newest commits/);
+    return members;
+  });
+  assert.equal(await asAdmin(early.db1, "SELECT pg_is_in_recovery()"), "t");
+  await db.up();
+  assert.doesNotMatch(await logOf(early.db2), /creating a new database/);
+  await db.has(confirmed);
+  await db.startWriter();
+  return "after etcd's loss, a member that is behind and an empty one wait for the third";
+};
+
+const failover: Step = async (db) => {
+  const host = await db.primaryAwayFromClient();
+  await db.type("skep service scale pg_db=1");
+  host.powerOff();
+  try {
+    await db.type("skep service scale pg_db=3 --detach");
+    const positions = await eventually("both standbys answer", ELECTION_MS, async () => {
+      const names = Object.keys(await membersByName(db));
+      assert.equal(names.length, 2);
+      const sql = `"SELECT pg_last_wal_replay_lsn() - '0/0'"`;
+      const ask = (name: string) => db.type(`skep exec pg_db.${name.at(-1)} psql -Atc ${sql}`);
+      return Promise.all(names.map(async (name) => ({ name, at: Number(await ask(name)) })));
+    });
+    const [{ name }] = positions.toSorted((a, b) => b.at - a.at);
+    await eventually("Patroni knows both as standbys", SETTLE_MS, async () => {
+      const list = await db.type("skep exec pg_db member ctl list");
+      assert.equal(list.match(/(Replica|Standby) +\| running/g)?.length, 2, list);
+      return !list.includes("Leader");
+    });
+    await db.type(`skep exec pg_db member ctl failover postgres --candidate ${name} --force`);
+    await db.gapSince(Date.now());
+  } finally {
+    await host.powerOn();
+  }
+  await eventually("the old primary follows", ELECTION_MS, () => db.whole().then(() => true));
+  return "without the last primary, the standby that is ahead is promoted by hand";
+};
+
+const twoLost: Step = async (db) => {
+  const { stage } = db;
+  const [left, ...lost] = stage.hosts.nodes;
+  const own = (await left.engine("volume", "ls", "-q")).match(/^pg_(db|etcd)\d$/gm);
+  const all = ["db1", "db2", "db3", "etcd1", "etcd2", "etcd3"].map((one) => `pg_${one}`);
+  const confirmed = await db.confirmed();
+  await db.nextWrite();
+  for (const host of lost) host.powerOff();
+  await left.dockerOk("swarm", "init", "--force-new-cluster", "--advertise-addr", left.address);
+  for (const { name } of lost) await db.type(`skep node demote ${name} && skep node rm -f ${name}`);
+  const token = await left.dockerOk("swarm", "join-token", "-q", "manager");
+  const replace = async (host: Host): Promise<void> => {
+    // The machine stands in for a new one. It keeps its images, which would take long to copy.
+    rmSync(host.plan.dataRoot, { recursive: true });
+    await host.powerOn();
+    for (const kind of ["container", "network"]) await host.engine(kind, "prune", "--force");
+    await host.engine("volume", "prune", "--force", "--all");
+    await host.dockerOk("swarm", "join", "--token", token, ...addressFlags(host), left.controlAddr);
+  };
+  await Promise.all(lost.map(replace));
+  await stage.ready();
+  console.log(await db.type("skep volume ls; skep status || true"));
+
+  await db.type("skep service scale pg_etcd=0");
+  await db.type(`skep volume forget ${all.filter((one) => !own.includes(one)).join(" ")}`);
+  await db.type(`skep volume rm ${own.find((one) => one.includes("etcd"))}`);
+  await db.type("skep service scale pg_etcd=3");
+  await eventually("both new members follow", ELECTION_MS, () => db.whole().then(() => true));
+  await db.has(confirmed);
+  // The last member may lack the writes of the last moment.
+  await db.inApp("truncate", "--size", "0", "/data/confirmed");
+  await db.nextWrite();
+  return "after the loss of two machines, the database goes on with the third one's data";
+};
+
+export const RECIPES: Readonly<Record<string, Step>> = {
+  reinit,
+  passwords,
+  "empty-etcd": emptyEtcd,
+  failover,
+  "two-lost": twoLost,
+};
