@@ -42,7 +42,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     stacks: { args: [], minutes: 8 },
     "deploy-sequences": { args: [], minutes: 20 },
     "deploy-races": { args: seeded, minutes: 8 },
-    "postgres-ha": { args: [], minutes: 10 },
+    "postgres-ha": { args: [], minutes: 15 },
     daily: { args: [], minutes: 10 },
     teams: { args: [], minutes: 8 },
     "team-sequences": { args: [], minutes: 6 },
