@@ -35,7 +35,7 @@ export function differingStateFindings(scene: Scene): readonly Finding[] {
     evidence: {},
     consequences: [{ text: "A new leader may undo changes" }],
     next: {
-      text: "See which manager is right. Then give all managers its state with skep raft repair.",
+      text: "See which manager is right, and run skep raft repair --from with its name.",
       command: sh`skep raft check`,
     },
     services: [],
