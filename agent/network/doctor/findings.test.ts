@@ -70,6 +70,12 @@ const withKernel = (more: Partial<KernelFacts>): DoctorFacts => ({
   ...WELL,
   kernel: { ...KERNEL, ...more },
 });
+
+test("asks for no kernel settings before the node's first network", () => {
+  const findings = findingsOf(withKernel({ networks: [], ipForward: false, bridgeFilter: false }));
+  expect(findings.filter(({ level }) => level !== "ok")).toEqual([]);
+});
+
 const SECRET: EncryptionFacts = {
   ...{ lacking: "", failing: "", kind: "wireguard-go", device: "skw1a", namespace: "" },
   ports: [7946, 7947],

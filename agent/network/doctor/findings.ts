@@ -127,9 +127,12 @@ function kernelFindings(
         "nftables has no tables for bridges (CONFIG_NF_TABLES_BRIDGE), so replies of published " +
           `ports have no return route: ${nftBridge}`,
       ),
-    !ipForward &&
+    // skepd switches these two on with the node's first network.
+    networks.length > 0 &&
+      !ipForward &&
       problem("kernel", "net.ipv4.ip_forward is 0: no container reaches another host; set it to 1"),
-    !bridgeFilter &&
+    networks.length > 0 &&
+      !bridgeFilter &&
       warning("kernel", "br_netfilter is not loaded: replies over bridges miss translation"),
     // A container that has tried the way to another node says more than a policy.
     blocking.length > 0 &&
