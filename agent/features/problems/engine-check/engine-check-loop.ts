@@ -1,5 +1,6 @@
 /** Pings the engine every few seconds, and looks for its firewall rules. */
 import type { EngineFault } from "../../../../shared/features/problems/engine-topic.ts";
+import { hostRoot } from "../../../../shared/node/host-root.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import { bounded } from "../../../../shared/node/with-timeout.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
@@ -38,10 +39,12 @@ export async function checkRules(
   const engine = new EngineClient(config.engine);
   const commands = new NetCommands(enterProcess(kernel.namespace.pid));
   while (!signal.aborted) {
-    const lost = await findLostRules(engine, commands, signal).catch((error: unknown) => {
-      logger.debug({ error: messageOf(error) }, "cannot look for the engine's rules");
-      return undefined;
-    });
+    const lost = await findLostRules(engine, commands, hostRoot(), signal).catch(
+      (error: unknown) => {
+        logger.debug({ error: messageOf(error) }, "cannot look for the engine's rules");
+        return undefined;
+      },
+    );
     if (!signal.aborted) tell(lost);
     // The rules are gone for a moment while the engine or firewalld restarts.
     await sleep(clock, lost === undefined ? RULES_PERIOD_MS : PERIOD_MS, signal);

@@ -1,4 +1,5 @@
 /** Finds out whether the firewall has lost the engine's own rules, as after `nft flush ruleset`. */
+import { readFile } from "node:fs/promises";
 import type { EngineFault } from "../../../../shared/features/problems/engine-topic.ts";
 import type { EngineClient } from "../../../engine/client-driver.ts";
 import type { EngineListItem, EngineNetwork } from "../../../engine/engine-types.ts";
@@ -17,17 +18,18 @@ const DOCKER: readonly Listing[] = [
   ["iptables", "-w 5 -t nat -S PREROUTING", /^-A PREROUTING .*-j DOCKER$/m],
 ];
 const DOCKER_NFTABLES: Listing = ["nft", "list tables", /^table ip docker-bridges$/m];
-const NETAVARK: readonly Listing[] = [
-  ["nft", "list tables", /^table inet netavark$/m],
-  ["iptables", "-w 5 -t nat -S POSTROUTING", / -j NETAVARK/],
-  // Its driver for firewalld has no table of its own.
-  ["nft", "list tables", /^table inet firewalld$/m],
-];
+/** Podman names its firewall driver here. `none` and `firewalld` have no rules of their own. */
+const NETAVARK_DRIVER = "/run/containers/networks/firewall/firewall-driver";
+const NETAVARK: Readonly<Record<string, Listing>> = {
+  nftables: ["nft", "list tables", /^table inet netavark$/m],
+  iptables: ["iptables", "-w 5 -t nat -S POSTROUTING", / -j NETAVARK/],
+};
 
 /** Returns undefined if the rules are there, if the engine makes none, and in doubt. */
 export async function findLostRules(
   engine: Engine,
   commands: Commands,
+  root: string,
   signal: AbortSignal,
 ): Promise<EngineFault | undefined> {
   const ask = <Answer>(path: string): Promise<Answer> =>
@@ -41,7 +43,8 @@ export async function findLostRules(
     return !mayBeLegacy || lacks(["iptables-legacy", args, wanted]);
   };
   if (await engine.isPodman(signal)) {
-    for (const listing of NETAVARK) if (!(await lacks(listing))) return undefined;
+    const listing = NETAVARK[await readFile(root + NETAVARK_DRIVER, "utf8").catch(() => "")];
+    if (listing === undefined || !(await lacks(listing))) return undefined;
     // Podman has rules only while a container is on a bridge that leads outside.
     const containers = await ask<readonly EngineListItem[]>("/containers/json");
     const used = containers.flatMap((one) => Object.keys(one.NetworkSettings?.Networks ?? {}));
