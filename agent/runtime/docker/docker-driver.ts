@@ -431,7 +431,10 @@ export class DockerRuntime implements Runtime {
       haveContainersEnded: () => this.#processes.haveAllEnded(),
     };
     const pass = (event: RuntimeEvent): void => {
-      if (event.kind === "resync") this.#life.connected();
+      if (event.kind === "resync") {
+        this.#life.connected();
+        this.#probe.sweep();
+      }
       if (event.kind !== "changed") onEvent(event);
       else if (event.exit)
         onEvent({ ...event, exit: this.#kills.markExit(event.taskId, event.exit) });

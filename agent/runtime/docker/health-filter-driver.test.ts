@@ -14,7 +14,10 @@ function start() {
   const clock = new HandClock();
   const engine = { error: undefined, probes: 0, containers: 0, command: "" };
   const call = async (method, path, { body }) => {
+    if (method === "GET") return Array(engine.containers).fill({ Id: "probe" });
     if (method === "DELETE") return void engine.containers--;
+    if (path.endsWith("/start")) await engine.onStart?.();
+    if (path.endsWith("/start") && engine.containers === 0) throw new EngineError(404, "gone");
     if (path.endsWith("/start"))
       throw (
         engine.error ?? new EngineError(400, `stat ${engine.command}: no such file or directory`)
@@ -55,7 +58,7 @@ test.each([
   const { engine, check, isUnhealthy } = start();
   for (const one of [code, code]) await check(one);
   expect([await isUnhealthy(), await isUnhealthy()]).toEqual([true, true]);
-  expect(engine).toMatchObject({ probes, containers: 0 });
+  await expect.poll(() => engine).toMatchObject({ probes, containers: 0 });
 });
 
 test("checks count neither while the engine starts nothing, nor afterwards", async () => {
@@ -71,7 +74,18 @@ test("checks count neither while the engine starts nothing, nor afterwards", asy
   expect(await isUnhealthy(), "one try is left").toBe(false);
   await check(-1);
   expect(await isUnhealthy()).toBe(true);
-  expect(engine.containers).toBe(0);
+  await expect.poll(() => engine.containers).toBe(0);
+});
+
+test("a sweep removes what an earlier probe has left, and spares one that is under way", async () => {
+  const { clock, engine, probe } = start();
+  engine.containers = 2;
+  probe.sweep();
+  await expect.poll(() => engine.containers).toBe(0);
+  engine.error = new EngineError(400, NO_RUNC);
+  engine.onStart = () => new Promise((resolve) => setImmediate(resolve, probe.sweep()));
+  await probe.probeAfter("i", clock.now());
+  expect(probe.fault).toBe(NO_RUNC);
 });
 
 test("checks from a time without the engine's events don't count", async () => {

@@ -8,14 +8,16 @@ import { messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import { abridgedLine } from "../../../shared/util/plain-text.ts";
 import { connectionErrorOf, type EngineClient, EngineError } from "../../engine/client-driver.ts";
+import type { EngineListItem } from "../../engine/engine-types.ts";
 
 const COMMAND = "/skep-probe-of-the-engine";
+const LABEL = "skep.probe";
 const CONTAINER = {
   Entrypoint: [COMMAND],
   User: "0",
   WorkingDir: "/",
   Healthcheck: { Test: ["NONE"] },
-  Labels: { "skep.probe": "engine" },
+  Labels: { [LABEL]: "engine" },
   HostConfig: { NetworkMode: "none", LogConfig: { Type: "none" } },
 };
 const TIMEOUT_MS = 30_000;
@@ -33,7 +35,7 @@ export class StartProbe {
   #trustedSinceMs: Instant;
   #lastBeganMs: Instant = Number.NEGATIVE_INFINITY;
   #running: Promise<void> | undefined;
-  #removal: Promise<unknown> | undefined;
+  #removal: Promise<void> = Promise.resolve();
   #again: Timer | undefined;
   #soundImage: string | undefined;
 
@@ -80,6 +82,7 @@ export class StartProbe {
     this.#running ??= this.#faultOf(image).then((fault) => {
       this.#running = undefined;
       if (this.#closed.signal.aborted) return;
+      this.sweep();
       if (fault !== undefined && this.fault === undefined)
         this.#logger.warn({ err: fault }, "the container engine cannot start processes");
       if ((fault ?? this.fault) !== undefined) this.distrust();
@@ -94,11 +97,10 @@ export class StartProbe {
     this.#lastBeganMs = this.#clock.now();
     // Containers must not pile up in an engine that hangs.
     await this.#removal;
-    let id: string | undefined;
     try {
       const body = { ...CONTAINER, Image: this.#soundImage ?? image };
-      ({ Id: id } = await this.#post<{ readonly Id: string }>("/containers/create", body));
-      await this.#post(`/containers/${id}/start`);
+      const { Id } = await this.#post<{ readonly Id: string }>("/containers/create", body);
+      await this.#post(`/containers/${Id}/start`);
       return undefined;
     } catch (error) {
       // A plugin's refusal, or a prune of the image or the container, says nothing against the engine.
@@ -109,8 +111,6 @@ export class StartProbe {
       // An engine that is away has a problem of its own.
       this.distrust();
       return undefined;
-    } finally {
-      if (id !== undefined) this.#removal = this.#remove(id);
     }
   }
 
@@ -118,16 +118,23 @@ export class StartProbe {
     return this.#client.call("POST", path, { body, timeoutMs: TIMEOUT_MS }, this.#closed.signal);
   }
 
-  #remove(id: string): Promise<unknown> {
-    const request = { query: { force: true, v: true }, expected: [404] };
-    return this.#client
-      .call("DELETE", `/containers/${id}`, request, new AbortController().signal)
+  /** Removes the containers of all probes, also of those that the end of skepd or the engine cut short. */
+  sweep(): void {
+    if (this.#running !== undefined) return;
+    this.#removal = this.#removal
+      .then(() => this.#removeAll())
       .catch((error: unknown) =>
-        this.#logger.warn(
-          { container: id, err: messageOf(error) },
-          "cannot remove the engine's probe",
-        ),
+        this.#logger.warn({ err: messageOf(error) }, "cannot remove the engine's probe"),
       );
+  }
+
+  async #removeAll(): Promise<void> {
+    const { signal } = new AbortController();
+    const query = { all: true, filters: JSON.stringify({ label: [LABEL] }) };
+    const all = this.#client.call<EngineListItem[]>("GET", "/containers/json", { query }, signal);
+    const request = { query: { force: true, v: true }, expected: [404, 409] };
+    for (const { Id } of await all)
+      await this.#client.call("DELETE", `/containers/${Id}`, request, signal);
   }
 
   close(): void {
