@@ -23,6 +23,7 @@ import {
   restartRulesOf,
   shouldRestart,
 } from "./policy.ts";
+import { isHealthy } from "./turns.ts";
 import type { UpdateRun } from "./update-run.ts";
 
 type Nodes = ReadonlyMap<string, Node>;
@@ -152,9 +153,10 @@ export class ServiceView {
 
   /** Updates the marked slots and clears the marks. */
   takeTouched(nodes: Nodes): Touched {
-    this.serve = serveOf(this.service?.spec) ?? this.#formerServe();
+    const tookTurns = this.serve === "one";
+    this.serve = serveOf(this.service?.spec) ?? this.#formerServe(nodes);
     // Where one task serves, each slot's stop depends on all others: see turns.ts.
-    const whole = this.allTouched || this.serve === "one";
+    const whole = this.allTouched || tookTurns || this.serve === "one";
     const keys = [...new Set([...(whole ? this.slots.keys() : []), ...this.touched])];
     const slots = keys.flatMap((key) => this.slots.get(key) ?? []);
     if (whole) this.stale.clear();
@@ -199,12 +201,13 @@ export class ServiceView {
     return service !== undefined && isDirty(service, task, this.specOf, nodes.get(task.nodeId));
   }
 
-  /** An update that removes the check takes turns as long as a task has a result. */
-  #formerServe(): Serve | undefined {
+  /** An update that removes the check takes turns as long as a healthy task has a result. */
+  #formerServe(nodes: Nodes): Serve | undefined {
     const checked = [...this.revisions.values()].filter(({ spec }) => serveOf(spec));
     const [last] = checked.sort((a, b) => b.specVersion - a.specVersion);
     if (serveOf(last?.spec) !== "one") return undefined;
-    const hasResult = ({ tasks }: Slot): boolean => tasks.some(({ status }) => status.check);
+    const hasResult = ({ tasks }: Slot): boolean =>
+      tasks.some((task) => task.status.check && isHealthy(task, (id) => nodes.get(id)));
     return [...this.slots.values()].some(hasResult) ? "one" : undefined;
   }
 

@@ -249,6 +249,19 @@ describe.each(["stop-first", "start-first"] as const)("where one serves, with %s
     expect([db.stoppedSlots, db.mostDisturbed]).toEqual([["2", "3", "1"], 1]);
   });
 
+  test("a lost node's old task keeps no turns after the check is removed", async () => {
+    const db = await database({}, ["n1", "n2", "n3"]);
+    await db.model.nodeGoesDown(db.model.tasks("s")[2].nodeId);
+    await db.run();
+    db.model.passes = undefined;
+    const TaskTemplate = { ContainerSpec: { Image: "db:1" } };
+    await db.model.changeService("s", (spec) => ({ ...spec, Labels: {}, TaskTemplate }));
+    await db.run();
+    expect(db.model.tasks("s").filter((task) => runs(task) && task.status.check)).not.toEqual([]);
+    await db.scale(0);
+    expect(db.model.tasks("s").filter(isWanted)).toEqual([]);
+  });
+
   test("a canary is a standby", async () => {
     const db = await database({ Labels: { "skep.update.canary": "1" } });
     await db.update();

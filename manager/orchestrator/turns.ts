@@ -23,7 +23,7 @@ export function hasArrived({ spec }: Service, task: Task): boolean {
   return task.status.state === "running" && !(failsCheck(task) && serveOf(spec) === "all");
 }
 
-function isHealthy(task: Task, nodeOf: NodeOf): boolean {
+export function isHealthy(task: Task, nodeOf: NodeOf): boolean {
   const { state, withdrawn } = task.status;
   return isWanted(task) && state === "running" && !withdrawn && !isUnreachable(nodeOf(task.nodeId));
 }
