@@ -15,7 +15,7 @@ export function onItsNode(task: LiveTask, node: LiveNode | undefined): LiveTask 
   return { ...task, outOfTouch: true, message: `node ${node.name} is down` };
 }
 
-export function markOf({ state, desired, unhealthy, node, outOfTouch }: LiveTask): Mark {
+export function markOf({ state, desired, unhealthy, node, outOfTouch, reason }: LiveTask): Mark {
   if (outOfTouch) return "waiting";
   switch (state) {
     case "new":
@@ -29,7 +29,7 @@ export function markOf({ state, desired, unhealthy, node, outOfTouch }: LiveTask
       return node === "" ? "waiting" : "starting";
     case "running":
       // The task stops, or its node is down.
-      if (desired === "shutdown" || desired === "remove") return "ended";
+      if (!isWanted({ desiredState: desired }) || reason?.kind === "node-shutdown") return "ended";
       return unhealthy ? "failed" : "running";
     case "failed":
     case "rejected":

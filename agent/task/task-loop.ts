@@ -11,7 +11,7 @@ import {
   type DesiredState,
   isTerminal,
 } from "../../shared/domain/task-state.ts";
-import { INTERRUPTED } from "../../shared/domain/tasks/interrupted.ts";
+import { failsHealth, INTERRUPTED } from "../../shared/domain/tasks/interrupted.ts";
 import { type Backoff, backoffMs } from "../../shared/util/backoff.ts";
 import type { Timer } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
@@ -91,7 +91,7 @@ export class TaskLoop {
     this.#desired = desired;
     this.#mayHaveRun = compareTaskStates(status.state, "ready") > 0;
     // An earlier agent may have begun to stop the task. Its exit with 0 is no success then.
-    this.#unhealthy = status.withdrawn === true && !this.#isInterrupted;
+    this.#unhealthy = failsHealth(status);
     this.#steps = new TaskSteps(host, id, {
       status: () => this.#status,
       observed: () => this.observed,

@@ -1,6 +1,7 @@
 /** Counts the services' replicas for the history, and turns the history into a service's chart. */
 
-import { isTerminal } from "../../../shared/domain/task-state.ts";
+import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
+import { runsWell } from "../../../shared/domain/verdict/replicas.ts";
 import type { Activity, ActivityChart } from "../../../shared/features/live/activity.ts";
 import type { LiveMaps } from "../../../shared/features/live/live-tables.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
@@ -21,11 +22,11 @@ export function replicasOf({
   tasks,
 }: LiveMaps): NonNullable<Activity["replicas"]> {
   const counts = new Map([...services.keys()].map((id) => [id, { running: 0, placed: 0 }]));
-  for (const { service, node, state, desired, unhealthy } of tasks.values()) {
-    const count = counts.get(service);
-    if (!count || isTerminal(state) || desired === "shutdown" || desired === "remove") continue;
+  for (const task of tasks.values()) {
+    const count = counts.get(task.service);
+    if (!count || isTerminal(task.state) || !isWanted({ desiredState: task.desired })) continue;
     count.placed += 1;
-    if (state === "running" && !unhealthy && nodes.get(node)?.state !== "down") count.running += 1;
+    if (runsWell(task) && nodes.get(task.node)?.state !== "down") count.running += 1;
   }
   return Object.fromEntries(
     [...counts].map(([id, { running, placed }]) => {

@@ -15,13 +15,13 @@ import { storeForTest } from "../../store/testing.ts";
 import type { WriteTx } from "../../store/types.ts";
 import type { LiveBatch } from "./feed-messages.ts";
 import type { LiveLoop } from "./live-loop.ts";
-import { projectChanges } from "./projection.ts";
+import { liveTask, projectChanges } from "./projection.ts";
 import { batchOf, loopForTest, projectState, sendState } from "./testing.ts";
 
 type Write =
   | { readonly kind: "task"; readonly id: string; readonly state: TaskState; readonly err: string }
   | { readonly kind: "move"; readonly id: string; readonly node: string }
-  | { readonly kind: "unhealthy"; readonly id: string }
+  | { readonly kind: "withdraw"; readonly id: string; readonly message: string }
   | { readonly kind: "service"; readonly id: string; readonly replicas: number }
   | { readonly kind: "node"; readonly id: string; readonly state: "ready" | "down" }
   | { readonly kind: "remove"; readonly id: string; readonly table: "task" | "service" | "node" };
@@ -35,7 +35,11 @@ const write: fc.Arbitrary<Write> = fc.oneof(
     err: fc.constantFrom("", "no suitable node", "task: non-zero exit (1)"),
   }),
   fc.record({ kind: fc.constant("move" as const), id, node: id }),
-  fc.record({ kind: fc.constant("unhealthy" as const), id }),
+  fc.record({
+    kind: fc.constant("withdraw" as const),
+    id,
+    message: fc.constantFrom("", "interrupted"),
+  }),
   fc.record({ kind: fc.constant("service" as const), id, replicas: fc.nat({ max: 3 }) }),
   fc.record({
     kind: fc.constant("node" as const),
@@ -79,9 +83,11 @@ function play(tx: WriteTx, step: Write, now: number, names: Names): void {
     case "move":
       if (known) tx.update("task", { ...known, nodeId: names.of("node", step.node) });
       return;
-    case "unhealthy":
-      if (known) tx.update("task", { ...known, status: { ...known.status, withdrawn: true } });
+    case "withdraw": {
+      const status = { ...known?.status, withdrawn: true, message: step.message };
+      if (known) tx.update("task", { ...known, status });
       return;
+    }
     case "service": {
       const spec = { Mode: { Replicated: { Replicas: step.replicas } } };
       const after = service(names.of("service", step.id), spec);
@@ -234,4 +240,12 @@ test("the history at a time is the state at that time, whatever restarted and ca
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+});
+
+test.each([
+  ["started", true],
+  ["interrupted", undefined],
+])("a withdrawn task that is %s has `unhealthy` %s", (message, unhealthy) => {
+  const status = { state: "running", timestampMs: 0, withdrawn: true, message };
+  expect(liveTask({ ...task("t", "a"), status }).unhealthy).toBe(unhealthy);
 });

@@ -14,6 +14,7 @@ import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
 import type { Labels } from "../../../shared/domain/spec.ts";
 import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { publishedSpec } from "../../../shared/domain/specs/served-spec.ts";
+import { failsHealth } from "../../../shared/domain/tasks/interrupted.ts";
 import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import type {
   LiveChanges,
@@ -133,7 +134,7 @@ export function liveTask(task: Task): LiveTask {
     ...(status.err !== undefined && status.err !== "" && { message: status.err }),
     ...(reason && { reason }),
     ...(exitCodeOf(task) !== undefined && { exitCode: exitCodeOf(task) }),
-    ...(status.withdrawn === true && { unhealthy: true }),
+    ...(failsHealth(status) && { unhealthy: true }),
     ...(status.check && { check: status.check }),
   } as LiveTask;
 }
@@ -222,7 +223,7 @@ function taskPatch(before: Task, after: Task): Patch<LiveTask> | undefined {
     put("message", status.err || null);
     put("reason", reason ?? null);
   }
-  if (old.withdrawn !== status.withdrawn) put("unhealthy", status.withdrawn === true || null);
+  if (failsHealth(old) !== failsHealth(status)) put("unhealthy", failsHealth(status) || null);
   if (!isSame(old.check, status.check)) put("check", status.check ?? null);
   const exitCode = exitCodeOf(after);
   if (exitCodeOf(before) !== exitCode) put("exitCode", exitCode ?? null);

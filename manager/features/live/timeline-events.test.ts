@@ -53,7 +53,6 @@ const ROWS: readonly (readonly [changes: LiveChanges, text: string | undefined])
     "shop.3 failed on node-2: No such image: shop:2",
   ],
   [task({ unhealthy: true }), "shop.3 is unhealthy on node-2"],
-  [task({ unhealthy: true, reason: { kind: "node-shutdown" } }), undefined],
   [
     task({ state: "failed", exitCode: 143, message: "dockerexec: unhealthy container" }),
     "shop.3 is unhealthy on node-2",

@@ -187,9 +187,8 @@ function ofTask(state: LiveMaps, before: LiveTask | undefined, after: LiveTask):
   const ids = { ...about(service), task: after.id, ...(after.node && { node: after.node }) };
   const place = where === undefined ? "" : ` on ${where}`;
   const hasFailed = before?.state !== after.state && isFailure(after.state);
-  const failsHealth = after.unhealthy === true && after.reason?.kind !== "node-shutdown";
   // Such a task is stopped, which counts as a failure.
-  const isUnhealthy = failsHealth || (hasFailed && wasUnhealthy(after.reason));
+  const isUnhealthy = after.unhealthy === true || (hasFailed && wasUnhealthy(after.reason));
   if (hasFailed && !isUnhealthy) {
     const text = `${name} failed${place}: ${reasonOf(after)}`;
     return [{ kind: "failure", text, ...ids, group: `failure-${service.id}` }];

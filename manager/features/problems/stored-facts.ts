@@ -7,6 +7,7 @@ import { updateReasonIn } from "../../../shared/domain/old-texts/service.ts";
 import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { isHeld, servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
+import { failsHealth } from "../../../shared/domain/tasks/interrupted.ts";
 import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import type { NodeFacts, ServiceFacts, TaskFacts } from "../../../shared/domain/verdict/facts.ts";
 import { roleOf } from "../../../shared/domain/verdict/role.ts";
@@ -54,7 +55,7 @@ export function taskFacts(task: Task): TaskFacts {
     createdMs: task.meta.createdMs,
     message: status.err || undefined,
     reason: status.err ? reasonOf(status) : undefined,
-    unhealthy: status.withdrawn || undefined,
+    unhealthy: failsHealth(status) || undefined,
     check: status.check,
   };
 }

@@ -15,6 +15,11 @@ export function hasUnseenExit(status: Ending): boolean {
   return status.state === "failed" && reasonOf(status)?.kind === "no-container";
 }
 
+/** A node also withdraws a task for a shutdown of its machine, and then calls it interrupted. */
+export function failsHealth({ withdrawn, message }: TaskStatus): boolean {
+  return withdrawn === true && message !== INTERRUPTED;
+}
+
 export function isOwnFailure(status: Ending): boolean {
   const { state, message } = status;
   if (state === "rejected" && reasonOf(status)?.kind === "no-longer-fits") return false;

@@ -73,7 +73,7 @@ export interface TaskFacts {
   readonly message?: string | undefined;
   /** The same as a value. Whoever makes the facts gets it from `reasonOf`. */
   readonly reason?: TaskReason | undefined;
-  /** Its node is about to stop it. */
+  /** It fails its health check, so its node is about to stop it. */
   readonly unhealthy?: true | undefined;
   readonly check?: CheckResult | undefined;
 }

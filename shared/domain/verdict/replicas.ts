@@ -57,6 +57,11 @@ export interface Replicas {
 
 export type NodeOf = (id: string) => NodeFacts | undefined;
 
+/** False for a task that its node is about to stop. */
+export function runsWell({ state, unhealthy, reason }: TaskFacts): boolean {
+  return state === "running" && !unhealthy && reason?.kind !== "node-shutdown";
+}
+
 /** @param tasks the service's own, in any order */
 export function replicasOf(
   service: ServiceFacts,
@@ -69,8 +74,7 @@ export function replicasOf(
   );
   const isAway = ({ node }: TaskFacts): boolean =>
     node !== "" && (nodeOf(node)?.state ?? "down") === "down";
-  const isUp = (task: TaskFacts): boolean =>
-    isWanted(task) && task.state === "running" && !task.unhealthy && !isAway(task);
+  const isUp = (task: TaskFacts): boolean => isWanted(task) && runsWell(task) && !isAway(task);
   // Where one task should serve, the others are ready while one does and they could take over.
   const mustPass =
     service.serve === "one" ? tasks.filter(isUp).every(fails) : service.serve === "all";
@@ -158,7 +162,7 @@ function gapOf(
     return gap(task.state === "complete" ? "ended" : "abandoned");
   }
   if (task.state === "complete" && role === "periodic") return gap("resting");
-  if (isTerminal(task.state) || task.unhealthy) return gap("failed");
+  if (isTerminal(task.state) || (task.state === "running" && !runsWell(task))) return gap("failed");
   if (isAway(task)) return gap("blocked");
   if (fails(task)) return gap("starting");
   // The completed task of a schedule's earlier run stays wanted.
@@ -193,7 +197,7 @@ export function describeGap({ kind, task, before }: Gap, nodeOf: NodeOf): string
   const hostname = node?.name ?? task.node;
   if (kind === "abandoned" || kind === "ended")
     return `its task ${describeEnd(task)}, and is not restarted`;
-  if (task.unhealthy && task.reason?.kind === "node-shutdown")
+  if (task.state === "running" && task.reason?.kind === "node-shutdown")
     return `its task stops, because ${hostname} shuts down`;
   if (task.unhealthy) return `its task fails its health check on ${hostname}`;
   if (isTerminal(task.state)) {

@@ -150,6 +150,12 @@ test.each([
   ["down", "its task fails its health check on host-a", {}, [["1 running", { unhealthy: true }]]],
   [
     "down",
+    "its task stops, because host-a shuts down",
+    {},
+    [["1 running", { reason: { kind: "node-shutdown" } }]],
+  ],
+  [
+    "down",
     "its task exited with code 3, and starts again",
     {},
     [["1 failed shutdown", CRASH], "1 ready ready"],

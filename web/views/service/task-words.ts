@@ -48,8 +48,7 @@ export function taskWord(
   if (outOfTouch) return ["Out of touch", tone];
   if (isShaky && mark === "running") return ["Running again", "warning"];
   if (isShaky && mark === "starting") return ["Restarting", "warning"];
-  const stops = mark === "ended" || task.reason?.kind === "node-shutdown";
-  if (state === "running" && stops) return ["Stopping", tone];
+  if (state === "running" && mark === "ended") return ["Stopping", tone];
   if (check?.passes && mark === "running") return ["Serving", tone];
   if (check && mark === "running")
     return serve === "one" && !check.isUnfit ? ["Standby", "idle"] : ["Not serving", "warning"];

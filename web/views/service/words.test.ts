@@ -64,6 +64,7 @@ test.each([
   [{ state: "complete", exitCode: 0 }, "Completed: "],
   [{ desired: "shutdown" }, "Stopping: "],
   [{ unhealthy: true }, "Unhealthy: "],
+  [{ reason: { kind: "node-shutdown" } }, "Stopping: "],
   [{ outOfTouch: true, message: "node a is down" }, "Out of touch: node a is down"],
 ])("words the task %j", (fields, expected) => {
   const task = liveTask(fields);
