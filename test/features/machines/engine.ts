@@ -51,46 +51,68 @@ function visit(stage: Stage): () => Promise<readonly string[]> {
   };
 }
 
+async function losesRuntime(stage: Stage, program: string): Promise<void> {
+  const { worker } = stage;
+  const services = {
+    web: { ...SERVER, ports: ["8081:80"], healthcheck: { test: "test ! -e /sick", ...OFTEN } },
+    api: {
+      ...SERVER,
+      ports: ["8082:80"],
+      deploy: { ...ON_WORKER, labels: { "skep.lb.check": "cmd:true" } },
+    },
+  };
+  await ok(stage.skepIn(stage.project("shop", { services }), "up"));
+  await stage.well(SOON_MS);
+  const before = await tasksOf(stage, "shop_web", "shop_api");
+  const path = await worker.runOk("sh", "-c", `command -v ${program}`);
+  const stopVisits = visit(stage);
+  try {
+    await worker.runOk("mv", path, `${path}.away`);
+    const problem = await problemOf(stage, /engine of b cannot start processes/, SOON_MS);
+    assert.match(problem.cause, new RegExp(program));
+    await eventually(
+      "b is sick",
+      SOON_MS,
+      async () => assert.match(await ok(stage.skep("node", "ls")), /engine broken/) ?? true,
+    );
+    console.log((await stage.skep("status")).stdout);
+    await worker.runOk("systemctl", "restart", "skepd");
+    await delay(20_000);
+    await problemOf(stage, /cannot start processes/, SOON_MS);
+  } finally {
+    await worker.runOk("mv", `${path}.away`, path);
+    await stage.well(SOON_MS).finally(stopVisits);
+  }
+  assert.deepEqual(await stopVisits(), []);
+  assert.equal(await tasksOf(stage, "shop_web", "shop_api"), before);
+  assert.equal(await worker.engine("ps", "-aq", "--filter", "label=skep.probe"), "");
+}
+
+/** Lost rules and a missing crun are problems of a worker with Podman, and neither costs a task. */
+export async function breaksPodman(stage: Stage): Promise<void> {
+  const { manager, worker, laptop } = stage;
+  const web = { ...SERVER, ports: ["8083:80"] };
+  await ok(stage.skepIn(stage.project("rules", { services: { web } }), "up"));
+  const id = await worker.engine("ps", "-q", "-f", "name=rules_web");
+  await worker.runOk("nft", "flush", "ruleset");
+  const { next } = await problemOf(stage, /engine of b has lost its firewall rules/, SOON_MS);
+  await worker.runOk("sh", "-c", next.command);
+  await stage.well(SOON_MS);
+  await eventually("the task has its networks", SOON_MS, async () => {
+    await worker.engine("exec", id, "ping", "-c1", "-W3", ROUTER_ADDRESS);
+    await worker.engine("exec", id, "wget", "-q", "-T3", "-O-", "http://web/");
+    for (const { station } of [manager, worker])
+      await laptop.runOk("curl", "-fsS", "-m", "3", `http://${station.address}:8083/`);
+    return true;
+  });
+  await losesRuntime(stage, "crun");
+}
+
 export const ENGINE: Sequences = {
   M3: {
     title:
       "while runc is missing, no task ends or loses its traffic, and the problem names the engine",
-    async play(stage) {
-      const { worker } = stage;
-      const services = {
-        web: { ...SERVER, ports: ["8081:80"], healthcheck: { test: "test ! -e /sick", ...OFTEN } },
-        api: {
-          ...SERVER,
-          ports: ["8082:80"],
-          deploy: { ...ON_WORKER, labels: { "skep.lb.check": "cmd:true" } },
-        },
-      };
-      await ok(stage.skepIn(stage.project("shop", { services }), "up"));
-      await stage.well(SOON_MS);
-      const before = await tasksOf(stage, "shop_web", "shop_api");
-      const runc = await worker.runOk("sh", "-c", "command -v runc");
-      const stopVisits = visit(stage);
-      try {
-        await worker.runOk("mv", runc, `${runc}.away`);
-        const problem = await problemOf(stage, /engine of b cannot start processes/, SOON_MS);
-        assert.match(problem.cause, /runc/);
-        await eventually(
-          "b is sick",
-          SOON_MS,
-          async () => assert.match(await ok(stage.skep("node", "ls")), /engine broken/) ?? true,
-        );
-        console.log((await stage.skep("status")).stdout);
-        await worker.runOk("systemctl", "restart", "skepd");
-        await delay(20_000);
-        await problemOf(stage, /cannot start processes/, SOON_MS);
-      } finally {
-        await worker.runOk("mv", `${runc}.away`, runc);
-        await stage.well(SOON_MS).finally(stopVisits);
-      }
-      assert.deepEqual(await stopVisits(), []);
-      assert.equal(await tasksOf(stage, "shop_web", "shop_api"), before);
-      assert.equal(await worker.engine("ps", "-aq", "--filter", "label=skep.probe"), "");
-    },
+    play: (stage) => losesRuntime(stage, "runc"),
   },
   "M3-own": {
     title: "a health command that is missing, or that meets the task's limits, ends the task",

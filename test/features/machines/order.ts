@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { Machine } from "../../lib/hosts/machines.ts";
 import { eventually } from "../../lib/wait.ts";
 import { ok } from "../volumes/sequences/stage.ts";
+import { breaksPodman } from "./engine.ts";
 import { IMAGE, type Sequences, SOON_MS, type Stage } from "./stage.ts";
 
 interface Seconds {
@@ -132,7 +133,20 @@ async function reboots(stage: Stage, machine: Machine, seconds: Seconds): Promis
 
 async function restartsSkepd(shop: Shop, machine: Machine): Promise<void> {
   const before = await machine.engine("ps", "-q");
-  await machine.runOk("systemctl", "restart", "skepd");
+  const slowStop = "/run/systemd/system/skepd.service.d/slow.conf";
+  machine.write(
+    slowStop,
+    `[Service]\nExecStop=sh -c 'while test -e ${slowStop}; do sleep 1; done'\n`,
+  );
+  await machine.runOk("sh", "-ec", "systemctl daemon-reload; systemctl restart --no-block skepd");
+  await machine.engine("run", "--rm", IMAGE, "true");
+  const state = await machine.runOk("systemctl", "show", "-P", "SubState", "skepd");
+  assert.equal(state, "stop", "a container starts while skepd stops");
+  await machine.runOk(
+    "sh",
+    "-ec",
+    `rm ${slowStop}; systemctl start skepd; systemctl daemon-reload`,
+  );
   assert.equal(await machine.engine("ps", "-q"), before);
   assert.deepEqual(shop.events, []);
 }
@@ -195,10 +209,12 @@ export const ORDER: Sequences = {
     },
   },
   podman: {
-    title: "systemd leaves the scopes of Podman's containers to skepd",
+    title: "systemd leaves the scopes of Podman's containers to skepd, and its faults end no task",
     machines: { systems: ["prepared", "podman"] },
     async play(stage) {
       await restartsSkepd(await reboots(stage, stage.worker, QUICK), stage.worker);
+      await stage.removeServices();
+      await breaksPodman(stage);
     },
   },
 };
