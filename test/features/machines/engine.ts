@@ -76,7 +76,8 @@ async function losesRuntime(stage: Stage, program: string): Promise<void> {
       async () => assert.match(await ok(stage.skep("node", "ls")), /engine broken/) ?? true,
     );
     console.log((await stage.skep("status")).stdout);
-    await worker.runOk("systemctl", "restart", "skepd");
+    // Podman's service ends without a client, and can't start again without crun.
+    if (program === "runc") await worker.runOk("systemctl", "restart", "skepd");
     await delay(20_000);
     await problemOf(stage, /cannot start processes/, SOON_MS);
   } finally {
