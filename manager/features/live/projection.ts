@@ -14,8 +14,8 @@ import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
 import type { Labels } from "../../../shared/domain/spec.ts";
 import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { publishedSpec } from "../../../shared/domain/specs/served-spec.ts";
-import { failsHealth } from "../../../shared/domain/tasks/interrupted.ts";
 import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
+import { failsHealth } from "../../../shared/domain/tasks/interrupted.ts";
 import type {
   LiveChanges,
   LiveNode,
