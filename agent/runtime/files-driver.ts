@@ -27,14 +27,15 @@ const COMMAND_BOUND_MS = 30_000;
 const TMPFS_OPTIONS = "size=512m,mode=0700,nosuid,nodev,noexec";
 
 export class TaskFiles {
-  readonly #folder: string;
+  /** No other skepd uses it. */
+  readonly folder: string;
   #mounted: Promise<void> | null = null;
   #executable: Promise<void> | null = null;
   readonly #logger: Logger | undefined;
 
   constructor(runFolder: string, logger?: Logger) {
     this.#logger = logger;
-    this.#folder = join(runFolder, "files");
+    this.folder = join(runFolder, "files");
   }
 
   /** Returns the same paths for the same task. */
@@ -44,13 +45,13 @@ export class TaskFiles {
       ...task.configs.map((file) => ({ file, target: targetOf(file, "/") })),
     ];
     if (files.length === 0) return [];
-    this.#mounted ??= ensureMemory(this.#folder).catch((error: unknown) => {
+    this.#mounted ??= ensureMemory(this.folder).catch((error: unknown) => {
       this.#mounted = null;
       throw error;
     });
     await this.#mounted;
     if (task.configs.some(({ mode }) => (mode & 0o111) !== 0)) await this.#allowPrograms();
-    const folder = join(this.#folder, task.task.id);
+    const folder = join(this.folder, task.task.id);
     await mkdir(folder, { recursive: true, mode: 0o700 });
     return Promise.all(
       files.map(async ({ file, target }, index) => {
@@ -63,7 +64,7 @@ export class TaskFiles {
 
   /** A failure rejects no task, because many files have the mode of a program and are only read. */
   #allowPrograms(): Promise<void> {
-    this.#executable ??= ensureExecutable(this.#folder).catch((error: unknown) => {
+    this.#executable ??= ensureExecutable(this.folder).catch((error: unknown) => {
       this.#executable = null;
       this.#logger?.warn({ err: messageOf(error) }, "tasks may be unable to execute their configs");
     });
@@ -71,11 +72,11 @@ export class TaskFiles {
   }
 
   async remove(taskId: TaskId): Promise<void> {
-    await rm(join(this.#folder, taskId), { recursive: true, force: true });
+    await rm(join(this.folder, taskId), { recursive: true, force: true });
   }
 
   async keepOnly(taskIds: ReadonlySet<string>): Promise<void> {
-    const present = await readdir(this.#folder).catch(() => []);
+    const present = await readdir(this.folder).catch(() => []);
     const stale = present.filter((name) => !taskIds.has(name));
     await Promise.all(stale.map((name) => this.remove(name as TaskId)));
   }

@@ -125,7 +125,7 @@ export class DockerRuntime implements Runtime {
     this.#life = new EngineLife(this.#client, options.clock, options.clock.now() - uptime() * 1000);
     this.#containers = new TaskContainers(this.#client, this.#life, options.clock);
     this.#pauses = new Pauses(options.clock);
-    this.#probe = new StartProbe(this.#client, options.clock, options.logger);
+    this.#probe = new StartProbe(this.#client, options.files.folder, options.clock, options.logger);
     this.#health = new HealthFilter(this.#pauses, this.#probe, options.clock);
     this.#networks = new NodeLocalNetworks(this.#client);
     this.#files = new ContainerFiles(this.#client, options.files);

@@ -13,8 +13,11 @@ const NO_RUNC = 'OCI runtime create failed: exec: "runc": executable file not fo
 function start() {
   const clock = new HandClock();
   const engine = { error: undefined, probes: 0, containers: 0, command: "" };
-  const call = async (method, path, { body }) => {
-    if (method === "GET") return Array(engine.containers).fill({ Id: "probe" });
+  const call = async (method, path, { body, query }) => {
+    if (method === "GET") {
+      expect(JSON.parse(query.filters)).toEqual({ label: ["skep.probe=own"] });
+      return Array(engine.containers).fill({ Id: "probe" });
+    }
     if (method === "DELETE") return void engine.containers--;
     if (path.endsWith("/start")) await engine.onStart?.();
     if (path.endsWith("/start") && engine.containers === 0) throw new EngineError(404, "gone");
@@ -23,12 +26,13 @@ function start() {
         engine.error ?? new EngineError(400, `stat ${engine.command}: no such file or directory`)
       );
     if (body.Image === "damaged") throw new EngineError(500, "layer does not exist");
+    expect(body.Labels).toEqual({ "skep.probe": "own" });
     engine.probes++;
     engine.containers++;
     engine.command = body.Entrypoint[0];
     return { Id: "probe" };
   };
-  const probe = new StartProbe({ call }, clock, silentLogger);
+  const probe = new StartProbe({ call }, "own", clock, silentLogger);
   onTestFinished(() => probe.close());
   const filter = new HealthFilter(new Pauses(clock), probe, clock);
   const Log = [];

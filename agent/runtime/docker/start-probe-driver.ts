@@ -17,7 +17,6 @@ const CONTAINER = {
   User: "0",
   WorkingDir: "/",
   Healthcheck: { Test: ["NONE"] },
-  Labels: { [LABEL]: "engine" },
   HostConfig: { NetworkMode: "none", LogConfig: { Type: "none" } },
 };
 const TIMEOUT_MS = 30_000;
@@ -28,6 +27,7 @@ export class StartProbe {
   /** The engine's error, while it can't start processes. */
   fault: string | undefined;
   readonly #client: Pick<EngineClient, "call">;
+  readonly #owner: string;
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #closed = new AbortController();
@@ -39,7 +39,9 @@ export class StartProbe {
   #again: Timer | undefined;
   #soundImage: string | undefined;
 
-  constructor(client: Pick<EngineClient, "call">, clock: Clock, logger: Logger) {
+  /** @param owner tells this skepd's probes from those of others on the same engine */
+  constructor(client: Pick<EngineClient, "call">, owner: string, clock: Clock, logger: Logger) {
+    this.#owner = owner;
     this.#client = client;
     this.#clock = clock;
     this.#logger = logger;
@@ -98,7 +100,11 @@ export class StartProbe {
     // Containers must not pile up in an engine that hangs.
     await this.#removal;
     try {
-      const body = { ...CONTAINER, Image: this.#soundImage ?? image };
+      const body = {
+        ...CONTAINER,
+        Image: this.#soundImage ?? image,
+        Labels: { [LABEL]: this.#owner },
+      };
       const { Id } = await this.#post<{ readonly Id: string }>("/containers/create", body);
       await this.#post(`/containers/${Id}/start`);
       return undefined;
@@ -118,7 +124,7 @@ export class StartProbe {
     return this.#client.call("POST", path, { body, timeoutMs: TIMEOUT_MS }, this.#closed.signal);
   }
 
-  /** Removes the containers of all probes, also of those that the end of skepd or the engine cut short. */
+  /** Removes the containers of its probes, also of those that an end of skepd or the engine cut short. */
   sweep(): void {
     if (this.#running !== undefined) return;
     this.#removal = this.#removal
@@ -130,7 +136,7 @@ export class StartProbe {
 
   async #removeAll(): Promise<void> {
     const { signal } = new AbortController();
-    const query = { all: true, filters: JSON.stringify({ label: [LABEL] }) };
+    const query = { all: true, filters: JSON.stringify({ label: [`${LABEL}=${this.#owner}`] }) };
     const all = this.#client.call<EngineListItem[]>("GET", "/containers/json", { query }, signal);
     const request = { query: { force: true, v: true }, expected: [404, 409] };
     for (const { Id } of await all)
