@@ -48,7 +48,7 @@ export function engineFindings(scene: Scene, silent: ReadonlySet<NodeId>): reado
     ],
     next: {
       text: `On ${names}, see what happened to the engine, and start it again.`,
-      command: sh`systemctl status docker`,
+      command: sh`systemctl status --all 'docker.*' 'podman.*'`,
     },
     services: [],
     nodes: nodes.map(nodeSubject),
