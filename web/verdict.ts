@@ -70,6 +70,7 @@ export function lastedAt({ startedMs, endedMs }: Problem, at: Instant): boolean 
 
 const NODE_KINDS: readonly ProblemKind[] = [
   "lost-node",
+  "reboot",
   "quorum",
   "second-cluster",
   "engine",

@@ -17,6 +17,7 @@ import { disks } from "../features/problems/disks/capability.ts";
 import { engineCheck } from "../features/problems/engine-check/capability.ts";
 import { mountCheck } from "../features/problems/mount-check/capability.ts";
 import { portCheck } from "../features/problems/port-check/capability.ts";
+import { rebootCheck } from "../features/problems/reboot-check/capability.ts";
 import { edge } from "../features/sites/capability.ts";
 import { floatingAddresses } from "../features/sites/floating/capability.ts";
 import { volumeBackups } from "../features/volume-backups/capability.ts";
@@ -47,6 +48,7 @@ export function listCapabilities(
     engineCheck,
     mountCheck,
     portCheck,
+    rebootCheck,
     loadSignals,
     containerAttachments,
     volumeTransfers({ snapshot: snapshotFiller }),

@@ -3,23 +3,27 @@
 import type { ApiInfo, ApiNode } from "../../shared/domain/api/api-types.ts";
 import type { CliContext } from "../context/context.ts";
 
-export async function selfId(context: CliContext): Promise<string> {
+type Caller = Pick<CliContext, "api">;
+
+export async function selfId(context: Caller): Promise<string> {
   const info = await context.api().call<ApiInfo>("/info");
   return info.Swarm.NodeID;
 }
 
-export async function getNode(context: CliContext, name: string): Promise<ApiNode> {
+/** @param prefix of the paths of a plan */
+export async function getNode(context: Caller, name: string, prefix = ""): Promise<ApiNode> {
   const id = name === "self" ? await selfId(context) : name;
-  return context.api().call<ApiNode>(`/nodes/${encodeURIComponent(id)}`);
+  return context.api().call<ApiNode>(`${prefix}/nodes/${encodeURIComponent(id)}`);
 }
 
 export async function updateNode(
-  context: CliContext,
+  context: Caller,
   name: string,
   change: (spec: ApiNode["Spec"]) => object,
+  prefix = "",
 ): Promise<void> {
-  const node = await getNode(context, name);
-  await context.api().call(`/nodes/${node.ID}/update`, {
+  const node = await getNode(context, name, prefix);
+  await context.api().call(`${prefix}/nodes/${node.ID}/update`, {
     method: "POST",
     query: { version: node.Version.Index },
     body: change(node.Spec),

@@ -3,6 +3,8 @@
 import type { Command } from "commander";
 import type { ApiNode } from "../../shared/domain/api/api-types.ts";
 import { EDGE_LABEL, edgeLabelWarning } from "../../shared/domain/nodes/edge-nodes.ts";
+import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
+import type { ProblemList } from "../../shared/domain/verdict/problem.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { nodeTroubleOf } from "../api/api-verdict.ts";
 import { getNode, selfId, updateNode } from "../api/node-calls.ts";
@@ -13,6 +15,7 @@ import { parsePairs } from "../base/units.ts";
 import type { CliContext, ListOptions } from "../context/context.ts";
 import { gather, warn } from "../context/context.ts";
 import { registerNodeAdd } from "../features/setup/command.ts";
+import { registerReboot } from "../features/setup/reboot/command.ts";
 import { registerRetire } from "../features/setup/retire/command.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 
@@ -35,7 +38,8 @@ export function registerNode(program: Command, context: CliContext): void {
     columns: COLUMNS,
     rowsOf: async (nodes, options) => {
       const self = await selfId(context);
-      return nodes.map((one) => nodeRow(one, one.ID === self, options));
+      const due = isForPeople(options) ? await needingReboot(context) : [];
+      return nodes.map((one) => nodeRow(one, one.ID === self, due.includes(one.ID), options));
     },
   });
   addInspect(node, context, (name) => getNode(context, name))
@@ -46,6 +50,7 @@ export function registerNode(program: Command, context: CliContext): void {
     .argument("[node]", "id or hostname", "self");
   registerNodeAdd(node, context);
   registerUpdates(node, context);
+  registerReboot(node, context);
   registerRetire(node, context);
   addRemove(node, context, "/nodes")
     .description("Remove nodes that have left")
@@ -108,13 +113,28 @@ function registerUpdates(node: Command, context: CliContext): void {
   }
 }
 
-function nodeRow(node: ApiNode, isSelf: boolean, { format, quiet }: ListOptions): OutputRow {
-  // Scripts need the bare id.
-  const forPeople = format === undefined && quiet !== true;
+/** Scripts need the bare id and state. */
+function isForPeople({ format, quiet }: ListOptions): boolean {
+  return format === undefined && quiet !== true;
+}
+
+/** Returns their ids. A task's socket or a proxy may refuse the list, which only costs the note. */
+async function needingReboot(context: CliContext): Promise<readonly string[]> {
+  try {
+    const { needReboot = [] } = await context.api().call<ProblemList>("/skep/v1/problems");
+    return needReboot.map(({ id }) => id);
+  } catch (error) {
+    if (error instanceof CliError) return [];
+    throw error;
+  }
+}
+
+function nodeRow(node: ApiNode, isSelf: boolean, isDue: boolean, options: ListOptions): OutputRow {
+  const forPeople = isForPeople(options);
   return {
     ID: isSelf && forPeople ? `${node.ID} *` : node.ID,
     Hostname: node.Description?.Hostname ?? "",
-    Status: `${capital(node.Status.State)}${forPeople ? troubleOf(node) : ""}`,
+    Status: `${capital(node.Status.State)}${forPeople ? troubleOf(node, isDue) : ""}`,
     Availability: capital(node.Spec.Availability ?? ""),
     ManagerStatus: managerStatus(node),
     EngineVersion: node.Description?.Engine?.EngineVersion ?? "",
@@ -131,11 +151,13 @@ const SICK_NOTES = {
   processes: "engine broken",
 };
 
-function troubleOf(node: ApiNode): string {
+function troubleOf(node: ApiNode, needsReboot: boolean): string {
+  if (rebootOf(node.Spec) !== undefined) return " (rebooting)";
   const { sickness, reason } = nodeTroubleOf(node);
   if (sickness !== undefined) return ` (${SICK_NOTES[sickness] ?? "sick"})`;
   const lacksAddress = reason?.kind === "address-gone" || reason?.kind === "address-taken";
-  return lacksAddress ? " (no address)" : "";
+  if (lacksAddress) return " (no address)";
+  return needsReboot ? " (needs reboot)" : "";
 }
 
 function managerStatus(node: ApiNode): string {

@@ -77,7 +77,10 @@ async function execute(
       await consensus.removeMember(action.raftId);
       return;
     case "transfer-leadership":
-      logger.info({ node: action.nodeId }, "this manager is demoted: transferring the leadership");
+      logger.info(
+        { node: action.nodeId },
+        "this manager is demoted or reboots: transferring the leadership",
+      );
       await consensus.transferLeadership();
       return;
   }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { NodeRole } from "../../shared/domain/objects.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
+import { drainedFor, rebootAt } from "../../test/lib/reboot.ts";
 import type { RaftMember } from "../raft/consensus.ts";
 import { planRoles, RECONCILE_MS, type RoleNode, type RolePlan } from "./role-manager.ts";
 
@@ -156,4 +157,17 @@ describe("role changes", () => {
     expect(plan.actions).toEqual([removeX]);
     expect(plan.waitingOn).toEqual([{ nodeId: "y", why: "quorum" }]);
   });
+});
+
+test("K transfers the lead of a node that is drained to reboot, if another manager can take it", () => {
+  const actions = (spec: RoleNode["spec"], others: readonly RaftMember[]) => {
+    const nodes = [{ ...leaderNode, spec }, ...others.map(() => thirdNode)];
+    const members = [leaderMember, ...others];
+    return planRoles({ nodes, members, selfRaftId: 1, canRemove: () => true }, NOW).actions;
+  };
+  const leaving = drainedFor(leaderNode.spec, rebootAt("leaving"));
+  expect(actions(leaving, [third])).toEqual([{ kind: "transfer-leadership", nodeId: LEADER }]);
+  expect(actions(leaving, [])).toEqual([]);
+  expect(actions(leaving, [{ ...third, reachable: false }])).toEqual([]);
+  expect(actions({ ...leaderNode.spec, Availability: "drain" }, [third])).toEqual([]);
 });

@@ -13,8 +13,10 @@
  * | H   | manager | manager | yes            | copy `manager` {raftId, addr} from Raft        |
  * | I   | manager | manager | no             | clear `manager`, if set                        |
  * | J   | (gone)  |         | yes            | remove it from Raft, as in B, C and D          |
+ * | K   | manager | manager | this manager   | transfer the lead if it is drained to reboot   |
  */
 
+import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import type { Node, NodeRole } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
@@ -85,10 +87,19 @@ export function planRoles(view: RoleView, now: Instant): RolePlan {
   }
   // Row J.
   leaving.push(...memberOf.values());
-  const change = chooseRemoval(leaving, view, waitingOn);
+  const change = chooseRemoval(leaving, view, waitingOn) ?? leadBeforeReboot(view);
   if (change !== undefined) actions.push(change);
   const looksAgain = change !== undefined || waitingOn.some(({ why }) => why !== "certificate");
   return { actions, waitingOn, wakeAt: looksAgain ? now + RECONCILE_MS : null };
+}
+
+/** Row K. */
+function leadBeforeReboot({ nodes, members, selfRaftId }: RoleView): RoleAction | undefined {
+  const self = nodes.find(({ manager }) => manager?.raftId === selfRaftId);
+  if (self?.spec.Availability !== "drain" || rebootOf(self.spec) === undefined) return undefined;
+  const canLead = (one: RaftMember): boolean =>
+    one.raftId !== selfRaftId && one.reachable && !one.learner;
+  return members.some(canLead) ? { kind: "transfer-leadership", nodeId: self.id } : undefined;
 }
 
 function setNode(

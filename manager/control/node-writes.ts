@@ -4,6 +4,7 @@ import { BUILDER_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { EDGE_LABEL } from "../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import { DOWN_BECAUSE } from "../../shared/domain/nodes/node-absence.ts";
+import { REBOOT_LABEL, rebootOf, withReboot } from "../../shared/domain/nodes/node-reboot.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import { NODE_SPEC, type NodeSpec } from "../../shared/domain/spec.ts";
 import { lifeOf } from "../../shared/node/pki.ts";
@@ -54,8 +55,18 @@ export function updateNode(
   tx.update("node", {
     ...node,
     ...decidedOn(tx, node, versionIndex),
-    spec: withCleanEdgeLabel(withCleanLabel(spec, node.spec), node.spec),
+    spec: withCleanEdgeLabel(
+      withCleanLabel(withoutEndedReboot(spec, node.spec), node.spec),
+      node.spec,
+    ),
   });
+}
+
+/** An operator who chooses another availability takes the node away from `skep node reboot`. */
+function withoutEndedReboot(spec: NodeSpec, stored: NodeSpec): NodeSpec {
+  const isSame = spec.Labels?.[REBOOT_LABEL] === stored.Labels?.[REBOOT_LABEL];
+  const ends = isSame && spec.Availability !== stored.Availability && rebootOf(stored);
+  return ends ? withReboot(spec, undefined) : spec;
 }
 
 /** Nodes trust a builder only for `on`. A stored `true` must not gain that trust unasked. */

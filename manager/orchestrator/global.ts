@@ -1,6 +1,7 @@
 /** Plans global services: one task on each eligible node. */
 
 import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
+import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
@@ -29,7 +30,8 @@ export type Participation =
 
 export function participation(node: Node | undefined, service: Service): Participation {
   const constraints = servedSpec(service).TaskTemplate?.Placement?.Constraints;
-  return node !== undefined && nodeMeets(constraints, node) ? availabilityOf(node) : "none";
+  if (node === undefined || !nodeMeets(constraints, node)) return "none";
+  return rebootOf(node.spec)?.keeps.includes(service.id) ? "paused" : availabilityOf(node);
 }
 
 function availabilityOf(node: Node | undefined): Participation {

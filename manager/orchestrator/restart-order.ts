@@ -15,6 +15,7 @@ import { dependenciesOf } from "../../shared/domain/labels/after-labels.ts";
 import { failsCheck } from "../../shared/domain/labels/check-labels.ts";
 import type { Dependency, StartCondition } from "../../shared/domain/labels/start-condition.ts";
 import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
+import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import { sicknessOf } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isHandover } from "../../shared/domain/task-reasons/reason.ts";
@@ -161,8 +162,9 @@ function lastEndOf({ tasks }: Slot, { nodes }: PlanContext): End | undefined {
     if (message === INTERRUPTED) return { cause: "interruption", atMs };
     if (endedByItself(task) || message === KILLED || withdrawn) return { cause: "crash", atMs };
     if (!hasRun(task)) continue;
-    if (isTerminal(state)) return { cause: "request", atMs };
     const node = nodes.get(task.nodeId);
+    if (isTerminal(state))
+      return { cause: rebootOf(node?.spec) ? "interruption" : "request", atMs };
     if (isUnreachable(node)) return { cause: "interruption", atMs: node?.downSinceMs ?? atMs };
   }
   return undefined;

@@ -5,6 +5,7 @@
 
 import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
 import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
+import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { orderOf } from "../../shared/domain/specs/update-order.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
@@ -26,6 +27,7 @@ export function runsUntilReplaced({ view, context }: Plan, service: Service, tas
     !hasFixedAddress(service.spec) &&
     task.status.state === "running" &&
     !isUnreachable(context.nodes.get(task.nodeId)) &&
+    rebootOf(context.nodes.get(task.nodeId)?.spec)?.step !== "stopping" &&
     restartRulesOf(service.spec).condition !== "none"
   );
 }

@@ -4,7 +4,8 @@
  */
 
 import { isUnreachable, mustStop } from "../../shared/domain/nodes/node-absence.ts";
-import type { Service, Task } from "../../shared/domain/objects.ts";
+import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
+import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { pinnedNodeOf } from "../../shared/domain/specs/migration-stage.ts";
 import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import {
@@ -53,14 +54,14 @@ export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): 
     if (!isWanted(task) || (goal === "complete" && task.status.state === "complete")) continue;
     const node = nodes.get(task.nodeId);
     const drains = node?.spec.Availability === "drain";
-    const awaitsMove = drains && isOnNode(task) && plan.context.leavesByMove?.(service) === true;
+    const runsOn = drains && isOnNode(task) && outlastsDrain(plan, service, node);
     const isUnassigned = !isOnNode(task) && !isTerminal(task.status.state);
     // A migration would give its replacement the same node, which would be replaced at once, for ever.
     const awaitsNode = isUnassigned && task.nodeId === pinnedNodeOf(service, task.slot);
     const isStranded =
-      task.nodeId !== "" && !awaitsNode && (awaitsMove ? isUnreachable(node) : isLost(node));
+      task.nodeId !== "" && !awaitsNode && (runsOn ? isUnreachable(node) : isLost(node));
     // A drain asks for the task's end, also on a node that is down.
-    const isDrained = drains && !awaitsMove && service.schedule === undefined;
+    const isDrained = drains && !runsOn && service.schedule === undefined;
     if (plan.isOutOfTouch(task) && !isDrained) {
       planGap(plan, service, slot, task, goal);
     } else if (isStranded && runsUntilReplaced(plan, service, task)) {
@@ -69,6 +70,11 @@ export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): 
       if (takeTurn(plan, [task])) planRestart(plan, service, slot, task, isStranded, goal);
     } else planStart(plan, service, slot, task, goal);
   }
+}
+
+/** True if a move of its volumes stops the task later, or the reboot of its node does. */
+function outlastsDrain({ context }: Plan, service: Service, { spec }: Node): boolean {
+  return rebootOf(spec)?.keeps.includes(service.id) ?? context.leavesByMove?.(service) === true;
 }
 
 /** For a task that has not ended, and whose node may keep it. */

@@ -4,6 +4,7 @@ import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { runOf } from "../../shared/domain/labels/run-label.ts";
 import { ownerOfStep } from "../../shared/domain/labels/step-label.ts";
 import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
+import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { succeeds } from "../../shared/domain/tasks/successor.ts";
@@ -36,8 +37,15 @@ export function needsOf(view: VolumeView, task: Task): readonly Need[] {
     .filter((use) => view.isHomed(use) || view.isKeeper(use))
     .map((use) => {
       const { name } = use.volume;
-      return { name, home: currentHome(view, name), ...view.rulesOf(asOwners(view, use)) };
+      const [home, rules] = [currentHome(view, name), view.rulesOf(asOwners(view, use))];
+      return { name, home, ...rules, waits: rules.waits || awaitsReboot(view, task, home) };
     });
+}
+
+/** A home that reboots is awaited whatever the cluster says, unless the service can do without it. */
+function awaitsReboot(view: VolumeView, task: Task, home: VolumeHome | undefined): boolean {
+  if (!binds(home) || rebootOf(view.nodeOf(home.nodeId)?.spec) === undefined) return false;
+  return labelOf(view.service(task.serviceId)?.spec ?? {}, VOLUME_LABEL) !== "anywhere";
 }
 
 /** True if the task is the one of several replicas that stays with a volume's data. */

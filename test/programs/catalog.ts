@@ -15,6 +15,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/setup/scenario.ts",
       "follows the tutorial from bare servers to a site, interrupts `skep setup`, and upgrades",
     ],
+    reboots: [
+      "features/setup/reboots/scenario.ts",
+      "upgrades and reboots three machines under a site and two databases, and prints each gap",
+    ],
     "api-sockets": [
       "features/api-sockets/scenario.ts",
       "uses the tasks' Docker sockets on every runtime, while daemons and leaders come and go",

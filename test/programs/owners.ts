@@ -108,7 +108,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   settings: { onHosts: '"diff", "--exit-code"', scenarios: ["stacks"], tests: e2e("plan") },
   setup: {
     onHosts: '"retire"',
-    scenarios: ["setup"],
+    scenarios: ["setup", "reboots"],
     paths: [...PACKAGES, "docs/start/tutorial.md"],
   },
   sites: {

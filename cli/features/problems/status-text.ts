@@ -98,11 +98,14 @@ function writerLines({ twinWriters = [] }: ProblemList, style: Style): readonly 
 }
 
 function noticeLines(
-  { backups, indispensable, atMs }: ProblemList,
+  { backups, indispensable, needReboot = [], atMs }: ProblemList,
   style: Style,
 ): readonly string[] {
   const more = indispensable?.nodes.length ? "; see `skep status --without NODE`" : "";
+  const names = fewOf(needReboot.map(({ name }) => name)).join(", ");
+  const reboot = `needed by ${names}; see \`skep node reboot --all --if-needed\``;
   return [
+    ...labelled("Reboot", names === "" ? [] : wrapped(reboot, style)),
     ...labelled("Failover", indispensable ? wrapped(indispensable.text + more, style) : []),
     ...labelled("Backups", backups ? wrapped(coverageText(backups, atMs), style) : []),
   ];

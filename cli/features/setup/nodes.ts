@@ -9,6 +9,10 @@ export function isReady({ Status }: ApiNode): boolean {
   return Status.State === "ready";
 }
 
+export function isDown({ Status }: ApiNode): boolean {
+  return Status.State === "down";
+}
+
 /** A demoted node is a manager until it has left Raft. */
 export function isManager({ Spec, ManagerStatus }: ApiNode): boolean {
   return Spec.Role === "manager" || ManagerStatus !== undefined;

@@ -37,7 +37,8 @@ export async function watchQuorum(ports: QuorumPorts, signal: AbortSignal): Prom
     return (receiver, outbox) => {
       // After a restart of this manager, the same outage may have another id.
       const begun = outbox.problems.find(({ goneMs }) => goneMs === undefined);
-      const problems = lost.map((one) => ({ ...one, id: begun?.listedId ?? one.id }));
+      const due = lost.filter(({ isExpected }) => begun || !isExpected);
+      const problems = due.map((one) => ({ ...one, id: begun?.listedId ?? one.id }));
       const open = problemsFor(receiver, outbox, all).length;
       return { cluster, manager, problems: speaks || begun ? problems : [], open };
     };

@@ -29,6 +29,7 @@ export function problemsFor(
   const told = new Set(outbox.problems.flatMap((one) => (one.told ? one.listedId : [])));
   return problems
     .filter((one) => severity === "warning" || one.severity === "critical" || told.has(one.id))
+    .filter((one) => !one.isExpected || told.has(one.id))
     .map((problem) => {
       const { logLines, healthOutput, ...facts } = problem.evidence;
       return {

@@ -22,7 +22,14 @@ const MAX_SERVICES = 8;
 const MAX_TITLE = 200;
 const MAX_CAUSE = 400;
 /** The services of these problems are only consequences, which come and go. */
-const ABOUT_NODES: readonly ProblemKind[] = ["lost-node", "quorum", "engine", "disk", "edge"];
+const ABOUT_NODES: readonly ProblemKind[] = [
+  "lost-node",
+  "reboot",
+  "quorum",
+  "engine",
+  "disk",
+  "edge",
+];
 
 /** Brings the tracked problems in line with those that last now. */
 export function track(outbox: Outbox, problems: readonly Problem[], now: Instant): Outbox {

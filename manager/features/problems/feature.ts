@@ -29,6 +29,7 @@ import {
   CLOSED_PORTS_TOPIC,
   type ClosedPorts,
 } from "../../../shared/features/problems/ports-topic.ts";
+import { NEEDS_REBOOT_TOPIC } from "../../../shared/features/problems/reboot-topic.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { conform, object, string } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
@@ -42,6 +43,7 @@ import type { ViewReader } from "../../topics/duty-views.ts";
 import { CLOSED_PORTS } from "./closed-ports.ts";
 import { ENGINE_FAULTS } from "./engine-faults.ts";
 import { LOCAL_BACKUP_ERRORS } from "./local-backups.ts";
+import { NEEDS_REBOOT } from "./reboots.ts";
 import { shutdownOrdersOf } from "./shutdown-orders.ts";
 import type { Symptoms } from "./sickness.ts";
 import { followSickness } from "./sickness-loop.ts";
@@ -121,6 +123,8 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
     shutdowns.order(new Map(shuttingDown));
     examine(nodeId);
   });
+  const needsReboot = topics.open(NEEDS_REBOOT_TOPIC, () => {});
+  views.publish(NEEDS_REBOOT, needsReboot, signal);
   const local = topics.open(LOCAL_BACKUPS_TOPIC, () => {});
   const errorOf = (nodeId: NodeId): string | undefined => {
     const reports = local.reportsOf(nodeId);

@@ -42,6 +42,7 @@ import { lostNodeFindings, untilNodeIsListed } from "./lost-nodes.ts";
 import { edgeFindings, engineFindings, versionFindings } from "./node-checks.ts";
 import { Patience } from "./patience.ts";
 import { unreachableFindings } from "./quorum.ts";
+import { nodesNeedingReboot, withReboots } from "./reboots.ts";
 import { receiverFindings } from "./receivers.ts";
 import { secondClusterFindings } from "./second-cluster.ts";
 import { type CheckedService, checkService } from "./service-check.ts";
@@ -163,7 +164,8 @@ export class Judge {
       ...diskFindings(scene, this.#disks),
       ...this.#surveyed(tx, seen),
     ];
-    const { open, ended } = record(this.#ledger, findings, now, this.#isSettled);
+    const told = withReboots(scene, findings, verdicts, this.#ledger.open);
+    const { open, ended } = record(this.#ledger, told, now, this.#isSettled);
     const shown = new Set(open.map(({ problem }) => problem.services[0]?.id));
     this.#witnesses = [
       ...troubled.filter(({ service }) => shown.has(service.id)),
@@ -172,7 +174,11 @@ export class Judge {
       .flatMap(({ trouble }) => trouble.witness ?? [])
       .slice(0, MAX_WITNESSES);
     const disks = Object.fromEntries([...this.#disks].slice(0, MAX_INHERITED));
-    this.#ledger = { open, ended, disks, streaks: this.#streaksOf(troubled) };
+    // A new leader keeps the last one's notice until the nodes have reported.
+    const needReboot = this.#isSettled
+      ? nodesNeedingReboot(scene)
+      : (this.#ledger.needReboot ?? []);
+    this.#ledger = { open, ended, disks, streaks: this.#streaksOf(troubled), needReboot };
     return this.#ledger;
   }
 

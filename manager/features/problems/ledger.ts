@@ -9,6 +9,7 @@ import {
   type Problem,
   type ProblemKind,
   SEVERITIES,
+  type Subject,
   withAlternatives,
 } from "../../../shared/domain/verdict/problem.ts";
 import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
@@ -33,6 +34,7 @@ export interface Ledger {
   /** These two let a new leader go on where neither the store nor a node tells it enough. */
   readonly streaks: Readonly<Record<string, readonly Streak[]>>;
   readonly disks: Readonly<Record<string, readonly NodeDisk[]>>;
+  readonly needReboot?: readonly Subject[];
 }
 
 export const EMPTY_LEDGER: Ledger = { open: [], ended: [], streaks: {}, disks: {} };
@@ -48,6 +50,7 @@ const MAX_ENDED = 30;
 const ORDER: readonly ProblemKind[] = [
   "quorum",
   "lost-node",
+  "reboot",
   "second-cluster",
   "differing-states",
   "engine",

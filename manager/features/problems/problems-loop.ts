@@ -30,6 +30,7 @@ import { EMPTY_LEDGER, type Ledger } from "./ledger.ts";
 import { type OutputPorts, TaskOutputs } from "./output-driver.ts";
 import { Patience } from "./patience.ts";
 import { quorumLost } from "./quorum.ts";
+import { areRebooting } from "./reboots.ts";
 import type { KeptProblems, LedgerCopy, ProblemKeeper } from "./source.ts";
 import { Validities } from "./validity-driver.ts";
 import { Verdicts } from "./verdicts.ts";
@@ -110,12 +111,14 @@ export class ProblemsLoop implements ProblemKeeper {
   list(): ProblemList {
     const open = this.#ledger.open.map(({ problem }) => problem);
     const twinWriters = this.#twinWriters();
+    const { needReboot = [] } = this.#ledger;
     return {
       cluster: this.#clusterName(),
       atMs: this.#ports.clock.now(),
       problems: this.#quorumLost === undefined ? open : [this.#quorumLost, ...open],
       backups: this.#backups(),
       ...(twinWriters.length > 0 && { twinWriters }),
+      ...(needReboot.length > 0 && { needReboot }),
       ...(!this.#isSettled && { settling: true }),
     };
   }
@@ -223,7 +226,8 @@ export class ProblemsLoop implements ProblemKeeper {
     if (!this.#isSettled) return;
     const { id, startedMs = now - withoutMs } = this.#quorumLost ?? {};
     const problem = store.view((tx) => quorumLost(tx, consensus.status(), startedMs));
-    this.#quorumLost = { ...problem, id: id ?? problem.id };
+    const isExpected = store.view((tx) => areRebooting(tx, problem.nodes, now));
+    this.#quorumLost = { ...problem, id: id ?? problem.id, ...(isExpected && { isExpected }) };
   }
 
   async #copyLeader(): Promise<boolean> {

@@ -1,6 +1,7 @@
 /** Decides which volumes of services with `skep.volume=follow` must leave their home, and for where. */
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import { rebootOf } from "../../../shared/domain/nodes/node-reboot.ts";
 import type { Node, Service, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
 import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
@@ -43,7 +44,7 @@ export function departureOf(view: VolumeView, name: string): Departure | undefin
   if (view.movesOf(name).some(isUnderWay)) return undefined;
   const users = view.usersOf(name).map(({ service }) => service);
   const followers = users.filter(({ id }) => view.followers.has(id));
-  if (followers.length === 0) return undefined;
+  if (followers.length === 0 || rebootOf(source.spec) !== undefined) return undefined;
   if (source.spec.Availability === "drain")
     return { home, source, cause: "drain", causers: [followers] };
   const excluded = users.filter(

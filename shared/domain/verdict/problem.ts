@@ -17,6 +17,7 @@ export const PROBLEM_KINDS = [
   "rejected-tasks",
   "update",
   "lost-node",
+  "reboot",
   "quorum",
   "second-cluster",
   "engine",
@@ -60,6 +61,8 @@ export interface Problem {
   readonly endedMs?: Instant;
   /** The problem can't end without a person, so nobody should wait for its services. */
   readonly needsAction?: true;
+  /** An operator has asked for this, so it sends no notification for now. */
+  readonly isExpected?: true;
   readonly evidence: Evidence;
   /** What this problem causes. These are not listed as problems of their own. */
   readonly consequences: readonly Consequence[];
@@ -168,6 +171,8 @@ export interface ProblemList {
   readonly twinWriters?: readonly TwinWriters[];
   /** A notice too. Only with `?indispensable=1`, and absent without a quorum. */
   readonly indispensable?: Indispensable;
+  /** A notice too: the nodes whose system asks for a reboot. Absent if empty. */
+  readonly needReboot?: readonly Subject[];
   /** For some seconds after a start and around an election, the list may be out of date. */
   readonly settling?: true;
 }

@@ -114,7 +114,7 @@ function problemOf(
     if (kind === "edge") return severity === "critical" && replicas.ready > 0;
     // The problem of an update that has rolled itself back only tells that the deploy has failed.
     const isOver = kind === "update" && update?.state === "rollback_completed";
-    if (kind === "lost-node" || kind === "engine" || isOver) return isShort(replicas);
+    if (["lost-node", "reboot", "engine"].includes(kind) || isOver) return isShort(replicas);
     return PROBLEMS_OF_TASKS.includes(kind);
   });
 }

@@ -7,6 +7,8 @@ import { type Machine, outputOf } from "./machine.ts";
 /** Keeps each package that was sent, under its checksum, so that an upgrade can go back to it. */
 export const PACKAGE_FOLDER = "/var/cache/skep/packages";
 const APT_LOG = "/var/log/skep-install.log";
+const APT_FAILED = `apt failed (its output is in ${APT_LOG} there)`;
+const NO_UPDATES = "no updates";
 const LOCK_WAIT_S = 900;
 const TIMEOUT_MS = 3_600_000;
 
@@ -24,7 +26,7 @@ mv "$part" "$path"`;
  * wait for a lock covers only one of its locks, and dpkg has none. It must not follow what packages
  * recommend: wireguard-tools would bring a kernel to a machine that has its provider's.
  */
-const INSTALL = `trap '' HUP PIPE
+const APT = `trap '' HUP PIPE
 export DEBIAN_FRONTEND=noninteractive APT_LISTCHANGES_FRONTEND=none NEEDRESTART_SUSPEND=1
 exec < /dev/null
 last=$(mktemp)
@@ -43,13 +45,21 @@ step() {
 }
 apt=(apt-get -q -y --no-install-recommends
   -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold)
-# If one of these steps fails, the installation may still work. If not, its error names the cause.
-[ -z "$update" ] || step "updating apt's lists" "\${apt[@]}" update
-if [ -n "$(ls /var/lib/dpkg/updates)$(dpkg --audit 2>&1)" ]; then
+repair() {
+  [ -n "$(ls /var/lib/dpkg/updates)$(dpkg --audit 2>&1)" ] || return
   text="finishing an interrupted installation"
   step "$text" dpkg --force-confdef --force-confold --configure -a ||
     step "$text" "\${apt[@]}" install --no-remove --fix-broken
-fi
+}
+fail() {
+  grep -E '^(E:|dpkg: error)|Depends:|Conflicts:' "$last" >&2 || cat "$last" >&2
+  exit 1
+}`;
+
+const INSTALL = `${APT}
+# If one of these steps fails, the installation may still work. If not, its error names the cause.
+[ -z "$update" ] || step "updating apt's lists" "\${apt[@]}" update
+repair
 if [ -n "$recommended" ]; then
   optional+=" $(dpkg-deb --field "$recommended" Recommends | tr , '\\n' | sed '/|/d; s/(.*//')"
 fi
@@ -62,9 +72,20 @@ unused=$(systemctl -q is-active haproxy.service || grep -x haproxy <<< "$offered
 step "installing packages" "\${apt[@]}" install --no-remove $flags $packages $offered
 code=$?
 [ -z "$unused" ] || systemctl disable --now haproxy.service >> ${APT_LOG} 2>&1
-[ $code != 0 ] || exit 0
-grep -E '^(E:|dpkg: error)|Depends:|Conflicts:' "$last" >&2 || cat "$last" >&2
-exit 1`;
+[ $code = 0 ] || fail`;
+
+/** Naming Skep's installed version holds it back, and leaves no mark as `apt-mark hold` would. */
+const UPGRADE = `${APT}
+own=$(dpkg-query --show --showformat '\${db:Status-Status} skep=\${Version}' skep 2>&1 | sed -n 's/^installed //p')
+upgrade=("\${apt[@]}" upgrade --with-new-pkgs $own)
+if [ $how = install ]; then
+  repair
+  step "installing updates" "\${upgrade[@]}" || fail
+else
+  step "updating apt's lists" "\${apt[@]}" update --error-on=any || fail
+  step "downloading updates" "\${upgrade[@]}" --download-only || fail
+  "\${upgrade[@]}" --simulate | grep -q '^Inst ' || echo ${NO_UPDATES}
+fi`;
 
 /** Sends a package, unless the machine has it already. Returns its path there. */
 export async function sendPackage(machine: Machine, file: string): Promise<string> {
@@ -98,7 +119,7 @@ export interface Installation {
 /** Waits for apt's locks, finishes an interrupted dpkg, and never removes a package. */
 export async function installPackages(machine: Machine, installation: Installation): Promise<void> {
   const { packages, flags = [], update = true, onProgress, signal } = installation;
-  await outputOf(machine, `apt failed (its output is in ${APT_LOG} there)`, INSTALL, {
+  await outputOf(machine, APT_FAILED, INSTALL, {
     variables: {
       packages: packages.join(" "),
       optional: installation.optional?.join(" ") ?? "",
@@ -110,4 +131,14 @@ export async function installPackages(machine: Machine, installation: Installati
     onLine: (line) => onProgress?.(line),
     ...(signal === undefined ? {} : { signal }),
   });
+}
+
+/** Takes the distribution's updates, and removes no package. Resolves with false if there are none. */
+export async function upgradeSystem(
+  machine: Machine,
+  how: "download" | "install",
+  onLine: (text: string) => void,
+): Promise<boolean> {
+  const options = { variables: { how }, timeoutMs: TIMEOUT_MS, onLine };
+  return !(await outputOf(machine, APT_FAILED, UPGRADE, options)).endsWith(`${NO_UPDATES}\n`);
 }

@@ -8,7 +8,7 @@ import type { MachineAddress } from "./address.ts";
 import { loginFailure, needsTerminal } from "./login-failures.ts";
 import { type Machine, MachineError } from "./machine.ts";
 import { askPassword, readPassword } from "./password-driver.ts";
-import { type Login, SshMachine } from "./ssh-driver.ts";
+import { SshMachine } from "./ssh-driver.ts";
 
 export interface LoginOptions {
   readonly sudoPasswordFile?: string;
@@ -93,9 +93,14 @@ class Prompts {
   }
 }
 
-async function connect(context: CliContext, machine: SshMachine, prompts: Prompts): Promise<void> {
+/** Also logs in again, with the password for sudo that has worked. */
+export async function connect(
+  context: CliContext,
+  machine: Machine,
+  prompts: Prompts = new Prompts(context, undefined),
+): Promise<void> {
   const { address } = machine;
-  let login: Login = await machine.connect(false);
+  let login = await machine.connect(false);
   if (/^Warning: Permanently added /m.test(login.stderr)) {
     const cause = "StrictHostKeyChecking in ssh's configuration";
     warn(context, `${address.text}: ssh accepted an unknown host key, because of ${cause}`);

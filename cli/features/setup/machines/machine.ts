@@ -36,6 +36,8 @@ export interface Machine {
    * @throws MachineError if the connection fails or the time is up, but not for an exit code
    */
   run(script: string, options?: ScriptOptions): Promise<ScriptResult>;
+  /** Ends the connection, and opens another. Resolves with ssh's errors if that fails. */
+  connect(mayAsk: boolean): Promise<{ readonly isConnected: boolean; readonly stderr: string }>;
 }
 
 /** Says why one machine can't be used, and what to do. */

@@ -10,12 +10,15 @@ import type { CliContext } from "../../../context/context.ts";
 let piped: Promise<string> | undefined;
 
 /** The first line of a file, or of standard input for `-`. */
-export async function readPassword(file: string): Promise<string> {
+export async function readPassword(
+  file: string,
+  expected = "--sudo-password-file: expected a password",
+): Promise<string> {
   if (file === "-") piped ??= readText(process.stdin);
   const text = await ((file === "-" && piped) || readFile(file, "utf8"));
   const [line = ""] = text.split(/\r?\n/, 1);
   if (line !== "") return line;
-  throw new CliError(EXIT.usage, "--sudo-password-file: expected a password on the first line");
+  throw new CliError(EXIT.usage, `${expected} on the first line`);
 }
 
 /** Reads a line from the terminal without showing it. */

@@ -1,5 +1,6 @@
 /** A machine behind the system's `ssh`. All commands share one connection. */
 import { once, setMaxListeners } from "node:events";
+import { rmSync } from "node:fs";
 import type { Socket } from "node:net";
 import { Duplex, type Readable } from "node:stream";
 import {
@@ -88,6 +89,9 @@ export class SshMachine implements Machine {
 
   /** Opens the shared connection, which ends with this process, however that ends. */
   async connect(mayAsk: boolean): Promise<Login> {
+    // After a reboot, the earlier connection may not know yet that it is dead.
+    for (const earlier of this.#children) stop(earlier);
+    rmSync(this.#controlPath, { force: true });
     const child = this.#spawn("yes", HOLD, mayAsk);
     let stderr = (): string => "";
     const connected = new Promise<boolean>((resolve, reject) => {

@@ -8,19 +8,20 @@ import type {
   ApiTask,
   ApiVolume,
 } from "../../../../shared/domain/api/api-types.ts";
-import type { PlannedService, PlanReport } from "../../../../shared/domain/api/plan-report.ts";
 import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import type { FolderRepository } from "../../../../shared/features/volume-backups/backup-report.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
+import { updateNode } from "../../../api/node-calls.ts";
 import { surveyCopies } from "../../../api/survey.ts";
 import { CliError, EXIT, RefusalError } from "../../../base/exit.ts";
 import type { CliContext } from "../../../context/context.ts";
 import { engineOfNode } from "../../migration/nodes-driver.ts";
 import { MOVES_PATH } from "../../volume-moves/follow-move.ts";
 import { isReady, nameOf } from "../nodes.ts";
+import { inPlan } from "../rehearsal-driver.ts";
 import {
   type ClusterFacts,
   type Holdings,
@@ -156,28 +157,16 @@ async function isPulled(context: CliContext, image: EngineImage, path: string): 
  * Moves the volumes and drains the node in a plan, which is a copy of the cluster. So the managers'
  * own code chooses each volume's node, and counts the room that the earlier moves have taken.
  */
-export async function rehearse(context: CliContext, facts: ClusterFacts): Promise<Rehearsal> {
-  const api = context.api();
-  const { signal } = context;
-  const opened = await api.call<{ ID: string }>("/skep/v1/plans", { method: "POST", signal });
-  const plan = `/skep/v1/plans/${opened.ID}`;
-  try {
-    const { moves, refusals } = await rehearseMoves(context, facts, `${plan}/docker`);
-    const path = `${plan}/docker/nodes/${facts.node.ID}`;
-    // A node that is drained already gets its waiting tasks back first, so that the report has them.
-    const wasDrained = facts.node.Spec.Availability === "drain";
+export function rehearse(context: CliContext, facts: ClusterFacts): Promise<Rehearsal> {
+  // A node that is drained already gets its waiting tasks back first, so that the report has them.
+  const wasDrained = facts.node.Spec.Availability === "drain";
+  return inPlan(context.api(), context.signal, async (prefix) => {
+    const moved = await rehearseMoves(context, facts, prefix);
     for (const Availability of wasDrained ? ["active", "drain"] : ["drain"]) {
-      const { Spec, Version } = await api.call<ApiNode>(path, { signal });
-      const [query, body] = [{ version: Version.Index }, { ...Spec, Availability }];
-      await api.call(`${path}/update`, { method: "POST", query, body, signal });
+      await updateNode(context, facts.node.ID, (spec) => ({ ...spec, Availability }), prefix);
     }
-    const { Objects } = await api.call<PlanReport>(plan, { signal });
-    const services = Objects.filter((one): one is PlannedService => one.Kind === "service");
-    return { moves, refusals, services };
-  } finally {
-    // The manager closes it after some minutes, too.
-    await api.call(plan, { method: "DELETE" }).catch(() => {});
-  }
+    return moved;
+  });
 }
 
 async function rehearseMoves(

@@ -43,18 +43,18 @@ export function whenAvailable<Answer>(
 }
 
 export class Managers {
-  readonly #context: CliContext;
+  protected readonly context: CliContext;
   #apis: readonly ApiClient[];
 
   /** @param apis all of one cluster */
   constructor(context: CliContext, apis: readonly ApiClient[]) {
-    this.#context = context;
+    this.context = context;
     this.#apis = apis;
   }
 
   /** Tries each manager, first the one that has answered last. */
   ask<Answer>(question: (api: ApiClient) => Promise<Answer>): Promise<Answer> {
-    return whenAvailable(this.#context, async () => {
+    return whenAvailable(this.context, async () => {
       let failure = "";
       for (const api of this.#apis) {
         try {
@@ -63,7 +63,7 @@ export class Managers {
           return answer;
         } catch (error) {
           const known = asCliError(error);
-          if (known === undefined || this.#context.signal.aborted) throw error;
+          if (known === undefined || this.context.signal.aborted) throw error;
           failure = known.message;
         }
       }
@@ -73,7 +73,7 @@ export class Managers {
 
   /** One request at a time, because sshd allows a connection only ten sessions, or fewer. */
   read(): Promise<Cluster> {
-    const { signal } = this.#context;
+    const { signal } = this.context;
     return this.ask(async (api) => {
       const nodes = await get<ApiNode[]>(api, "/nodes", signal);
       const services = await get<ApiService[]>(api, "/services", signal);
@@ -86,6 +86,7 @@ export class Managers {
         verdicts: verdictsOf(services, tasks, nodes),
         problems: list.problems.filter(({ kind }) => kind !== "mixed-versions"),
         isSettling: list.settling === true,
+        atMs: list.atMs,
         http: await get<HttpReport>(api, "/skep/v1/http", signal),
       };
     });

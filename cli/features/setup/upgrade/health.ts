@@ -42,25 +42,33 @@ export function troubleAfter(
  * before that run is unknown here, so a mere warning does not count.
  */
 export function unwellAmong(
-  { problems, isSettling, http }: Cluster,
+  cluster: Cluster,
   nodes: readonly ApiNode[],
   version: string,
 ): readonly string[] {
   return nodes.flatMap((node) => {
-    if (needsUpgrade(node, version)) return [];
-    const { sickness } = nodeTroubleOf(node);
-    const edge = http.Edges.find(({ NodeID, State }) => NodeID === node.ID && State !== "running");
-    const problem = problems.find(
-      (one) => one.severity === "critical" && one.nodes.some(({ id }) => id === node.ID),
-    );
-    const trouble =
-      (!isReady(node) && `it is ${node.Status.State}`) ||
-      (sickness && SICKNESSES[sickness]) ||
-      (edge && `its edge does not serve: ${edge.Problem || edge.State}`) ||
-      problem?.title ||
-      (isSettling && UNSETTLED);
+    const trouble = needsUpgrade(node, version) ? undefined : unwellnessOf(cluster, node);
     return trouble ? `${nameOf(node)} has Skep ${version} already, but ${trouble}.` : [];
   });
+}
+
+/** Undefined if the node is well, or has only a warning. */
+export function unwellnessOf(
+  { problems, isSettling, http }: Cluster,
+  node: ApiNode,
+): string | undefined {
+  const { sickness } = nodeTroubleOf(node);
+  const edge = http.Edges.find(({ NodeID, State }) => NodeID === node.ID && State !== "running");
+  const problem = problems.find(
+    (one) => one.severity === "critical" && one.nodes.some(({ id }) => id === node.ID),
+  );
+  if (!isReady(node)) return `it is ${node.Status.State}`;
+  return (
+    (sickness && SICKNESSES[sickness]) ??
+    (edge && `its edge does not serve: ${edge.Problem || edge.State}`) ??
+    problem?.title ??
+    (isSettling ? UNSETTLED : undefined)
+  );
 }
 
 function nodeTrouble(before: Cluster, node: ApiNode, version: string): string | undefined {
@@ -90,7 +98,7 @@ function endedTask(before: Cluster, now: Cluster, nodeId: string): string | unde
   return undefined;
 }
 
-function wasWell({ verdicts, problems, services }: Cluster, id: string): boolean {
+export function wasWell({ verdicts, problems, services }: Cluster, id: string): boolean {
   return (
     verdicts.some((verdict) => verdict.id === id && verdict.state === "well") &&
     services.some(({ ID, Spec }) => ID === id && !isJob(Spec)) &&

@@ -1,10 +1,11 @@
 /** Finds the cluster, logs in to its nodes, and proves that each machine is the node that it should be. */
 
 import type { ApiNode, SwarmInfo } from "../../../../shared/domain/api/api-types.ts";
+import { rebootOf } from "../../../../shared/domain/nodes/node-reboot.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
-import { readKnownClusters } from "../../../connection/known-clusters.ts";
+import { readKnownClusters, updateKnownClusters } from "../../../connection/known-clusters.ts";
 import type { CliContext } from "../../../context/context.ts";
 import { type MachineAddress, parseMachineAddress } from "../machines/address.ts";
 import { type LoginOptions, orMachineError, withMachines } from "../machines/login-driver.ts";
@@ -12,13 +13,12 @@ import { type Machine, MachineError, outputOf } from "../machines/machine.ts";
 import { nameOf } from "../nodes.ts";
 import { guessAddress } from "./addresses.ts";
 import { get, readInfo, whenAvailable } from "./cluster-driver.ts";
-import { installationObstacle } from "./outcome.ts";
-import { FOLLOW, PROBE } from "./scripts.ts";
+import { FOLLOW } from "./scripts.ts";
 
 /** Longer than the job's own waits for apt. */
 export const JOB_TIMEOUT_MS = 3_600_000;
 
-export interface Reached {
+interface Reached {
   readonly machine: Machine;
   readonly info: Partial<SwarmInfo>;
 }
@@ -28,9 +28,28 @@ export interface Entry {
   readonly api: ApiClient;
   readonly selfId: string | undefined;
   readonly nodes: readonly ApiNode[];
+  /** The machines on the command line. */
+  readonly given: readonly Reached[];
 }
 
-export function withReached<Result>(
+/** Logs in to the machines on the command line, and finds their cluster. */
+export function withCluster(
+  context: CliContext,
+  addresses: readonly MachineAddress[],
+  options: LoginOptions,
+  refuse: (obstacles: readonly string[]) => void,
+  use: (entry: Entry) => Promise<void>,
+): Promise<void> {
+  return withReached(context, addresses, options, async (reached) => {
+    refuse(reached.flatMap((one) => (one instanceof MachineError ? one.message : [])));
+    const given = reached.filter((one): one is Reached => !(one instanceof MachineError));
+    const entry = await findCluster(context, given);
+    checkGiven(entry);
+    await use(entry);
+  });
+}
+
+function withReached<Result>(
   context: CliContext,
   addresses: readonly MachineAddress[],
   options: LoginOptions,
@@ -62,12 +81,12 @@ async function identify(context: CliContext, machine: Machine): Promise<Reached>
 }
 
 /** Takes the CLI's cluster. Where the CLI has none, a manager on the command line names it. */
-export async function findCluster(context: CliContext, given: readonly Reached[]): Promise<Entry> {
+async function findCluster(context: CliContext, given: readonly Reached[]): Promise<Entry> {
   const { signal } = context;
   const enter = async (api: ApiClient): Promise<Entry> => {
     const nodes = await get<ApiNode[]>(api, "/nodes", signal);
     if (!given.some(({ machine }) => machine.api === api)) context.nameCluster?.();
-    return { api, nodes, selfId: (await readInfo(api, signal)).NodeID };
+    return { api, nodes, given, selfId: (await readInfo(api, signal)).NodeID };
   };
   const manager = given.find(({ info }) => info.ControlAvailable);
   try {
@@ -86,7 +105,7 @@ export async function findCluster(context: CliContext, given: readonly Reached[]
 }
 
 /** Throws unless each machine on the command line is a node of the cluster. */
-export function checkGiven(given: readonly Reached[], { api, nodes }: Entry): void {
+function checkGiven({ api, nodes, given }: Entry): void {
   for (const { machine, info } of given) {
     if (nodes.some(({ ID }) => ID === info.NodeID)) continue;
     const cluster = `the cluster at ${api.target.name}`;
@@ -100,21 +119,30 @@ function strangerText({ NodeID, LocalNodeState }: Partial<SwarmInfo>): string {
   return NodeID ? `it is the node ${escapedLine(String(NodeID))}` : "it is in no cluster";
 }
 
-/** By node id: the machine, or a sentence on why the node can't be upgraded. */
+/** What a command asks of a machine. */
+export interface Purpose {
+  /** How the operator names a machine's address. */
+  readonly naming: string;
+  /** A script, and the obstacle that its output tells of. */
+  readonly probe: string;
+  readonly obstacleIn: (output: string) => string | undefined;
+}
+
+/** By node id: the machine, or a sentence on why the command can't take the node. */
 export type NodeMachines = ReadonlyMap<string, Machine | string>;
 
 /** Logs in to those of the nodes that the command line does not name. */
 export function withNodeMachines<Result>(
   context: CliContext,
-  request: {
+  request: Purpose & {
     readonly nodes: readonly ApiNode[];
-    readonly given: readonly Reached[];
     readonly entry: Entry;
     readonly options: LoginOptions;
   },
   use: (machines: NodeMachines) => Promise<Result>,
 ): Promise<Result> {
-  const { nodes, given, entry, options } = request;
+  const { nodes, entry, options } = request;
+  const { given } = entry;
   const hints = {
     remembered: readKnownClusters(process.env).machines,
     endpoint: entry.api.target.name,
@@ -133,7 +161,7 @@ export function withNodeMachines<Result>(
       const reached =
         given.find(({ info }) => info.NodeID === node.ID) ??
         guessed[guesses.findIndex(({ id }) => id === node.ID)];
-      return [node.ID, await check(node, reached)];
+      return [node.ID, await check(node, reached, request)];
     });
     return use(new Map(await Promise.all(checked)));
   });
@@ -142,15 +170,26 @@ export function withNodeMachines<Result>(
 async function check(
   node: ApiNode,
   reached: Reached | MachineError | undefined,
+  { naming, probe, obstacleIn }: Purpose,
 ): Promise<Machine | string> {
-  const hint = "To name its address: `skep upgrade USER@HOST`";
+  const hint = `To name its address: \`${naming}\``;
   if (reached === undefined) return `its address is unknown. ${hint}`;
   if (reached instanceof MachineError) return `${reached.message}. ${hint}`;
   const { machine, info } = reached;
-  if (info.NodeID !== node.ID) {
+  // A locked manager tells no id. The run that has rebooted it has proved its address.
+  const isAwaited = info.LocalNodeState === "locked" && rebootOf(node.Spec) !== undefined;
+  if (info.NodeID !== node.ID && !isAwaited) {
     return `${machine.address.text} is not ${escapedLine(nameOf(node))}: ${strangerText(info)}. ${hint}`;
   }
-  const probed = await orMachineError(outputOf(machine, "cannot ask dpkg", PROBE));
+  const probed = await orMachineError(outputOf(machine, "cannot examine the machine", probe));
   if (probed instanceof CliError) return probed.message;
-  return installationObstacle(probed) ?? machine;
+  return obstacleIn(probed) ?? machine;
+}
+
+/** @param addresses by node id */
+export async function rememberMachines(addresses: ReadonlyMap<string, string>): Promise<void> {
+  await updateKnownClusters(process.env, (known) => ({
+    ...known,
+    machines: { ...known.machines, ...Object.fromEntries(addresses) },
+  }));
 }

@@ -24,6 +24,8 @@ export interface Cluster {
   /** Without the one about mixed versions, which every upgrade causes. */
   readonly problems: readonly Problem[];
   readonly isSettling: boolean;
+  /** By the manager's clock. */
+  readonly atMs: number;
   readonly http: Pick<HttpReport, "Routes" | "Edges">;
 }
 
@@ -78,7 +80,7 @@ export function managerObstacles(nodes: readonly ApiNode[]): readonly string[] {
 
 const ROLES = ["follower", "leader", "worker"] as const;
 
-function roleOf(node: ApiNode): (typeof ROLES)[number] {
+export function roleOf(node: ApiNode): (typeof ROLES)[number] {
   if (!isManager(node)) return "worker";
   return node.ManagerStatus?.Leader ? "leader" : "follower";
 }
@@ -131,7 +133,7 @@ export function planText(plan: UpgradePlan): string {
   return table(rows, COLUMNS) + joinLines(lines.flatMap((line) => (line ? escapedLine(line) : [])));
 }
 
-function troublesOf({ problems, verdicts }: Cluster): readonly string[] {
+export function troublesOf({ problems, verdicts }: Cluster): readonly string[] {
   const explained = new Set(problems.flatMap(({ services }) => services.map(({ id }) => id)));
   const others = verdicts.filter(({ id, isOk }) => !isOk && !explained.has(id));
   return [...problems.map(({ title }) => title), ...others.map(describeVerdict)];

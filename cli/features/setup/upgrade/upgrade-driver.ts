@@ -7,27 +7,24 @@ import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
-import { updateKnownClusters } from "../../../connection/known-clusters.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
 import { type CliContext, warn } from "../../../context/context.ts";
 import { SECRET_WARNING, saveBackup } from "../../cluster-backups/backup-file.ts";
 import type { MachineAddress } from "../machines/address.ts";
 import type { LoginOptions } from "../machines/login-driver.ts";
-import { MachineError } from "../machines/machine.ts";
-import { isManager, nameOf } from "../nodes.ts";
+import { isDown, isManager, nameOf } from "../nodes.ts";
 import { type Architecture, architectureOf } from "../packages/layout.ts";
 import { type ServerPackage, serverPackages } from "../packages/server-packages-driver.ts";
 import { get, Managers } from "./cluster-driver.ts";
 import { newProblems, unwellAmong } from "./health.ts";
 import {
-  checkGiven,
   type Entry,
-  findCluster,
   type NodeMachines,
-  type Reached,
+  rememberMachines,
+  withCluster,
   withNodeMachines,
-  withReached,
 } from "./machines-driver.ts";
+import { installationObstacle } from "./outcome.ts";
 import {
   type Cluster,
   managerObstacles,
@@ -36,6 +33,8 @@ import {
   versionObstacles,
 } from "./plan.ts";
 import { rollOut, type Target } from "./rollout-driver.ts";
+import { PROBE } from "./scripts.ts";
+import { refusing } from "./turns-driver.ts";
 
 export interface UpgradeOptions extends LoginOptions {
   readonly files: readonly string[];
@@ -56,18 +55,19 @@ interface Upgrade {
 
 const SETTLE_MS = 20_000;
 const POLL_MS = 1_000;
+const PURPOSE = {
+  naming: "skep upgrade USER@HOST",
+  probe: PROBE,
+  obstacleIn: installationObstacle,
+};
+const refuse = refusing("upgrade");
 
 export function upgrade(
   context: CliContext,
   addresses: readonly MachineAddress[],
   options: UpgradeOptions,
 ): Promise<void> {
-  return withReached(context, addresses, options, async (reached) => {
-    const failures = reached.filter((one) => one instanceof MachineError);
-    refuse(failures.map(({ message }) => message));
-    const given = reached.filter((one): one is Reached => !(one instanceof MachineError));
-    const entry = await findCluster(context, given);
-    checkGiven(given, entry);
+  return withCluster(context, addresses, options, refuse, async (entry) => {
     const chosen = withoutSkipped(entry.nodes, options.skipped);
     const hasFiles = options.files.length > 0 || !!process.env["SKEP_PACKAGE"];
     // Without a file the version is known, and a refusal need not wait for a download.
@@ -91,7 +91,7 @@ export function upgrade(
       refuse([`--backup: ${backupFile} exists already. Name a new file.`]);
     const nodes = old.filter((node) => !isDown(node));
     const packages = named ?? (await packagesFor(context, nodes, options));
-    await withNodeMachines(context, { nodes, given, entry, options }, (machines) =>
+    await withNodeMachines(context, { nodes, entry, options, ...PURPOSE }, (machines) =>
       carryOut(context, { entry, version, packages, backupFile }, machines, options),
     );
   });
@@ -135,12 +135,9 @@ async function carryOut(
   if (!options.yes) await confirm(context, `Upgrade ${count} to Skep ${version}?`);
 
   if (backupFile !== undefined) await backUp(context, managers, backupFile);
-  await updateKnownClusters(process.env, (known) => ({
-    ...known,
-    machines: { ...known.machines, ...Object.fromEntries(addresses) },
-  }));
+  await rememberMachines(addresses);
   const { timeoutMs } = options;
-  const after = await rollOut(context, { managers, targets: chosen, version, timeoutMs }, cluster);
+  const after = await rollOut(context, { managers, targets: chosen, version, timeoutMs });
   context.write(`Upgraded ${count} to Skep ${version}.\n`);
   for (const { title } of newProblems(cluster, after)) {
     warn(context, `\`skep status\` lists a new problem: ${title}`);
@@ -226,16 +223,6 @@ function withoutSkipped(nodes: readonly ApiNode[], skipped: readonly string[]): 
     throw new CliError(EXIT.usage, `--skip: invalid value "${escapedLine(unknown)}": ${expected}`);
   }
   return nodes.filter((node) => !skipped.some((name) => isNamed(node, name)));
-}
-
-function isDown({ Status }: ApiNode): boolean {
-  return Status.State === "down";
-}
-
-function refuse(obstacles: readonly string[]): void {
-  if (obstacles.length === 0) return;
-  const lines = obstacles.map((obstacle) => `\n  ${escapedLine(obstacle)}`);
-  throw new CliError(EXIT.failed, `cannot upgrade, and nothing was changed:${lines.join("")}`);
 }
 
 async function backUp(context: CliContext, managers: Managers, file: string): Promise<void> {

@@ -23,6 +23,7 @@ import { type Rights, sees } from "../rights.ts";
 const TOLD: Readonly<Record<ProblemKind, "words" | "title" | "effect">> = {
   quorum: "words",
   "lost-node": "words",
+  reboot: "words",
   engine: "words",
   "lost-rules": "words",
   "second-cluster": "title",

@@ -1,5 +1,6 @@
 /** Shows a limited caller the store as if the other stacks did not exist. */
 
+import { REBOOT_LABEL, withReboot } from "../../../../shared/domain/nodes/node-reboot.ts";
 import type {
   Cluster,
   Config,
@@ -38,7 +39,11 @@ function when<Stored>(isSeen: (object: Stored, sight: Sight) => boolean): Rule<S
 const never = (): undefined => undefined;
 
 const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
-  node: (node) => node,
+  // That label lists the services of all stacks.
+  node: (node, { rights }) =>
+    rights.seesAll || node.spec.Labels?.[REBOOT_LABEL] === undefined
+      ? node
+      : { ...node, spec: withReboot(node.spec, undefined) },
   service: ownService,
   task: ownTask,
   specRevision: when(({ serviceId }, { seesService }) => seesService(serviceId)),

@@ -1,0 +1,42 @@
+/** Reads what a reboot depends on, rehearses a node's drain, and changes nodes. */
+
+import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
+import { type Reboot, withReboot } from "../../../../shared/domain/nodes/node-reboot.ts";
+import type { NodeSpec } from "../../../../shared/domain/spec.ts";
+import type { AddressesReport } from "../../../../shared/features/sites/floating/address-report.ts";
+import { updateNode } from "../../../api/node-calls.ts";
+import { asCliError, EXIT } from "../../../base/exit.ts";
+import { inPlan } from "../rehearsal-driver.ts";
+import { get, Managers } from "../upgrade/cluster-driver.ts";
+import { type Facts, type Forecast, forecastOf } from "./plan.ts";
+
+export class RebootManagers extends Managers {
+  async facts(): Promise<Facts> {
+    const { signal } = this.context;
+    const rest = await this.ask(async (api) => ({
+      volumes: await get<Facts["volumes"]>(api, "/skep/v1/volumes", signal),
+      addresses: (await get<AddressesReport>(api, "/skep/v1/http/addresses", signal)).Addresses,
+      backsUp: await get<{ IsRunning: boolean }>(api, "/skep/v1/backup/schedule", signal).then(
+        ({ IsRunning }) => IsRunning,
+        (error: unknown) => asCliError(error)?.exitCode !== EXIT.notFound && Promise.reject(error),
+      ),
+    }));
+    return { ...(await this.read()), ...rest };
+  }
+
+  /** The managers' own code says which tasks find another place. */
+  async forecast(facts: Facts, node: ApiNode, reboot: Reboot): Promise<Forecast> {
+    const drained = (spec: NodeSpec): NodeSpec =>
+      withReboot({ ...spec, Availability: "drain" }, { ...reboot, step: "leaving" });
+    const { services } = await this.ask((api) =>
+      inPlan(api, this.context.signal, (at) =>
+        updateNode({ api: () => api }, node.ID, drained, at),
+      ),
+    );
+    return forecastOf(facts, node, services);
+  }
+
+  update({ ID }: ApiNode, change: (spec: NodeSpec) => NodeSpec): Promise<void> {
+    return this.ask((api) => updateNode({ api: () => api }, ID, change));
+  }
+}

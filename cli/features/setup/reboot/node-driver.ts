@@ -1,0 +1,250 @@
+/** Takes one node through the steps of its reboot, from the one that its label names. */
+
+import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
+import { type Reboot, rebootOf } from "../../../../shared/domain/nodes/node-reboot.ts";
+import { escapedLine } from "../../../../shared/util/plain-text.ts";
+import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
+import { poll } from "../../../base/poll.ts";
+import type { ApiClient } from "../../../connection/api-client.ts";
+import type { CliContext } from "../../../context/context.ts";
+import { upgradeSystem } from "../machines/install-driver.ts";
+import { connect, orMachineError } from "../machines/login-driver.ts";
+import { lastLines, type Machine, MachineError, outputOf } from "../machines/machine.ts";
+import { nameOf } from "../nodes.ts";
+import { awaitSteady } from "../steady-driver.ts";
+import { readInfo } from "../upgrade/cluster-driver.ts";
+import type { Show, Taken, Turn } from "../upgrade/turns-driver.ts";
+import * as awaited from "./awaited.ts";
+import { RebootManagers } from "./cluster-driver.ts";
+import { type Facts, obstacleTo } from "./plan.ts";
+import { HAS_REBOOTED, MARK_BOOT, NEEDS_REBOOT, REBOOT } from "./scripts.ts";
+
+interface Run {
+  /** Of managers. */
+  readonly apis: readonly ApiClient[];
+  readonly queued: Reboot;
+  readonly key: string;
+  readonly timeoutMs: number;
+  /** How far the managers' clock is ahead of this computer's. */
+  readonly aheadMs: number;
+  /** The ids of the nodes that are not done. */
+  readonly pending: Set<string>;
+}
+
+type Awaited = (facts: Facts, node: ApiNode) => string | undefined | Promise<string | undefined>;
+
+/** `ufw limit ssh` refuses the sixth connection in 30 s. */
+export const LOGIN_PAUSE_MS = 6_500;
+/** A task without a health check may crash just after its start. */
+const STEADY_MS = 5_000;
+/** A service that was not well may never run elsewhere. */
+const UNWELL_MS = 30_000;
+const CLEAN_UP_MS = 30_000;
+
+export async function says(machine: Machine, script: string): Promise<boolean> {
+  return (await outputOf(machine, "cannot examine the machine", script)) !== "";
+}
+
+export class NodeReboot implements Turn<Facts> {
+  readonly node: ApiNode;
+  readonly #context: CliContext;
+  readonly #run: Run;
+  readonly #machine: Machine;
+  #managers: RebootManagers;
+  #reboot: Reboot;
+  #show: Show = () => {};
+  /** True while apt may run, which may restart the engine. */
+  #isInstalling = false;
+
+  constructor(context: CliContext, run: Run, node: ApiNode, machine: Machine) {
+    this.#context = context;
+    this.#run = run;
+    this.node = node;
+    this.#machine = machine;
+    this.#managers = this.#managersFor(context);
+    this.#reboot = rebootOf(node.Spec) ?? run.queued;
+  }
+
+  async take(show: Show): Promise<Taken<Facts>> {
+    const { upgrade, ifNeeded } = this.#reboot;
+    const isAt = (step: Reboot["step"]): boolean => this.#reboot.step === step;
+    const needsReboot = async (): Promise<boolean> =>
+      !ifNeeded || says(this.#machine, NEEDS_REBOOT);
+    this.#show = (text) => show(text && escapedLine(text));
+    if (isAt("queued")) {
+      const hasUpdates = upgrade && (await upgradeSystem(this.#machine, "download", this.#show));
+      if (!hasUpdates && !(await needsReboot())) return this.#end("needs no reboot");
+      const { Availability: availability = "active" } = (await this.#check()).Spec;
+      await this.#write({ step: "finishing", availability });
+    } else {
+      await this.#unlock();
+      if (isAt("rebooting") && !(await says(this.#machine, HAS_REBOOTED))) await this.#check();
+      await this.#write({});
+    }
+    if (isAt("finishing")) await this.#drain();
+    if (isAt("leaving")) await this.#leave();
+    if (isAt("stopping")) {
+      await this.#wait(0, async (facts, node) => {
+        const keeps = awaited.keptFor(facts, node, this.#reboot);
+        if (keeps.length < this.#reboot.keeps.length) await this.#write({ keeps });
+        return awaited.toStop(facts, node);
+      });
+      if (upgrade) await this.#install();
+      if (!(await needsReboot())) return this.#return("is up to date, and needs no reboot");
+      await this.#check();
+      await outputOf(this.#machine, "cannot begin", MARK_BOOT);
+      await this.#write({ step: "rebooting" });
+    }
+    if (isAt("rebooting")) await this.#restart();
+    return this.#return("is back");
+  }
+
+  async #drain(): Promise<void> {
+    const facts = await this.#wait(0, awaited.runningWork);
+    const { waits, ends } = await this.#managers.forecast(facts, this.node, this.#reboot);
+    const excused = [...awaited.unwellIn(facts), ...ends];
+    await this.#write({ step: "leaving", waits, keeps: waits, excused });
+  }
+
+  async #leave(): Promise<void> {
+    const [{ now }, reboot] = [this.#context, this.#reboot];
+    const until = now() + UNWELL_MS;
+    await this.#wait(STEADY_MS, (facts, node) =>
+      awaited.toLeave(facts, node, reboot, now() < until),
+    );
+    await this.#check();
+    await this.#write({ step: "stopping" });
+  }
+
+  async #install(): Promise<void> {
+    await this.#write({});
+    this.#isInstalling = true;
+    await upgradeSystem(this.#machine, "install", this.#show).finally(() => {
+      this.#isInstalling = this.#context.signal.aborted;
+    });
+    // A new Node.js restarts skepd.
+    await this.#unlock();
+  }
+
+  async #restart(): Promise<void> {
+    const machine = this.#machine;
+    this.#show("rebooting");
+    // The shutdown may end the connection before the command returns.
+    const asked = await orMachineError(machine.run(REBOOT));
+    if (!(asked instanceof MachineError) && asked.code !== 0) {
+      await this.#write({ step: "stopping" });
+      throw new MachineError(machine.address, `cannot reboot: ${lastLines(asked.stderr)}`);
+    }
+    await this.#onMachine(LOGIN_PAUSE_MS, async () => {
+      await connect(this.#context, machine);
+      return (await says(machine, HAS_REBOOTED)) ? undefined : "it has not shut down";
+    });
+    await this.#unlock();
+  }
+
+  /** Waits for the node's skepd, which may be locked. */
+  #unlock(): Promise<void> {
+    const [{ api }, { signal }] = [this.#machine, this.#context];
+    return this.#onMachine(1_000, async () => {
+      const { LocalNodeState: state } = await readInfo(api, signal);
+      const body = { UnlockKey: this.#run.key };
+      if (state === "locked") await api.call("/swarm/unlock", { method: "POST", body, signal });
+      return state === "active" ? undefined : `its skepd is ${state}`;
+    });
+  }
+
+  async #onMachine(everyMs: number, look: () => Promise<string | undefined>): Promise<void> {
+    const text = await poll(this.#context, {
+      everyMs,
+      deadline: this.#context.now() + this.#run.timeoutMs,
+      ask: () => look().catch((error) => asCliError(error)?.message ?? Promise.reject(error)),
+      until: (text) => text === undefined,
+    });
+    if (text) throw new CliError(EXIT.notConverged, `it has not returned: ${escapedLine(text)}`);
+  }
+
+  async #return(result: string): Promise<Taken<Facts>> {
+    await this.#write({ step: "returning", keeps: [] });
+    await this.#wait(STEADY_MS, (facts, node) => awaited.toReturn(facts, node, this.#reboot));
+    return this.#end(result);
+  }
+
+  async #end(result: string): Promise<Taken<Facts>> {
+    await this.#update(undefined);
+    this.#run.pending.delete(this.node.ID);
+    return { cluster: await this.#managers.facts(), result };
+  }
+
+  /** Gives the node its tasks back unless its machine is at work, and says what does not run. */
+  async stop(): Promise<readonly string[]> {
+    const [name, { step, availability }] = [nameOf(this.node), this.#reboot];
+    const [stays, signal] = [
+      `${name} stays at the step "${step}".`,
+      AbortSignal.timeout(CLEAN_UP_MS),
+    ];
+    this.#context.finishFirst();
+    this.#managers = this.#managersFor({ ...this.#context, signal });
+    if (step === "queued") return [];
+    try {
+      if (step !== "rebooting" && step !== "returning" && !this.#isInstalling) {
+        await this.#update(this.#run.queued);
+        return [`${name} was not rebooted, and its availability is ${availability} again.`];
+      }
+      const unwell = awaited.unwellServices(await this.#managers.facts(), this.#reboot);
+      const rest = `All ${unwell.length > 0 ? "other " : ""}services that were well run.`;
+      return [stays, ...unwell.map((text) => `${text}.`), rest];
+    } catch (error) {
+      if (asCliError(error) === undefined && !signal.aborted) throw error;
+      return [stays, "No manager says what runs."];
+    }
+  }
+
+  /** The node's own manager is asked last, because it goes away. */
+  #managersFor(context: CliContext): RebootManagers {
+    const { api } = this.#machine;
+    const apis = this.#run.apis.toSorted((a, b) => Number(a === api) - Number(b === api));
+    return new RebootManagers(context, apis);
+  }
+
+  async #look(): Promise<readonly [Facts, ApiNode]> {
+    const facts = await this.#managers.facts();
+    const node = facts.nodes.find(({ ID }) => ID === this.node.ID);
+    if (node && (this.#reboot.step === "queued" || rebootOf(node.Spec))) return [facts, node];
+    this.#reboot = this.#run.queued;
+    throw new CliError(EXIT.failed, "somebody has removed it, or changed its availability");
+  }
+
+  async #check(): Promise<ApiNode> {
+    const [facts, node] = await this.#look();
+    const obstacle = obstacleTo(facts, node, this.#reboot.step !== "queued");
+    if (obstacle !== undefined) throw new CliError(EXIT.failed, escapedLine(obstacle));
+    return node;
+  }
+
+  async #wait(steadyMs: number, awaits: Awaited): Promise<Facts> {
+    const { facts, trouble } = await awaitSteady(this.#context, {
+      steadyMs,
+      timeoutMs: this.#run.timeoutMs,
+      look: async () => {
+        const [facts, node] = await this.#look();
+        const text = await awaits(facts, node);
+        return { facts, trouble: text === undefined ? undefined : { text } };
+      },
+      show: (text) => this.#show(`waiting: ${text}`),
+    });
+    if (trouble) throw new CliError(EXIT.notConverged, `timed out: ${escapedLine(trouble.text)}`);
+    return facts;
+  }
+
+  /** Each write gives the step its whole time again. */
+  async #write(change: Partial<Reboot>): Promise<void> {
+    const untilMs = this.#context.now() + this.#run.aheadMs + this.#run.timeoutMs;
+    const next = { ...this.#reboot, ...change, untilMs };
+    await this.#update(next);
+    this.#reboot = next;
+  }
+
+  #update(next: Reboot | undefined): Promise<void> {
+    return this.#managers.update(this.node, (spec) => awaited.specAt(spec, this.#reboot, next));
+  }
+}

@@ -1,0 +1,336 @@
+import { describe, expect, test } from "vitest";
+import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
+import { type Reboot, rebootOf, withReboot } from "../../../../shared/domain/nodes/node-reboot.ts";
+import { rebootAt } from "../../../../test/lib/reboot.ts";
+import { verdictsOf } from "../../../api/api-verdict.ts";
+import {
+  DOWN,
+  LEADS,
+  manager,
+  problem,
+  service,
+  task,
+  UNREACHABLE,
+  worker,
+} from "../upgrade/testing.ts";
+import * as awaited from "./awaited.ts";
+import { choose, type Facts, forecastOf, inRebootOrder, obstacleTo, planText } from "./plan.ts";
+
+const ALL = { named: [], upgrade: false, ifNeeded: false, timeoutMs: 600_000 };
+const [a, b, c] = [manager("a", LEADS), manager("b"), manager("c")];
+const servedByOne = (...Networks: object[]) => ({
+  Labels: { "skep.lb.check": "8008/primary", "skep.lb.serve": "one" },
+  TaskTemplate: { Networks },
+});
+
+function factsOf(given: Partial<Facts> = {}): Facts {
+  const { services = [], tasks = [] } = given;
+  const nodes = (given.nodes ?? [a, b, c]).map((node) => ({ FeatureLevel: 5, ...node }));
+  const rest = { problems: [], isSettling: false, atMs: 1_000, http: { Routes: [], Edges: [] } };
+  const verdicts = verdictsOf(services, tasks, nodes);
+  return {
+    ...rest,
+    volumes: [],
+    addresses: [],
+    backsUp: false,
+    verdicts,
+    ...given,
+    nodes,
+    services,
+    tasks,
+  };
+}
+
+const at = (node: ApiNode, step: Reboot["step"], more: Partial<Reboot> = {}): ApiNode => ({
+  ...node,
+  Spec: withReboot(node.Spec, rebootAt(step, more)),
+});
+const idsOf = (nodes: readonly ApiNode[]): string => nodes.map(({ ID }) => ID).join(" ");
+const replicated = (name: string, Replicas: number, more = {}) =>
+  service(name, { Mode: { Replicated: { Replicas } }, ...more });
+/** A task on each of a, b and c, of which one passes its check. */
+const members = (name: string, serving: string) =>
+  ["a", "b", "c"].map((node, slot) => ({
+    ...task(name, node),
+    Slot: slot + 1,
+    Status: { State: "running", SkepCheck: { Passes: node === serving, Detail: "" } },
+  }));
+
+describe("the order", () => {
+  const order = (facts: Facts): string =>
+    idsOf(inRebootOrder(facts, new Set(["a", "b", "c", "w"])));
+
+  test("is that of an upgrade", () => {
+    expect(order(factsOf({ nodes: [worker("w"), a, c, b] }))).toBe("b c a w");
+  });
+
+  test("ends with a primary, and with the one on more networks after its etcd", () => {
+    const db = replicated("db", 3, servedByOne({}, {}));
+    const etcd = replicated("etcd", 3, servedByOne({}));
+    const tasks = [...members("db", "b"), ...members("etcd", "c")];
+    expect(order(factsOf({ services: [db], tasks }))).toBe("c a b");
+    expect(order(factsOf({ services: [db, etcd], tasks }))).toBe("a c b");
+  });
+
+  test("begins with the node that an earlier run has begun", () => {
+    expect(order(factsOf({ nodes: [at(a, "rebooting"), at(b, "queued"), c] }))).toBe("a b c");
+  });
+});
+
+describe("the quorum", () => {
+  const [d, e] = [manager("d"), manager("e")];
+  const lost = (node: ApiNode): ApiNode => ({ ...node, ...UNREACHABLE });
+
+  test.each([
+    ["three managers", true, [a, b, c]],
+    ["three, of which another is unreachable", false, [a, lost(b), c]],
+    ["three, of which another is down", false, [a, { ...b, ...DOWN }, c]],
+    ["three, of which this one is unreachable", true, [lost(a), b, c]],
+    ["four, of which one is unreachable", false, [a, lost(b), c, d]],
+    ["five, of which one is unreachable", true, [a, lost(b), c, d, e]],
+    ["five, of which two are unreachable", false, [a, lost(b), lost(c), d, e]],
+    ["one, to which the operator agrees", true, [a]],
+    ["two, to which the operator agrees", true, [a, b]],
+    ["a worker, whatever the managers lack", true, [worker("w"), a, lost(b), c]],
+  ])("of %s lets the first node go: %s", (_, goes, nodes) => {
+    expect(obstacleTo(factsOf({ nodes }), nodes[0])).toEqual(
+      goes ? undefined : expect.stringContaining("would lose its quorum"),
+    );
+  });
+
+  test("is named in the plan only where it ends", () => {
+    const text = (nodes: ApiNode[]) =>
+      planText(factsOf({ nodes }), [{ node: nodes[0], address: "root@a", gaps: [] }], ALL, false);
+    expect(text([a, b])).toContain("no quorum while one reboots");
+    for (const nodes of [
+      [a, b, c],
+      [worker("w"), a],
+    ])
+      expect(text(nodes)).not.toContain("quorum");
+  });
+});
+
+describe("a run", () => {
+  const chosen = (nodes: ApiNode[], request = ALL, ownId?: string) => {
+    const asked = nodes.filter(({ ID }) => request.named.includes(ID));
+    const { nodes: taken, obstacles } = choose(factsOf({ nodes }), request, asked, ownId);
+    return obstacles.length > 0 ? obstacles.join("\n") : idsOf(taken);
+  };
+
+  test("after Ctrl-C takes only what the first has left, also a node that is down", () => {
+    expect(chosen([a, at({ ...b, ...DOWN }, "rebooting"), at(c, "queued")])).toBe("b c");
+  });
+
+  test("ignores the queue of another command, and one of yesterday", () => {
+    expect(chosen([a, b, at(c, "queued", { named: ["c"] })])).toBe("a b c");
+    expect(chosen([a, b, at(c, "queued")], { ...ALL, upgrade: true })).toBe("a b c");
+    expect(chosen([a, b, at(c, "queued", { untilMs: 999 })])).toBe("a b c");
+  });
+
+  test("is refused while another command has begun a node", () => {
+    for (const named of [["a"], ["b"]]) {
+      expect(chosen([a, at(b, "leaving"), c], { ...ALL, named })).toMatch(
+        /^Another command reboots b/,
+      );
+    }
+  });
+
+  test("leaves out a node that is down, and refuses it by name", () => {
+    const nodes = [a, b, c, worker("w", DOWN)];
+    expect(chosen(nodes)).toBe("a b c");
+    expect(chosen(nodes, { ...ALL, named: ["w"] })).toBe("w is down.");
+  });
+
+  test("is refused with a manager of 0.4.0, and on a node that it would reboot", () => {
+    expect(chosen([a, b, { ...c, FeatureLevel: 4 }])).toContain("needs Skep 0.5.0");
+    expect(chosen([a, b, c], ALL, "a")).toContain("would end with it");
+    expect(chosen([a, b, c], { ...ALL, named: ["b"] }, "a")).toBe("b");
+  });
+});
+
+describe("the forecast", () => {
+  const planned = (ID: string, more = {}) => ({
+    ID,
+    Waiting: [],
+    Stopped: 0,
+    UpdateRules: { Order: "stop-first" },
+    ...more,
+  });
+  const WAITS = { Waiting: [{}] };
+
+  test("names each gap, and the services that wait", () => {
+    const once = service("once", { TaskTemplate: { RestartPolicy: { Condition: "none" } } });
+    const alone = ["db", "worker", "web", "cache", "once"];
+    const facts = factsOf({
+      services: [
+        ...alone.slice(0, -1).map((name) => service(name)),
+        once,
+        service("nightly", { Mode: { ReplicatedJob: {} } }),
+        service("elsewhere"),
+        ...["pg", "etcd"].map((name) => replicated(name, 3, servedByOne())),
+      ],
+      tasks: [
+        ...alone.map((name) => task(name, "a")),
+        task("elsewhere", "b"),
+        ...members("pg", "a"),
+        ...members("etcd", "b"),
+      ],
+      volumes: [{ NodeID: "a", Services: ["db", "nightly"] }],
+    });
+    const drained = [
+      ...["db", "pg", "etcd"].map((name) => planned(name, WAITS)),
+      planned("worker"),
+      planned("web", { UpdateRules: { Order: "start-first" } }),
+      planned("cache", { Warnings: ["a new volume"] }),
+      planned("once", { Stopped: 1 }),
+    ];
+    expect(forecastOf(facts, a, drained)).toEqual({
+      waits: ["db", "once", "nightly", "pg", "etcd"],
+      ends: ["once"],
+      gaps: [
+        "cache starts elsewhere, without its data",
+        "db is down until the node is back",
+        "etcd runs 2 of 3 replicas",
+        "once ends there, and its restart policy starts no other task",
+        "pg is down until another of its tasks takes over",
+        "worker is down until it has started elsewhere",
+      ],
+    });
+  });
+
+  test("says where the sites do not answer", () => {
+    const gaps = (ids: string[], addresses = []) => {
+      const Edges = ids.map((NodeID) => ({ NodeID, State: "running", Addr: "192.0.2.1" }));
+      return forecastOf(factsOf({ http: { Routes: [{}], Edges }, addresses }), a, []).gaps.join();
+    };
+    expect(gaps(["a"], [{}])).toContain("no other edge");
+    expect(gaps(["a", "b"])).toContain("don't answer at 192.0.2.1");
+    expect([gaps(["a", "b"], [{}]), gaps(["b"])]).toEqual(["", ""]);
+  });
+});
+
+describe("a node waits", () => {
+  const db = service("db");
+  const web = service("web", { Labels: { "skep.after": "db:healthy" } });
+  const withTasks = (...tasks: Facts["tasks"]) => factsOf({ services: [db, web], tasks });
+
+  test.each([
+    [
+      "the job j runs",
+      {
+        services: [service("j", { Mode: { ReplicatedJob: {} } })],
+        tasks: [task("j", "b", "starting")],
+      },
+    ],
+    [
+      "the job m runs",
+      {
+        services: [service("m"), service("x", { Labels: { "skep.after": "m:completed" } })],
+        tasks: [task("m", "b")],
+      },
+    ],
+    [
+      "a backup of the volume v runs",
+      { volumes: [{ Name: "v", NodeID: "b", Backup: { IsRunning: true } }] },
+    ],
+    [
+      "the volume v is moving to b",
+      { volumes: [{ Name: "v", NodeID: "a", State: "moving to b", Moving: { To: "b" } }] },
+    ],
+    ["a backup of the cluster runs", { backsUp: true }],
+    [undefined, { volumes: [{ Name: "v", NodeID: "a", Backup: { IsRunning: true } }] }],
+  ])("before its drain: %s", (text, given) => {
+    expect(awaited.runningWork(factsOf(given), b)).toBe(text);
+  });
+
+  test("until the tasks without data run elsewhere, and the lead and the address have moved", () => {
+    const reboot = rebootAt("leaving", { waits: ["db"] });
+    const left = withTasks(task("db", "b"), task("web", "c"));
+    const held = (State: string) => [
+      {
+        Address: "192.0.2.9/24",
+        Edges: [
+          { Node: "b", State: "holding" },
+          { Node: "c", State },
+        ],
+      },
+    ];
+    const why = (facts: Facts, node = b) => awaited.toLeave(facts, node, reboot, true);
+    expect(why(withTasks(task("db", "b"), task("web", "b")))).toBe(
+      "web does not run elsewhere yet",
+    );
+    expect(why(withTasks(task("db", "b"), task("web", "c", "starting")))).toMatch(
+      /^web is starting/,
+    );
+    expect(why(left, a)).toBe("it still leads");
+    expect(why({ ...left, addresses: held("ready") })).toContain("holds the floating address");
+    expect(why({ ...left, addresses: held("unable") })).toBeUndefined();
+  });
+
+  test("only for a while for a service that was not well", () => {
+    const facts = withTasks(task("db", "c"), task("web", "b"));
+    const reboot = rebootAt("leaving", { excused: ["web"] });
+    expect(awaited.toLeave(facts, b, reboot, true)).toBeDefined();
+    expect(awaited.toLeave(facts, b, reboot, false)).toBeUndefined();
+  });
+
+  test("for dependents to stop before their database", () => {
+    const reboot = rebootAt("stopping", { keeps: ["db", "web"] });
+    const step = (...states: string[]) => {
+      const facts = withTasks(task("web", "b", states[0]), task("db", "b", states[1]));
+      return [awaited.keptFor(facts, b, reboot), awaited.toStop(facts, b)];
+    };
+    expect(step("running", "running")).toEqual([["db"], "web must stop"]);
+    expect(step("shutdown", "running")).toEqual([[], "db must stop"]);
+    expect(step("shutdown", "shutdown")).toEqual([[], undefined]);
+  });
+
+  test("until it is back, and all that was well is well again", () => {
+    const well = withTasks(task("db", "b"), task("web", "c"));
+    const late = withTasks(task("db", "b", "starting"), task("web", "c"));
+    const loops = { ...well, problems: [problem("crash-loop", { service: "db" })] };
+    const own = { ...problem("reboot", { node: "b" }), severity: "critical" };
+    const why = (facts: Facts, node = b, excused: string[] = []) =>
+      awaited.toReturn(facts, node, rebootAt("returning", { excused }));
+    expect(why(well, { ...b, ...DOWN })).toBe("it is down");
+    expect(why(well, { ...b, ...UNREACHABLE })).toBe("the other managers don't reach it");
+    expect(why({ ...well, http: { Edges: [{ NodeID: "b", State: "unknown" }] } })).toContain(
+      "edge",
+    );
+    for (const facts of [late, loops]) {
+      expect(why(facts)).toBeDefined();
+      expect(why(facts, b, [...awaited.unwellIn(facts)])).toBeUndefined();
+    }
+    expect(why({ ...well, problems: [own] })).toBeUndefined();
+  });
+});
+
+describe("the availability", () => {
+  const STEPS = ["finishing", "leaving", "stopping", "rebooting", "returning", undefined] as const;
+
+  test.each([
+    ["active", ["db"], "pause drain drain drain active active"],
+    ["pause", ["db"], "pause drain drain drain active pause"],
+    ["drain", [], "drain drain drain drain drain drain"],
+  ])("%s comes back in the end", (availability, waits, expected) => {
+    let [spec, last] = [{ Availability: availability }, rebootAt("queued")];
+    const seen = STEPS.map((step) => {
+      const next = step && rebootAt(step, { availability, waits });
+      [spec, last] = [awaited.specAt(spec, last, next), next];
+      return spec.Availability;
+    });
+    expect([seen.join(" "), spec.Labels]).toEqual([expected, {}]);
+  });
+
+  test("comes back after Ctrl-C, and stays once an operator has chosen another", () => {
+    const last = rebootAt("stopping", { availability: "pause" });
+    const undone = awaited.specAt(
+      withReboot({ Availability: "drain" }, last),
+      last,
+      rebootAt("queued"),
+    );
+    expect([undone.Availability, rebootOf(undone)]).toEqual(["pause", undefined]);
+    const chosen = { Availability: "active" } as const;
+    expect(awaited.specAt(chosen, last, rebootAt("rebooting"))).toBe(chosen);
+  });
+});

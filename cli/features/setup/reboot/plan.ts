@@ -1,0 +1,219 @@
+/** Decides which nodes a run takes and in which order, what each costs, and words the plan. */
+
+import type { ApiNode, ApiService, ApiTask } from "../../../../shared/domain/api/api-types.ts";
+import type { PlannedService } from "../../../../shared/domain/api/plan-report.ts";
+import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
+import { SERVE_LABEL } from "../../../../shared/domain/labels/check-labels.ts";
+import { labelOf } from "../../../../shared/domain/labels/label-values.ts";
+import {
+  queuedRebootOf,
+  type Reboot,
+  type RebootRequest,
+  rebootCommand,
+  rebootOf,
+} from "../../../../shared/domain/nodes/node-reboot.ts";
+import { isOnNode, type TaskState } from "../../../../shared/domain/task-state.ts";
+import type { AddressStatus } from "../../../../shared/features/sites/floating/address-report.ts";
+import { formatExactDuration } from "../../../../shared/util/duration.ts";
+import { escapedLine } from "../../../../shared/util/plain-text.ts";
+import { DAY_MS } from "../../../../shared/util/time-units.ts";
+import { isJob, managersLevel } from "../../../api/api-verdict.ts";
+import { joinLines } from "../../../base/output.ts";
+import type { LoginOptions } from "../machines/login-driver.ts";
+import { isDown, isReady, nameOf } from "../nodes.ts";
+import { type Cluster, inOrder, roleOf, troublesOf } from "../upgrade/plan.ts";
+
+export interface Facts extends Cluster {
+  readonly volumes: readonly VolumeReport[];
+  readonly addresses: readonly AddressStatus[];
+  /** True while a backup of the cluster's state runs. */
+  readonly backsUp: boolean;
+}
+
+export interface RebootOptions extends RebootRequest, LoginOptions {
+  readonly timeoutMs: number;
+  readonly unlockKeyFile?: string;
+  readonly yes?: boolean;
+  readonly dryRun?: boolean;
+}
+
+interface Choice extends Record<"nodes" | "down", readonly ApiNode[]> {
+  readonly obstacles: readonly string[];
+  /** The label of the nodes until their turn. */
+  readonly queued: Reboot;
+}
+
+/** Older managers would take the label's drain for an ordinary one, and move volumes. */
+const LEVEL = 5;
+
+/** Returns the nodes that an earlier run of the same command has not finished. */
+function leftOver({ nodes, atMs }: Cluster, request: RebootRequest): readonly ApiNode[] {
+  return nodes.filter(({ Spec }) => {
+    const reboot = queuedRebootOf(Spec);
+    if (reboot === undefined || rebootCommand(reboot) !== rebootCommand(request)) return false;
+    return reboot.step !== "queued" || atMs < reboot.untilMs;
+  });
+}
+
+/** @param ownId of the node on which the command runs */
+export function choose(
+  cluster: Cluster,
+  request: RebootRequest,
+  asked: readonly ApiNode[],
+  ownId?: string,
+): Choice {
+  const { named, upgrade, ifNeeded } = request;
+  const left = leftOver(cluster, request);
+  const all = left.length > 0 ? left : named.length > 0 ? asked : cluster.nodes;
+  const down = all.filter((node) => isDown(node) && !rebootOf(node.Spec));
+  const nodes = all.filter((node) => !down.includes(node));
+  // A node that an earlier run has begun returns before the others are judged.
+  const judged = left.some(({ Spec }) => rebootOf(Spec)) ? [] : nodes;
+  const obstacles = [
+    managersLevel(cluster.nodes) < LEVEL && "This needs Skep 0.5.0 on all managers.",
+    nodes.some(({ ID }) => ID === ownId) &&
+      "This command runs on one of these nodes, and would end with it. Run it on another computer.",
+    ...down.map((node) => named.length > 0 && `${nameOf(node)} is down.`),
+    ...new Set(judged.map((node) => obstacleTo(cluster, node))),
+  ].flatMap((text) => text || []);
+  const blank = { availability: "active", waits: [], keeps: [], excused: [] } as const;
+  const queued: Reboot = {
+    step: "queued",
+    untilMs: cluster.atMs + DAY_MS,
+    named,
+    upgrade,
+    ifNeeded,
+    ...blank,
+  };
+  return { nodes, down, obstacles, queued };
+}
+
+/**
+ * A node that an earlier run has begun comes first. A primary comes last, and so switches over
+ * once. Among primaries that is the one on the most networks: a database, and not its own etcd.
+ */
+export function inRebootOrder(cluster: Cluster, ids: ReadonlySet<string>): readonly ApiNode[] {
+  const rank = (node: ApiNode): number => {
+    const served = cluster.services.filter((service) => servesOn(cluster, service, node));
+    const reach = served.map(({ Spec }) => 1 + (Spec.TaskTemplate?.Networks?.length ?? 0));
+    return rebootOf(node.Spec) ? -1 : Math.max(0, ...reach);
+  };
+  const nodes = inOrder(cluster.nodes.filter(({ ID }) => ids.has(ID)));
+  return nodes.toSorted((a, b) => rank(a) - rank(b));
+}
+
+function servesOn(cluster: Cluster, { ID, Spec }: ApiService, node: ApiNode): boolean {
+  const serves = (task: ApiTask): boolean =>
+    task.ServiceID === ID && task.Status.SkepCheck?.Passes === true;
+  return labelOf(Spec, SERVE_LABEL) === "one" && tasksOn(cluster, node).some(serves);
+}
+
+/** Returns the tasks that the node has and that have not ended. */
+export function tasksOn({ tasks }: Cluster, node: ApiNode): readonly ApiTask[] {
+  return tasks.filter(
+    ({ NodeID, Status }) =>
+      NodeID === node.ID && isOnNode({ status: { state: Status.State as TaskState } }),
+  );
+}
+
+/** True if the cluster has no quorum without any one of its managers. */
+export function hasFewManagers({ nodes }: Cluster): boolean {
+  return nodes.filter(({ ManagerStatus }) => ManagerStatus).length < 3;
+}
+
+/** Says why the node must not go now. */
+export function obstacleTo({ nodes }: Cluster, node: ApiNode, isBegun = false): string | undefined {
+  const others = nodes.filter(({ ID }) => ID !== node.ID);
+  const busy = (isBegun ? others : nodes).find(({ Spec }) => rebootOf(Spec));
+  if (busy)
+    return `Another command reboots ${nameOf(busy)}. \`skep status\` says how to finish it.`;
+  if (node.ManagerStatus === undefined) return undefined;
+  const managers = others.filter(({ ManagerStatus }) => ManagerStatus);
+  const away = managers.filter(
+    (one) => !isReady(one) || one.ManagerStatus?.Reachability !== "reachable",
+  );
+  if (away.length === 0 || 2 * (managers.length - away.length) > managers.length + 1)
+    return undefined;
+  const names = away.map(nameOf).join(", ");
+  return `Without ${nameOf(node)} the cluster would lose its quorum, because it lacks ${names}. Start, unlock or demote that first.`;
+}
+
+export interface Forecast {
+  /** The ids of the services that wait for the node. */
+  readonly waits: readonly string[];
+  /** The ids of the services whose restart policy starts no other task. */
+  readonly ends: readonly string[];
+  readonly gaps: readonly string[];
+}
+
+/** @param planned what the node's drain did to a copy of the cluster */
+export function forecastOf(
+  facts: Facts,
+  node: ApiNode,
+  planned: readonly PlannedService[],
+): Forecast {
+  const here = tasksOn(facts, node);
+  const users = facts.volumes.flatMap(({ NodeID, Services }) =>
+    NodeID === node.ID ? Services : [],
+  );
+  const [waits, ends, gaps]: [string[], string[], string[]] = [[], [], []];
+  for (const service of facts.services) {
+    const { ID, Spec } = service;
+    const own = here.filter(({ ServiceID }) => ServiceID === ID).length;
+    if (own === 0 && !users.includes(Spec.Name ?? "")) continue;
+    const drained = planned.find((one) => one.ID === ID);
+    const leaves = drained !== undefined && drained.Waiting.length + drained.Stopped === 0;
+    if (!leaves) waits.push(ID);
+    if (own === 0 || isJob(Spec)) continue;
+    const { ready = 0, wanted = 0 } = facts.verdicts.find(({ id }) => id === ID) ?? {};
+    const tell = (gap: string): void => void gaps.push(`${Spec.Name} ${gap}`);
+    if (Spec.TaskTemplate?.RestartPolicy?.Condition === "none") {
+      ends.push(ID);
+      tell("ends there, and its restart policy starts no other task");
+    } else if (leaves && drained.Warnings?.length) tell("starts elsewhere, without its data");
+    else if (!leaves && ready <= own) tell("is down until the node is back");
+    else if (servesOn(facts, service, node)) tell("is down until another of its tasks takes over");
+    else if (!leaves) tell(`runs ${ready - own} of ${wanted} replicas`);
+    else if (ready <= own && drained.UpdateRules.Order === "stop-first")
+      tell("is down until it has started elsewhere");
+  }
+  return { waits, ends, gaps: [...gaps.sort(), ...siteGaps(facts, node)] };
+}
+
+function siteGaps({ http, addresses }: Facts, node: ApiNode): readonly string[] {
+  const serving = http.Edges.filter(({ State }) => State === "running");
+  const own = serving.find(({ NodeID }) => NodeID === node.ID);
+  if (own === undefined || http.Routes.length === 0) return [];
+  if (serving.length === 1)
+    return ["the sites are down during the reboot, because no other edge serves"];
+  return addresses.length > 0 ? [] : [`the sites don't answer at ${own.Addr} during the reboot`];
+}
+
+export function planText(
+  cluster: Cluster,
+  turns: readonly { node: ApiNode; address: string; gaps: readonly string[] }[],
+  plan: RebootOptions,
+  isAutolocked: boolean,
+): string {
+  const managers = turns.some(({ node }) => node.ManagerStatus);
+  const troubles = troublesOf(cluster);
+  const lines = [
+    leftOver(cluster, plan).length > 0 && "An earlier run of this command has left these nodes:",
+    ...turns.flatMap(({ node, address, gaps }, at) => {
+      const none = rebootOf(node.Spec) ? "its reboot is under way" : "no gap is expected";
+      const head = `${at + 1}. ${nameOf(node)} (${roleOf(node)}, ${address})`;
+      return [head, ...(gaps.length > 0 ? gaps : [none]).map((gap) => `   - ${gap}`)];
+    }),
+    "Skep takes one node at a time. Its jobs, backups and moves end, and its tasks run elsewhere or stop and wait. Volumes stay.",
+    plan.upgrade && "Then it installs the distribution's updates, but no new Skep.",
+    plan.ifNeeded && "It reboots only a machine whose system asks for that.",
+    `The expected gaps send no notification, unless a step takes more than ${formatExactDuration(plan.timeoutMs)}.`,
+    managers &&
+      hasFewManagers(cluster) &&
+      "With fewer than three managers, the cluster has no quorum while one reboots: it takes no command and replaces no task.",
+    managers && isAutolocked && "Autolock is on. This command unlocks each manager.",
+    troubles.length > 0 && "These problems exist already:",
+    ...troubles.map((trouble) => `  - ${trouble}`),
+  ];
+  return joinLines(lines.flatMap((line) => (line ? escapedLine(line) : [])));
+}

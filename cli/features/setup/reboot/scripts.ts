@@ -1,0 +1,26 @@
+/** The scripts that reboot one machine. Those that ask a question print `yes`, or nothing. */
+import { REBOOT_REQUIRED } from "../../../../shared/features/problems/reboot-topic.ts";
+import type { Purpose } from "../upgrade/machines-driver.ts";
+
+/** A boot empties /run, also where the kernel's boot id stays, as in a system container. */
+const MARK = "/run/skep-reboots";
+
+export const PURPOSE: Purpose = {
+  naming: "--machine USER@HOST",
+  probe: "[ ! -d /run/systemd/system ] || echo yes",
+  obstacleIn: (output) => (output === "" ? "it runs no systemd" : undefined),
+};
+
+/** A replaced engine runs on until its restart, and Debian's package does not say so. */
+export const NEEDS_REBOOT: string = `{
+  ls ${REBOOT_REQUIRED}
+  find /boot -maxdepth 1 -name 'vmlinu?-*' -newerct @$(sed -n 's/^btime //p' /proc/stat)
+  for pid in $(pidof dockerd containerd); do readlink /proc/$pid/exe | grep ' (deleted)$'; done
+} 2> /dev/null | sed -n '1c yes'`;
+
+export const MARK_BOOT: string = `touch ${MARK}`;
+
+export const HAS_REBOOTED: string = `[ -e ${MARK} ] || echo yes`;
+
+export const REBOOT: string = `
+[ ! -e ${MARK} ] || [ "$(systemctl is-system-running)" = stopping ] || systemctl reboot`;

@@ -1,0 +1,22 @@
+/** Tries changes in a plan, which is a copy of the cluster. */
+import type { PlannedService, PlanReport } from "../../../shared/domain/api/plan-report.ts";
+import type { ApiClient } from "../../connection/api-client.ts";
+
+/** @param change gets the prefix of the plan's paths */
+export async function inPlan<Result>(
+  api: ApiClient,
+  signal: AbortSignal,
+  change: (prefix: string) => Promise<Result>,
+): Promise<Result & { readonly services: readonly PlannedService[] }> {
+  const opened = await api.call<{ ID: string }>("/skep/v1/plans", { method: "POST", signal });
+  const plan = `/skep/v1/plans/${opened.ID}`;
+  try {
+    const result = await change(`${plan}/docker`);
+    const { Objects } = await api.call<PlanReport>(plan, { signal });
+    const services = Objects.filter((one): one is PlannedService => one.Kind === "service");
+    return { ...result, services };
+  } finally {
+    // The manager closes it after some minutes, too.
+    await api.call(plan, { method: "DELETE" }).catch(() => {});
+  }
+}

@@ -1,0 +1,85 @@
+/**
+ * `skep node reboot` keeps its progress in a label of each node, which it writes together with the
+ * node's availability. The managers read the label, and a second run goes on from it.
+ */
+import { type CommandLine, sh } from "../../util/command-line.ts";
+import { boolean, choice, conform, list, number, object, string } from "../../util/document.ts";
+import type { NodeSpec } from "../spec.ts";
+
+export const REBOOT_LABEL = "skep.reboot";
+
+/**
+ * | step | availability | until |
+ * |---|---|---|
+ * | `queued` | the node's own | the node's turn |
+ * | `finishing` | pause | its jobs, backups and moves have ended |
+ * | `leaving` | drain | the tasks that have another place run there |
+ * | `stopping` | drain | the other tasks have stopped, and the updates are installed |
+ * | `rebooting` | drain | the machine is back |
+ * | `returning` | one that takes its tasks back | the services are well |
+ */
+const STEPS = ["queued", "finishing", "leaving", "stopping", "rebooting", "returning"] as const;
+
+/** The command's arguments. `--all` names no node. */
+export interface RebootRequest {
+  readonly named: readonly string[];
+  readonly upgrade: boolean;
+  readonly ifNeeded: boolean;
+}
+
+export interface Reboot extends RebootRequest {
+  readonly step: (typeof STEPS)[number];
+  /** The step should end by then, by a manager's clock. */
+  readonly untilMs: number;
+  /** What the node gets back in the end. */
+  readonly availability: NonNullable<NodeSpec["Availability"]>;
+  /** The ids of the services that wait for the node, and of those among them that run on for now. */
+  readonly waits: readonly string[];
+  readonly keeps: readonly string[];
+  /** The ids of the services that need not be well afterwards. */
+  readonly excused: readonly string[];
+}
+
+const REBOOT = object({
+  named: list(string),
+  upgrade: boolean,
+  ifNeeded: boolean,
+  step: choice(...STEPS),
+  untilMs: number,
+  availability: choice("active", "pause", "drain"),
+  waits: list(string),
+  keeps: list(string),
+  excused: list(string),
+});
+
+/** Undefined without the label, and for a value that the command has not written. */
+export function queuedRebootOf(spec: NodeSpec | undefined): Reboot | undefined {
+  const text = spec?.Labels?.[REBOOT_LABEL];
+  if (text === undefined) return undefined;
+  try {
+    const reboot = conform(JSON.parse(text), REBOOT, "");
+    return Object.keys(REBOOT.fields).every((key) => key in reboot)
+      ? (reboot as Reboot)
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Undefined unless it is the node's turn. */
+export function rebootOf(spec: NodeSpec | undefined): Reboot | undefined {
+  const reboot = queuedRebootOf(spec);
+  return reboot?.step === "queued" ? undefined : reboot;
+}
+
+export function withReboot(spec: NodeSpec, reboot: Reboot | undefined): NodeSpec {
+  const { [REBOOT_LABEL]: _, ...Labels } = spec.Labels ?? {};
+  return {
+    ...spec,
+    Labels: reboot ? { ...Labels, [REBOOT_LABEL]: JSON.stringify(reboot) } : Labels,
+  };
+}
+
+export function rebootCommand({ named, upgrade, ifNeeded }: RebootRequest): CommandLine {
+  return sh`skep node reboot ${named} --all${named.length === 0} --upgrade${upgrade} --if-needed${ifNeeded}`;
+}

@@ -1,0 +1,172 @@
+/** What the managers do for a node with the label of `skep node reboot`, on virtual time. */
+import { describe, expect, test } from "vitest";
+import { updateNode } from "../../../../manager/control/node-writes.ts";
+import { problemsFor } from "../../../../manager/features/notify/situation.ts";
+import { NEEDS_REBOOT } from "../../../../manager/features/problems/reboots.ts";
+import { type Reboot, rebootOf, withReboot } from "../../../../shared/domain/nodes/node-reboot.ts";
+import type { NodeSpec, ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { MoveCluster } from "../../../lib/move-cluster.ts";
+import { drainedFor, rebootAt } from "../../../lib/reboot.ts";
+import { mounting } from "../../../lib/volume-cluster.ts";
+import { on, ProblemCluster } from "../../problems/problem-cluster.ts";
+
+const specOf = (cluster: MoveCluster, id = "a"): NodeSpec =>
+  cluster.store.view((tx) => tx.get("node", id).spec);
+const idsOf = (cluster: MoveCluster, ...names: string[]): string[] =>
+  names.map((name) => cluster.tasks(name)[0].serviceId);
+
+/** As a client's update. */
+async function update(cluster: MoveCluster, change: (spec: NodeSpec) => NodeSpec, id = "a") {
+  await cluster.store.update((tx) => {
+    const { meta, spec } = tx.get("node", id);
+    updateNode(tx, id, meta.versionIndex, change(spec), { members: [], canRemove: () => true });
+  });
+  await cluster.run(20);
+}
+
+const drain = (cluster: MoveCluster, reboot: Reboot, id = "a") =>
+  update(cluster, (spec) => drainedFor(spec, reboot), id);
+const activate = (cluster: MoveCluster, id = "a") =>
+  update(cluster, (spec) => ({ ...spec, Availability: "active" }), id);
+
+describe("the tasks of a node that reboots", () => {
+  const app = { ContainerSpec: { Image: "app" } };
+  const waiting: Record<string, ServiceSpec> = {
+    "a volume": mounting(["data"]),
+    "a volume that follows": mounting(["data"], { Labels: { "skep.volume": "follow" } }),
+    "no other place, and the order start-first": on("a", {
+      UpdateConfig: { Order: "start-first" },
+    }),
+    "a task on each node": { Mode: { Global: {} }, TaskTemplate: on("a").TaskTemplate },
+  };
+
+  test.each(
+    Object.keys(waiting).flatMap((what) => [
+      [what, undefined],
+      [what, "anywhere"],
+    ]),
+  )(
+    "with %s run until the others have left, stop, and return (policy %s)",
+    async (what, policy) => {
+      const web = { Mode: { Replicated: { Replicas: 1 } }, TaskTemplate: app };
+      const cluster = await MoveCluster.withServices({ db: waiting[what], web }, policy);
+      const [waits, homes, tasks] = [idsOf(cluster, "db"), cluster.homes(), cluster.tasks("db")];
+      await drain(cluster, rebootAt("leaving", { waits, keeps: waits }));
+      expect(cluster.nodeOf("web")).not.toBe("a");
+      expect(cluster.tasks("db")).toEqual(tasks);
+      await drain(cluster, rebootAt("stopping", { waits }));
+      expect(cluster.nodesOf("db")).toEqual([]);
+      await update(cluster, (spec) =>
+        withReboot({ ...spec, Availability: "active" }, rebootAt("returning")),
+      );
+      expect([cluster.nodeOf("db"), cluster.homes(), cluster.moves()]).toEqual(["a", homes, []]);
+    },
+  );
+
+  test("run elsewhere if they can do without their volume", async () => {
+    const cache = mounting(["data"], { Labels: { "skep.volume": "anywhere" } });
+    const cluster = await MoveCluster.withServices({ cache });
+    await drain(cluster, rebootAt("leaving"));
+    expect(cluster.nodeOf("cache")).not.toBe("a");
+  });
+
+  test("return when an operator activates the node, which ends the reboot", async () => {
+    const cluster = await MoveCluster.withServices({ db: mounting(["data"]) });
+    await drain(cluster, rebootAt("stopping"));
+    await update(cluster, (spec) => ({ ...spec, Labels: { ...spec.Labels, rack: "1" } }));
+    expect(rebootOf(specOf(cluster))?.step).toBe("stopping");
+    await activate(cluster);
+    expect([cluster.nodeOf("db"), specOf(cluster).Labels]).toEqual(["a", { rack: "1" }]);
+  });
+
+  test.each(["", "yes", "null", "{}", '{"step":"leaving"}', "[]"])(
+    "ignore the label %j",
+    (text) => {
+      expect(rebootOf({ Labels: { "skep.reboot": text } })).toBeUndefined();
+    },
+  );
+});
+
+describe("the problems of a reboot", () => {
+  const notified = (cluster: ProblemCluster): string[] =>
+    problemsFor({ severity: "warning" }, { problems: [] }, cluster.problems()).map(
+      ({ title }) => title,
+    );
+
+  async function rebooting(id: string, forMs = 600_000): Promise<ProblemCluster> {
+    const cluster = await ProblemCluster.withManagers();
+    await cluster.add("db", mounting(["data"], on(id)));
+    await cluster.add("pinned", on(id));
+    await cluster.add("other", on("a"));
+    const untilMs = cluster.clock.now() + forMs;
+    await drain(
+      cluster,
+      rebootAt("stopping", { waits: idsOf(cluster, "db", "pinned"), untilMs }),
+      id,
+    );
+    return cluster;
+  }
+
+  test.each(["b", "d"])("of %s are one that names what is down, and is not sent", async (id) => {
+    const cluster = await rebooting(id);
+    await cluster.run(200);
+    cluster.unreachable.add(id);
+    await cluster.setState(id, "down");
+    await cluster.run(200);
+    expect(cluster.problems()).toMatchObject([
+      { kind: "reboot", severity: "critical", next: { command: "skep node reboot --all" } },
+    ]);
+    expect(
+      cluster
+        .problems()[0]
+        .consequences.map(({ text }) => text)
+        .sort(),
+    ).toEqual(["db runs 0 of 1 replicas", "pinned runs 0 of 1 replicas"]);
+    expect(notified(cluster)).toEqual([]);
+    cluster.unreachable.clear();
+    await cluster.setState(id, "ready");
+    await activate(cluster, id);
+    const title = `The node host-${id} is being rebooted`;
+    expect(cluster.news).toEqual([`+ ${title}`, `- ${title}`]);
+  });
+
+  test("do not hide another service's crashes, or another node's loss", async () => {
+    const cluster = await rebooting("d");
+    cluster.crashEvery("a", 1_000);
+    await cluster.setState("b", "down");
+    await cluster.run(90);
+    expect(notified(cluster)).toEqual(["other keeps crashing", "The node host-b is down"]);
+  });
+
+  test("are sent after the stated time", async () => {
+    const cluster = await rebooting("d", 100_000);
+    await cluster.setState("d", "down");
+    await cluster.run(100);
+    expect(notified(cluster).sort()).toEqual([
+      "The node host-d is down",
+      "The reboot of host-d has not ended",
+      "pinned waits for a node",
+    ]);
+  });
+
+  test("include a lost quorum only if no other manager is missing", async () => {
+    const cluster = await rebooting("b");
+    cluster.leader = undefined;
+    cluster.unreachable.add("b");
+    await cluster.run(20);
+    expect(cluster.problems().map(({ kind }) => kind)).toEqual(["quorum", "reboot"]);
+    expect(notified(cluster)).toEqual([]);
+    cluster.unreachable.add("a");
+    await cluster.run(2);
+    expect(notified(cluster)).toEqual(["The cluster has lost its quorum"]);
+  });
+
+  test("do not include the need for one, which is a notice on every manager", async () => {
+    const cluster = await ProblemCluster.withManagers();
+    const reportsOf = (id: string) => new Map(id === "d" ? [["due", {}]] : []);
+    cluster.views.publish(NEEDS_REBOOT, { reportsOf }, new AbortController().signal);
+    await cluster.run(15);
+    const needReboot = [{ id: "d", name: "host-d" }];
+    expect(cluster.manager().list()).toMatchObject({ problems: [], needReboot });
+  });
+});

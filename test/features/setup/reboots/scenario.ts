@@ -1,0 +1,244 @@
+/** Three machines get a new engine and reboot, while clients use a site and two databases. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import type { CommandResult } from "../../../lib/cluster.ts";
+import { commandPid } from "../../../lib/command-pid.ts";
+import { aptSources } from "../../../lib/hosts/apt-repository.ts";
+import { debianRoot } from "../../../lib/hosts/debian.ts";
+import { SERVERS } from "../../../lib/hosts/engines.ts";
+import { outputOf, ROUTER_ADDRESS } from "../../../lib/hosts/lan.ts";
+import type { Machines } from "../../../lib/hosts/machines.ts";
+import { flag } from "../../../lib/options.ts";
+import { eventually } from "../../../lib/wait.ts";
+import { declare, type Run } from "../../../programs/program.ts";
+import { copyProject, loadBaseImage, SECRETS } from "../../postgres-ha/stack.ts";
+import { loadPostgresImage } from "../../volumes/entrusted/postgres-image.ts";
+import { startServers } from "../operator.ts";
+import { Client } from "./clients.ts";
+import { NEW_ENGINE, repositories } from "./updates.ts";
+
+const [SITE, ADDRESS] = ["shop.test", "203.0.113.50"];
+const WAIT_MS = 300_000;
+const SINGLE = `postgresql://postgres@${ADDRESS}:5432/postgres`;
+const REPLICATED = `postgresql://app:${SECRETS.app_password}@${ADDRESS}:5433/app`;
+
+const SHOP = {
+  services: {
+    web: {
+      image: "pg",
+      init: true,
+      command: ["sh", "-c", "echo hello >/tmp/index.html; exec httpd -f -p 8080 -h /tmp"],
+      stop_signal: "SIGTERM",
+      deploy: { replicas: 2, labels: { "skep.http": `${SITE}:8080` } },
+    },
+    db: {
+      image: "pg",
+      ports: ["5432:5432"],
+      volumes: ["data:/var/lib/postgresql/data"],
+      healthcheck: { test: ["CMD", "pg_isready", "-h", "127.0.0.1"], interval: "3s", retries: 20 },
+      // A drain would move this volume. A reboot must not.
+      deploy: { labels: { "skep.volume": "follow" } },
+    },
+  },
+  volumes: { data: {} },
+};
+
+export const program = declare({
+  needs: "hosts",
+  options: {
+    single: flag("leaves the replicated database out"),
+    interrupt: flag("presses Ctrl-C in the first reboot, and runs the command again"),
+  },
+  async run({ single, interrupt }, run) {
+    const servers = await startCluster(run, single);
+    const { laptop, machines } = servers;
+    const skep = (...args: readonly string[]): Promise<string> => laptop.runOk("skep", ...args);
+    const root = await debianRoot(SERVERS);
+    const psql = (url: string, sql: string): Promise<CommandResult> =>
+      laptop.station.run(
+        "chroot",
+        root,
+        "/usr/lib/postgresql/15/bin/psql",
+        `${url}?connect_timeout=5&tcp_user_timeout=5000`,
+        "-Atqc",
+        sql,
+      );
+    const rowsOf = (url: string, sql: string): Promise<string> =>
+      eventually(`${url} answers`, WAIT_MS, async () => ({
+        rows: outputOf("laptop", [sql], await psql(url, sql)),
+      })).then(({ rows }) => rows);
+    const visit = (): Promise<CommandResult> =>
+      laptop.station.run(
+        "curl",
+        "-sSfk",
+        "--max-time",
+        "10",
+        "--resolve",
+        `${SITE}:443:${ADDRESS}`,
+        `https://${SITE}/`,
+      );
+    const databases = Object.entries({
+      "the single database": SINGLE,
+      ...(!single && { "the replicated database": REPLICATED }),
+    });
+    for (const [, url] of databases)
+      await rowsOf(url, "create table if not exists confirmed (id int)");
+    await eventually("the site answers", WAIT_MS, async () => (await visit()).code === 0);
+    const homes = (): Promise<string> => skep("volume", "ls", "--format", "{{.Name}} {{.Node}}");
+    const [homesBefore, nodes, messages] = await Promise.all([
+      homes(),
+      skep("node", "ls"),
+      receiveNotifications(run, servers),
+      expectWell(run, servers),
+    ]);
+    if (!/\sb +Ready \(needs reboot\)/.test(nodes)) run.fault(`b needs no reboot:\n${nodes}`);
+    for (const one of machines) one.write("/etc/apt/sources.list", aptSources("updates"));
+
+    const site = new Client("the site", 200, visit);
+    const writers = databases.map(
+      ([name, url]) =>
+        new Client(name, 400, (id) => psql(url, `insert into confirmed values (${id})`)),
+    );
+    const stop = (): Promise<unknown> => Promise.all([site, ...writers].map((one) => one.stop()));
+    run.atEnd(stop);
+    if (interrupt && (await reboot(run, servers, true)) !== 130)
+      run.fault("Ctrl-C did not end the command");
+    const code = await reboot(run, servers, false);
+    await stop();
+    for (const { name, confirmed, gaps } of [site, ...writers]) {
+      run.note(`${name}: ${confirmed.length} successes, ${gaps.length} gaps`);
+      for (const gap of gaps) run.note(gap);
+    }
+    if (code !== 0) {
+      const script =
+        "skep status; docker service ps $(docker service ls -q); journalctl -n 40 -u skepd";
+      for (const one of machines) run.note((await one.run("sh", "-c", script)).stdout);
+      throw new Error(`skep node reboot exited with ${code}`);
+    }
+
+    if (site.gaps.length > 0) run.fault("requests to the site have failed");
+    if (messages.length > 0) run.fault(`notifications were sent: ${messages.join("\n")}`);
+    for (const [at, [name, url]] of databases.entries()) {
+      const kept = new Set((await rowsOf(url, "select id from confirmed")).split("\n").map(Number));
+      const lost = writers[at].confirmed.filter((id) => !kept.has(id));
+      if (lost.length > 0) run.fault(`${name} has lost the confirmed writes ${lost.join(", ")}`);
+    }
+    const log = await skep("service", "logs", "shop_db").catch(String);
+    if (!/was shut down at/.test(log) || /was interrupted|not properly shut down/.test(log)) {
+      run.fault(`the single database did not stop cleanly:\n${log}`);
+    }
+    const moved = (await homes())
+      .split("\n")
+      .filter((line) => !homesBefore.includes(line) && !line.includes("_dump"));
+    if (moved.length > 0) run.fault(`volumes have moved: ${moved.join(", ")}`);
+    for (const one of machines) {
+      const versions = await one.runOk("dpkg-query", "--show", "docker.io", "skep");
+      if (!versions.includes(NEW_ENGINE) || /skep\s99/.test(versions))
+        run.fault(`${one.name} has ${versions}`);
+      if ((await one.run("test", "-e", "/run/before")).code === 0)
+        run.fault(`${one.name} was not rebooted`);
+    }
+    await expectWell(run, servers);
+    const again = await skep("node", "reboot", "--all", "--if-needed", "--yes");
+    if (!again.startsWith("Nothing to change")) run.fault(`--if-needed said: ${again}`);
+  },
+});
+
+async function expectWell(run: Run, { laptop }: Machines): Promise<void> {
+  const status = eventually("all is well", 10_000, () => laptop.runOk("skep", "status"));
+  await status.then(run.note, ({ message }) => {
+    run.note(message);
+    run.fault("`skep status` is not green");
+  });
+}
+
+async function startCluster(run: Run, isSingle: boolean): Promise<Machines> {
+  const servers = await startServers({
+    machines: ["a", "b", "c"].map((name) => ({ name, system: "prepared" })),
+    privateNetwork: true,
+    repositories: await repositories(),
+  });
+  run.atEnd(servers.stop);
+  const { laptop, machines, folder } = servers;
+  for (const one of machines) {
+    one.write("/etc/apt/sources.list", aptSources("keepalived"));
+    one.write("/run/before", "");
+  }
+  machines[1].write("/run/reboot-required", "");
+  run.note("the machines are up");
+  await Promise.all([
+    laptop.runOk("skep", "setup", "--yes", ...machines.map(({ login }) => login)),
+    loadPostgresImage(machines),
+    isSingle || loadBaseImage(machines),
+  ]);
+  run.note("the cluster is set up");
+  const up = (project: string): Promise<string> => laptop.runOk("env", "-C", project, "skep", "up");
+  const shop = join(folder, "shop");
+  mkdirSync(shop);
+  writeFileSync(join(shop, "compose.yaml"), JSON.stringify(SHOP));
+  const deploys = [
+    up(shop),
+    laptop
+      .runOk("skep", "settings", "set", "autolock", "on")
+      .then(() => laptop.runOk("skep", "http", "address", "add", `${ADDRESS}/24`)),
+  ];
+  if (!isSingle) {
+    const project = copyProject(folder, "pg");
+    const published = { services: { db: { ports: ["5433:5432"] } } };
+    writeFileSync(join(project, "compose.override.yaml"), JSON.stringify(published));
+    deploys.push(up(project));
+  }
+  await Promise.all(deploys);
+  run.note("the stacks run");
+  return servers;
+}
+
+/** Returns a list that gets each message's body. */
+async function receiveNotifications(
+  run: Run,
+  { laptop, enterRouter }: Machines,
+): Promise<readonly string[]> {
+  const server = `http.createServer((asked, answer) => asked.on("end", () => console.log() ?? answer.end()).pipe(process.stdout)).listen(8099)`;
+  const [command, ...args] = [...enterRouter, process.execPath, "-e", server];
+  const child = spawn(command, args, { stdio: ["ignore", "pipe", "inherit"] });
+  run.atEnd(() => child.kill());
+  const messages: string[] = [];
+  createInterface(child.stdout).on("line", (line) => messages.push(line));
+  await laptop.runOk("skep", "notify", "add", `http://${ROUTER_ADDRESS}:8099/hook`);
+  await eventually("the receiver listens", WAIT_MS, () => laptop.runOk("skep", "notify", "test"));
+  await eventually("the test has arrived", WAIT_MS, () => messages.length > 0);
+  messages.length = 0;
+  return messages;
+}
+
+/** Prints each line of the command with its time, and the status during each reboot. */
+async function reboot(run: Run, { laptop }: Machines, interrupts: boolean): Promise<number> {
+  const [command, ...args] = [
+    ...laptop.enter,
+    "skep",
+    "node",
+    "reboot",
+    "--all",
+    "--upgrade",
+    "--yes",
+  ];
+  const child = spawn(command, args, { stdio: ["ignore", "pipe", "pipe"] });
+  run.atEnd(() => child.kill("SIGKILL"));
+  const onLine = async (line: string): Promise<void> => {
+    run.note(`| ${line}`);
+    if (interrupts && /rebooting$/.test(line))
+      setTimeout(() => process.kill(commandPid(child.pid), "SIGINT"), 2_000);
+    if (!/installing updates$/.test(line)) return;
+    const { code, stdout } = await laptop.run("skep", "status");
+    run.note(stdout);
+    if (code === 0 || !stdout.includes("is being rebooted"))
+      run.fault("`skep status` did not name the reboot");
+  };
+  for (const output of [child.stdout, child.stderr])
+    createInterface(output).on("line", (line) => void onLine(line));
+  const [code] = await once(child, "close");
+  return code;
+}

@@ -1,0 +1,13 @@
+/** The label that `skep node reboot` writes. */
+import { type Reboot, withReboot } from "../../shared/domain/nodes/node-reboot.ts";
+import type { NodeSpec } from "../../shared/domain/spec.ts";
+
+export function rebootAt(step: Reboot["step"], more: Partial<Reboot> = {}): Reboot {
+  const request = { named: [], upgrade: false, ifNeeded: false };
+  const lists = { waits: [], keeps: [], excused: [] };
+  return { ...request, ...lists, step, untilMs: 2 ** 50, availability: "active", ...more };
+}
+
+export function drainedFor(spec: NodeSpec, reboot: Reboot): NodeSpec {
+  return withReboot({ ...spec, Availability: "drain" }, reboot);
+}
