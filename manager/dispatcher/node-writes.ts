@@ -1,6 +1,7 @@
 /** Collects changes of nodes until they are written, so that a flapping node is written once. */
 
 import { DOWN_BECAUSE } from "../../shared/domain/nodes/node-absence.ts";
+import { atStep, rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import { sicknessOf, withSickness } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Node, NodeDescription, NodeState, Task } from "../../shared/domain/objects.ts";
 import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
@@ -83,9 +84,16 @@ export function applyNodeUpdate(
   if (node === undefined) return "";
   if (update.hasSteppedDown) forgetFormerManager(tx, nodeId);
   const settled = settleUpdate(tx, node, update, now);
-  const next = withUpdate(node, settled);
+  const next = withUpdate(update.state?.state === "ready" ? afterReboot(node) : node, settled);
   if (next !== node) tx.update("node", next);
   return settled.contested ?? "";
+}
+
+/** A node takes its tasks back even if `skep node reboot` has ended meanwhile. */
+function afterReboot(node: Node): Node {
+  const reboot = rebootOf(node.spec);
+  if (reboot?.step !== "rebooting") return node;
+  return { ...node, spec: atStep(node.spec, { ...reboot, step: "returning" }) };
 }
 
 function settleUpdate(

@@ -7,7 +7,7 @@ import type { ProblemKind, Subject } from "../../../shared/domain/verdict/proble
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import type { NodeId } from "../../../shared/util/ids.ts";
+import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import type { LeaderTopic } from "../../topics/leader-topic.ts";
@@ -21,12 +21,7 @@ export const NEEDS_REBOOT: DutyView<Pick<LeaderTopic<object, object>, "reportsOf
 
 /** What a reboot causes, for its node and for the services that wait for it. */
 const OF_THE_NODE: readonly ProblemKind[] = ["lost-node", "quorum", "engine", "edge"];
-const OF_SERVICES: readonly ProblemKind[] = [
-  "waiting-volume",
-  "waiting-tasks",
-  "missing-replicas",
-  "failing-check",
-];
+const OF_SERVICES: readonly ProblemKind[] = ["waiting-volume", "waiting-tasks", "missing-replicas"];
 
 export function nodesNeedingReboot({ tx, views }: Scene): readonly Subject[] {
   const topic = views.read(NEEDS_REBOOT);
@@ -35,7 +30,7 @@ export function nodesNeedingReboot({ tx, views }: Scene): readonly Subject[] {
 }
 
 /** True if these nodes are away for a reboot that is in time. */
-export function areRebooting(tx: ReadTx, nodes: readonly Subject[], now: Instant): boolean {
+export function areRebooting(tx: ReadTx, nodes: readonly { id: string }[], now: Instant): boolean {
   const endOf = (id: string): Instant => rebootOf(tx.get("node", id as NodeId)?.spec)?.untilMs ?? 0;
   return nodes.length > 0 && nodes.every(({ id }) => now < endOf(id));
 }
@@ -54,9 +49,12 @@ export function withReboots(
   const waits = reboots.flatMap(({ reboot }) => (now < reboot.untilMs ? reboot.waits : []));
   const waitsToo = (id: string): boolean =>
     checked.some(({ service }) => service.id === id && isWaiting(service));
-  const isExpected = ({ key, kind, nodes, services }: Finding): boolean => {
+  const isExpected = ({ key, kind, nodes, services, evidence }: Finding): boolean => {
     if (reboots.length === 0 || open.some((entry) => entry.key === key)) return false;
     if (OF_THE_NODE.includes(kind)) return areRebooting(tx, nodes, now);
+    // The node's own task may have to catch up. A standby that does not take over is a fault.
+    const task = kind === "failing-check" && tx.get("task", (evidence.task ?? "") as TaskId);
+    if (task) return areRebooting(tx, [{ id: task.nodeId }], now);
     const others = services.filter(({ id }) => !waits.includes(id));
     const isOfWaits = others.length < services.length && others.every(({ id }) => waitsToo(id));
     return OF_SERVICES.includes(kind) && isOfWaits;

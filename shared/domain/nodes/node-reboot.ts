@@ -15,7 +15,7 @@ export const REBOOT_LABEL = "skep.reboot";
  * | `finishing` | pause | its jobs, backups and moves have ended |
  * | `leaving` | drain | the tasks that have another place run there |
  * | `stopping` | drain | the other tasks have stopped, and the updates are installed |
- * | `rebooting` | drain | the machine is back |
+ * | `rebooting` | drain | the node connects again. The leader writes the next step |
  * | `returning` | one that takes its tasks back | the services are well |
  */
 const STEPS = ["queued", "finishing", "leaving", "stopping", "rebooting", "returning"] as const;
@@ -78,6 +78,19 @@ export function withReboot(spec: NodeSpec, reboot: Reboot | undefined): NodeSpec
     ...spec,
     Labels: reboot ? { ...Labels, [REBOOT_LABEL]: JSON.stringify(reboot) } : Labels,
   };
+}
+
+/** Returns the spec with this label, and with the availability of its step. */
+export function atStep(spec: NodeSpec, reboot: Reboot): NodeSpec {
+  return withReboot({ ...spec, Availability: availabilityIn(reboot) }, reboot);
+}
+
+/** A paused or drained node is active until the tasks that have waited for it run again. */
+function availabilityIn({ step, availability, waits, excused }: Reboot): Reboot["availability"] {
+  if (step === "finishing") return availability === "drain" ? "drain" : "pause";
+  if (step !== "returning") return "drain";
+  const returns = (id: string): boolean => availability === "pause" || !excused.includes(id);
+  return waits.some(returns) ? "active" : availability;
 }
 
 export function rebootCommand({ named, upgrade, ifNeeded }: RebootRequest): CommandLine {

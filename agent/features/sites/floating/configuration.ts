@@ -26,6 +26,19 @@ export function priorityText(priority: number | undefined): string {
   return `${priority === undefined ? -254 : priority - 1}\n`;
 }
 
+/** Returns an nft script that drops the SYNs to these addresses for a time. Clients repeat them. */
+export function pauseOf(addresses: readonly Placed[], forMs: number): CommandText {
+  const table = cmd`inet skep_floating`;
+  const lines = addresses.map(({ address }, at) => {
+    const [family, type] = isIpv6(address) ? [cmd`ip6`, cmd`ipv6_addr`] : [cmd`ip`, cmd`ipv4_addr`];
+    return cmd`add table ${table}
+add chain ${table} pause { type filter hook prerouting priority raw; }
+add set ${table} at${at} { type ${type}; timeout ${forMs}ms; elements = { ${address} }; }
+add rule ${table} pause ${family} daddr @at${at} tcp flags & (syn | ack) == syn drop`;
+  });
+  return joined([cmd`add table ${table}`, cmd`delete table ${table}`, ...lines], "\n");
+}
+
 /**
  * When two holders meet after a cut, the loser sends a last advertisement. That makes the winner
  * announce the address at once, or the router would send to the loser for up to 10 s.

@@ -39,6 +39,7 @@ export class FloatingLoop {
   #pass: Promise<unknown> = Promise.resolve();
   #health: AbortController | undefined;
   #serves = false;
+  #isDrained = false;
   #look: { readonly atMs: Instant; readonly devices: readonly Device[] } | undefined;
   #reported: readonly IpAddress[] = [];
   readonly #wake = (): void => this.#passes.wake();
@@ -96,6 +97,8 @@ export class FloatingLoop {
       await this.routed.ensure([], []);
       return this.routed.isEmpty ? null : this.#now() + LOOK_MS;
     }
+    if (order.isDrained && !this.#isDrained) await this.#keepalived.handOver();
+    this.#isDrained = order.isDrained;
     const devices = await this.#devices();
     const places = new Map(order.addresses.map((one) => [one, this.#place(one, order, devices)]));
     const addresses = [...places.values()].filter((one) => typeof one !== "string");

@@ -17,7 +17,7 @@ import { cmd, identifier } from "../../../network/kernel/commands/command-text.t
 import type { NetCommands } from "../../../network/kernel/commands/commands-driver.ts";
 import { endProcesses } from "../../../supervisor/leftovers-driver.ts";
 import { type Child, type ChildEvents, Supervisor } from "../../../supervisor/supervisor-loop.ts";
-import { configurationOf, instanceOf, priorityText, type Vrrp } from "./configuration.ts";
+import { configurationOf, instanceOf, pauseOf, priorityText, type Vrrp } from "./configuration.ts";
 import type { Placed } from "./plan-holding.ts";
 
 export interface KeepalivedOptions {
@@ -109,19 +109,25 @@ export class Keepalived {
   }
 
   /**
-   * Lets another edge take the addresses while this one still answers at them. Without that, they
-   * would be on no edge from keepalived's end until the next one has announced them.
+   * Lets another edge take the addresses while this one still answers at them. That takes more than
+   * a second, in which the open requests end. New connections wait, because the move would break them.
    */
   async handOver(): Promise<void> {
-    const { folder, clock } = this.#options;
-    const holds = (): boolean => [...this.#states.values()].includes("MASTER");
-    if (!this.#hasPeers || !holds()) return;
+    const { folder, clock, commands, logger } = this.#options;
+    const held = (): Placed[] => this.#addresses.filter((one) => this.stateOf(one) === "MASTER");
+    if (!this.#hasPeers || held().length === 0) return;
+    const pause = (addresses: readonly Placed[]): Promise<void> =>
+      commands
+        .nft(pauseOf(addresses, HANDOVER_TIMEOUT_MS), AbortSignal.timeout(STOP_TIMEOUT_MS))
+        .catch((error) => logger.warn({ err: messageOf(error) }, "cannot pause new connections"));
+    await pause(held().filter(({ byScript }) => byScript !== true));
     for (const one of this.#addresses) {
       const priority = this.stateOf(one) === "MASTER" ? LOWEST_PRIORITY : undefined;
       await this.#write(join(folder, instanceOf(one)), priorityText(priority));
     }
     const signal = AbortSignal.timeout(HANDOVER_TIMEOUT_MS);
-    while (holds() && !signal.aborted) await sleep(clock, HANDOVER_POLL_MS, signal);
+    while (held().length > 0 && !signal.aborted) await sleep(clock, HANDOVER_POLL_MS, signal);
+    await pause([]);
   }
 
   /** keepalived tells the other edges, and the next one takes its addresses at once. */

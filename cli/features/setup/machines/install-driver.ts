@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
-import { type Machine, outputOf } from "./machine.ts";
+import { type Machine, outputOf, type ScriptOptions } from "./machine.ts";
 
 /** Keeps each package that was sent, under its checksum, so that an upgrade can go back to it. */
 export const PACKAGE_FOLDER = "/var/cache/skep/packages";
@@ -137,8 +137,8 @@ export async function installPackages(machine: Machine, installation: Installati
 export async function upgradeSystem(
   machine: Machine,
   how: "download" | "install",
-  onLine: (text: string) => void,
+  more: Pick<ScriptOptions, "onLine" | "signal">,
 ): Promise<boolean> {
-  const options = { variables: { how }, timeoutMs: TIMEOUT_MS, onLine };
+  const options = { variables: { how }, timeoutMs: TIMEOUT_MS, ...more };
   return !(await outputOf(machine, APT_FAILED, UPGRADE, options)).endsWith(`${NO_UPDATES}\n`);
 }

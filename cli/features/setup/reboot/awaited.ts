@@ -1,7 +1,12 @@
 /** Says what each step of a node's reboot still waits for. Undefined lets the next step begin. */
 
 import type { ApiNode, ApiService } from "../../../../shared/domain/api/api-types.ts";
-import { type Reboot, rebootOf, withReboot } from "../../../../shared/domain/nodes/node-reboot.ts";
+import {
+  atStep,
+  type Reboot,
+  rebootOf,
+  withReboot,
+} from "../../../../shared/domain/nodes/node-reboot.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
 import { awaitedBy } from "../../../../shared/domain/verdict/facts.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
@@ -99,13 +104,6 @@ export function specAt(spec: NodeSpec, last: Reboot, next: Reboot | undefined): 
   const stored = rebootOf(spec);
   // The operator has ended the reboot.
   if (last.step !== "queued" && stored === undefined) return spec;
-  const Availability = next && next.step !== "queued" ? availabilityIn(next) : stored?.availability;
-  return withReboot({ ...spec, ...(Availability && { Availability }) }, next);
-}
-
-/** A paused or drained node is active until the tasks that have waited for it run again. */
-function availabilityIn({ step, availability, waits, excused }: Reboot): Reboot["availability"] {
-  if (step === "finishing") return availability === "drain" ? "drain" : "pause";
-  if (step !== "returning") return "drain";
-  return waits.some((id) => !excused.includes(id)) ? "active" : availability;
+  if (next !== undefined && next.step !== "queued") return atStep(spec, next);
+  return withReboot({ ...spec, ...(stored && { Availability: stored.availability }) }, next);
 }

@@ -1,7 +1,7 @@
 /** Reads what a reboot depends on, rehearses a node's drain, and changes nodes. */
 
 import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
-import { type Reboot, withReboot } from "../../../../shared/domain/nodes/node-reboot.ts";
+import { atStep, type Reboot } from "../../../../shared/domain/nodes/node-reboot.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
 import type { AddressesReport } from "../../../../shared/features/sites/floating/address-report.ts";
 import { updateNode } from "../../../api/node-calls.ts";
@@ -26,8 +26,7 @@ export class RebootManagers extends Managers {
 
   /** The managers' own code says which tasks find another place. */
   async forecast(facts: Facts, node: ApiNode, reboot: Reboot): Promise<Forecast> {
-    const drained = (spec: NodeSpec): NodeSpec =>
-      withReboot({ ...spec, Availability: "drain" }, { ...reboot, step: "leaving" });
+    const drained = (spec: NodeSpec): NodeSpec => atStep(spec, { ...reboot, step: "leaving" });
     const { services } = await this.ask((api) =>
       inPlan(api, this.context.signal, (at) =>
         updateNode({ api: () => api }, node.ID, drained, at),

@@ -10,7 +10,7 @@ import type { CliContext } from "../../../context/context.ts";
 import { upgradeSystem } from "../machines/install-driver.ts";
 import { connect, orMachineError } from "../machines/login-driver.ts";
 import { lastLines, type Machine, MachineError, outputOf } from "../machines/machine.ts";
-import { nameOf } from "../nodes.ts";
+import { isReady, nameOf } from "../nodes.ts";
 import { awaitSteady } from "../steady-driver.ts";
 import { readInfo } from "../upgrade/cluster-driver.ts";
 import type { Show, Taken, Turn } from "../upgrade/turns-driver.ts";
@@ -40,6 +40,7 @@ const STEADY_MS = 5_000;
 /** A service that was not well may never run elsewhere. */
 const UNWELL_MS = 30_000;
 const CLEAN_UP_MS = 30_000;
+const IGNORES_CTRL_C = new AbortController().signal;
 
 export async function says(machine: Machine, script: string): Promise<boolean> {
   return (await outputOf(machine, "cannot examine the machine", script)) !== "";
@@ -53,8 +54,6 @@ export class NodeReboot implements Turn<Facts> {
   #managers: RebootManagers;
   #reboot: Reboot;
   #show: Show = () => {};
-  /** True while apt may run, which may restart the engine. */
-  #isInstalling = false;
 
   constructor(context: CliContext, run: Run, node: ApiNode, machine: Machine) {
     this.#context = context;
@@ -72,14 +71,14 @@ export class NodeReboot implements Turn<Facts> {
       !ifNeeded || says(this.#machine, NEEDS_REBOOT);
     this.#show = (text) => show(text && escapedLine(text));
     if (isAt("queued")) {
-      const hasUpdates = upgrade && (await upgradeSystem(this.#machine, "download", this.#show));
+      const hasUpdates =
+        upgrade && (await upgradeSystem(this.#machine, "download", { onLine: this.#show }));
       if (!hasUpdates && !(await needsReboot())) return this.#end("needs no reboot");
       const { Availability: availability = "active" } = (await this.#check()).Spec;
       await this.#write({ step: "finishing", availability });
     } else {
       await this.#unlock();
       if (isAt("rebooting") && !(await says(this.#machine, HAS_REBOOTED))) await this.#check();
-      await this.#write({});
     }
     if (isAt("finishing")) await this.#drain();
     if (isAt("leaving")) await this.#leave();
@@ -116,21 +115,25 @@ export class NodeReboot implements Turn<Facts> {
     await this.#write({ step: "stopping" });
   }
 
+  /** Ctrl-C waits for apt, because the tasks must not return while it may restart the engine. */
   async #install(): Promise<void> {
+    const [{ signal }, onLine] = [this.#context, this.#show];
+    const tell = (): void => onLine("apt finishes first. Another Ctrl-C leaves the node drained");
     await this.#write({});
-    this.#isInstalling = true;
-    await upgradeSystem(this.#machine, "install", this.#show).finally(() => {
-      this.#isInstalling = this.#context.signal.aborted;
-    });
-    // A new Node.js restarts skepd.
+    signal.throwIfAborted();
+    signal.addEventListener("abort", tell);
+    await upgradeSystem(this.#machine, "install", { onLine, signal: IGNORES_CTRL_C });
+    signal.removeEventListener("abort", tell);
+    // A new Node.js or engine makes the node connect again, which would end the step `rebooting`.
     await this.#unlock();
+    await this.#wait(0, (_, node) => (isReady(node) ? undefined : `it is ${node.Status.State}`));
   }
 
   async #restart(): Promise<void> {
     const machine = this.#machine;
     this.#show("rebooting");
     // The shutdown may end the connection before the command returns.
-    const asked = await orMachineError(machine.run(REBOOT));
+    const asked = await orMachineError(machine.run(REBOOT, { signal: IGNORES_CTRL_C }));
     if (!(asked instanceof MachineError) && asked.code !== 0) {
       await this.#write({ step: "stopping" });
       throw new MachineError(machine.address, `cannot reboot: ${lastLines(asked.stderr)}`);
@@ -175,27 +178,29 @@ export class NodeReboot implements Turn<Facts> {
     return { cluster: await this.#managers.facts(), result };
   }
 
-  /** Gives the node its tasks back unless its machine is at work, and says what does not run. */
+  /** Gives the node its tasks back unless it has begun to reboot, and says what does not run. */
   async stop(): Promise<readonly string[]> {
     const [name, { step, availability }] = [nameOf(this.node), this.#reboot];
-    const [stays, signal] = [
-      `${name} stays at the step "${step}".`,
-      AbortSignal.timeout(CLEAN_UP_MS),
-    ];
+    if (step === "queued") return [];
+    const signal = AbortSignal.timeout(CLEAN_UP_MS);
     this.#context.finishFirst();
     this.#managers = this.#managersFor({ ...this.#context, signal });
-    if (step === "queued") return [];
+    const unlocked = this.#run.key !== "" && this.node.ManagerStatus ? " and is unlocked" : "";
+    const left =
+      step === "rebooting"
+        ? `${name} takes its tasks back when it has booted${unlocked}.`
+        : `${name} stays at the step "${step}".`;
     try {
-      if (step !== "rebooting" && step !== "returning" && !this.#isInstalling) {
+      if (step !== "rebooting" && step !== "returning") {
         await this.#update(this.#run.queued);
         return [`${name} was not rebooted, and its availability is ${availability} again.`];
       }
       const unwell = awaited.unwellServices(await this.#managers.facts(), this.#reboot);
       const rest = `All ${unwell.length > 0 ? "other " : ""}services that were well run.`;
-      return [stays, ...unwell.map((text) => `${text}.`), rest];
+      return [left, ...unwell.map((text) => `${text}.`), rest];
     } catch (error) {
       if (asCliError(error) === undefined && !signal.aborted) throw error;
-      return [stays, "No manager says what runs."];
+      return [left, "No manager says what runs."];
     }
   }
 

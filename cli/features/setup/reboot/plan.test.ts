@@ -110,6 +110,19 @@ describe("the quorum", () => {
   });
 });
 
+test("a member may go only if all the others could take over", () => {
+  const services = [replicated("db", 3, servedByOne())];
+  const [onA, onB, onC] = members("db", "a");
+  const unfit = { ...onC, Status: { State: "running", SkepCheck: { Passes: false, Unfit: true } } };
+  const refused = (...tasks: Facts["tasks"]): string =>
+    idsOf([a, b, c].filter((node) => obstacleTo(factsOf({ services, tasks }), node)));
+  expect([refused(onA, onB, onC), refused(onA, onB), refused(onA, onB, unfit)]).toEqual([
+    "",
+    "a b",
+    "a b",
+  ]);
+});
+
 describe("a run", () => {
   const chosen = (nodes: ApiNode[], request = ALL, ownId?: string) => {
     const asked = nodes.filter(({ ID }) => request.named.includes(ID));
@@ -205,7 +218,11 @@ describe("the forecast", () => {
     };
     expect(gaps(["a"], [{}])).toContain("no other edge");
     expect(gaps(["a", "b"])).toContain("don't answer at 192.0.2.1");
-    expect([gaps(["a", "b"], [{}]), gaps(["b"])]).toEqual(["", ""]);
+    const floating = (State: string) => [
+      { Address: "192.0.2.9/24", Edges: [{ NodeID: "b", State }] },
+    ];
+    expect(gaps(["a", "b"], floating("unable"))).toContain("don't answer at 192.0.2.9");
+    expect([gaps(["a", "b"], floating("ready")), gaps(["b"])]).toEqual(["", ""]);
   });
 });
 

@@ -94,7 +94,7 @@ export function choose(
  */
 export function inRebootOrder(cluster: Cluster, ids: ReadonlySet<string>): readonly ApiNode[] {
   const rank = (node: ApiNode): number => {
-    const served = cluster.services.filter((service) => servesOn(cluster, service, node));
+    const served = primariesOn(cluster, node);
     const reach = served.map(({ Spec }) => 1 + (Spec.TaskTemplate?.Networks?.length ?? 0));
     return rebootOf(node.Spec) ? -1 : Math.max(0, ...reach);
   };
@@ -102,10 +102,18 @@ export function inRebootOrder(cluster: Cluster, ids: ReadonlySet<string>): reado
   return nodes.toSorted((a, b) => rank(a) - rank(b));
 }
 
-function servesOn(cluster: Cluster, { ID, Spec }: ApiService, node: ApiNode): boolean {
-  const serves = (task: ApiTask): boolean =>
-    task.ServiceID === ID && task.Status.SkepCheck?.Passes === true;
-  return labelOf(Spec, SERVE_LABEL) === "one" && tasksOn(cluster, node).some(serves);
+/** Returns the running tasks of the services of which one task serves. */
+function membersOn(cluster: Cluster, node: ApiNode): readonly ApiTask[] {
+  const services = cluster.services.filter(({ Spec }) => labelOf(Spec, SERVE_LABEL) === "one");
+  return tasksOn(cluster, node).filter(
+    ({ ServiceID, Status }) =>
+      Status.State === "running" && services.some(({ ID }) => ID === ServiceID),
+  );
+}
+
+function primariesOn(cluster: Cluster, node: ApiNode): readonly ApiService[] {
+  const serving = membersOn(cluster, node).filter(({ Status }) => Status.SkepCheck?.Passes);
+  return cluster.services.filter(({ ID }) => serving.some(({ ServiceID }) => ServiceID === ID));
 }
 
 /** Returns the tasks that the node has and that have not ended. */
@@ -122,11 +130,20 @@ export function hasFewManagers({ nodes }: Cluster): boolean {
 }
 
 /** Says why the node must not go now. */
-export function obstacleTo({ nodes }: Cluster, node: ApiNode, isBegun = false): string | undefined {
+export function obstacleTo(cluster: Cluster, node: ApiNode, isBegun = false): string | undefined {
+  const { nodes } = cluster;
   const others = nodes.filter(({ ID }) => ID !== node.ID);
   const busy = (isBegun ? others : nodes).find(({ Spec }) => rebootOf(Spec));
   if (busy)
     return `Another command reboots ${nameOf(busy)}. \`skep status\` says how to finish it.`;
+  // The managers would keep this task running, while the node's other tasks are down already.
+  const short = cluster.verdicts.find(
+    ({ id, ready, wanted }) =>
+      ready < wanted &&
+      membersOn(cluster, node).some((one) => one.ServiceID === id && !one.Status.SkepCheck?.Unfit),
+  );
+  if (short)
+    return `${short.name} has ${short.ready} of ${short.wanted} replicas, and stops only one at a time. Fix that first.`;
   if (node.ManagerStatus === undefined) return undefined;
   const managers = others.filter(({ ManagerStatus }) => ManagerStatus);
   const away = managers.filter(
@@ -152,7 +169,7 @@ export function forecastOf(
   node: ApiNode,
   planned: readonly PlannedService[],
 ): Forecast {
-  const here = tasksOn(facts, node);
+  const [here, primaries] = [tasksOn(facts, node), primariesOn(facts, node)];
   const users = facts.volumes.flatMap(({ NodeID, Services }) =>
     NodeID === node.ID ? Services : [],
   );
@@ -172,7 +189,7 @@ export function forecastOf(
       tell("ends there, and its restart policy starts no other task");
     } else if (leaves && drained.Warnings?.length) tell("starts elsewhere, without its data");
     else if (!leaves && ready <= own) tell("is down until the node is back");
-    else if (servesOn(facts, service, node)) tell("is down until another of its tasks takes over");
+    else if (primaries.includes(service)) tell("is down until another of its tasks takes over");
     else if (!leaves) tell(`runs ${ready - own} of ${wanted} replicas`);
     else if (ready <= own && drained.UpdateRules.Order === "stop-first")
       tell("is down until it has started elsewhere");
@@ -186,7 +203,11 @@ function siteGaps({ http, addresses }: Facts, node: ApiNode): readonly string[] 
   if (own === undefined || http.Routes.length === 0) return [];
   if (serving.length === 1)
     return ["the sites are down during the reboot, because no other edge serves"];
-  return addresses.length > 0 ? [] : [`the sites don't answer at ${own.Addr} during the reboot`];
+  const stuck = addresses.filter(({ Edges }) =>
+    Edges.every(({ NodeID, State }) => NodeID === node.ID || !["holding", "ready"].includes(State)),
+  );
+  const silent = addresses.length > 0 ? stuck.map(({ Address }) => Address) : [own.Addr];
+  return silent.map((address) => `the sites don't answer at ${address} during the reboot`);
 }
 
 export function planText(

@@ -7,8 +7,9 @@ const MARK = "/run/skep-reboots";
 
 export const PURPOSE: Purpose = {
   naming: "--machine USER@HOST",
-  probe: "[ ! -d /run/systemd/system ] || echo yes",
-  obstacleIn: (output) => (output === "" ? "it runs no systemd" : undefined),
+  probe: "[ ! -d /run/systemd/system ] || systemctl is-system-running || true",
+  obstacleIn: (state) =>
+    state === "" ? "it runs no systemd" : state === "stopping\n" ? "it shuts down" : undefined,
 };
 
 /** A replaced engine runs on until its restart, and Debian's package does not say so. */
@@ -22,5 +23,4 @@ export const MARK_BOOT: string = `touch ${MARK}`;
 
 export const HAS_REBOOTED: string = `[ -e ${MARK} ] || echo yes`;
 
-export const REBOOT: string = `
-[ ! -e ${MARK} ] || [ "$(systemctl is-system-running)" = stopping ] || systemctl reboot`;
+export const REBOOT: string = `[ ! -e ${MARK} ] || systemctl reboot`;

@@ -1,24 +1,36 @@
-/** Clients outside the cluster that try again and again, and tell their gaps. */
+/** A client outside the cluster that tries again and again, and tells its gaps. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { CommandResult } from "../../../lib/cluster.ts";
 
-interface Attempt {
-  readonly id: number;
-  readonly atMs: number;
-  readonly result: CommandResult;
-}
-
 export class Client {
   readonly name: string;
-  readonly #attempts: Attempt[] = [];
+  readonly confirmed: number[] = [];
+  /** Counts the series of failures. A gap lasts until the next success begins. */
+  gaps = 0;
   readonly #ended: Promise<void>;
   #goesOn = true;
 
-  constructor(name: string, pauseMs: number, attempt: (id: number) => Promise<CommandResult>) {
+  constructor(
+    name: string,
+    pauseMs: number,
+    note: (text: string) => void,
+    attempt: (id: number) => Promise<CommandResult>,
+  ) {
     this.name = name;
     this.#ended = (async () => {
+      let failedMs: number | undefined;
       for (let id = 1; this.#goesOn; id++) {
-        this.#attempts.push({ id, atMs: Date.now(), result: await attempt(id) });
+        const atMs = Date.now();
+        const { code, stderr } = await attempt(id);
+        if (code === 0) {
+          this.confirmed.push(id);
+          if (failedMs) note(`${name}: a gap of ${((atMs - failedMs) / 1_000).toFixed(1)} s`);
+          failedMs = undefined;
+        } else if (failedMs === undefined) {
+          note(`${name} fails: ${stderr.split("\n")[0]}`);
+          failedMs = atMs;
+          this.gaps++;
+        }
         await pause(pauseMs);
       }
     })();
@@ -27,21 +39,5 @@ export class Client {
   stop(): Promise<void> {
     this.#goesOn = false;
     return this.#ended;
-  }
-
-  get confirmed(): readonly number[] {
-    return this.#attempts.filter(({ result }) => result.code === 0).map(({ id }) => id);
-  }
-
-  /** One line for each series of failures. A gap lasts until the next success begins. */
-  get gaps(): readonly string[] {
-    return this.#attempts.flatMap(({ atMs, result }, at, all) => {
-      if (result.code === 0 || all[at - 1]?.result.code) return [];
-      const next = all.findIndex((one, later) => later > at && one.result.code === 0);
-      const length =
-        next === -1 ? "without end" : `${((all[next].atMs - atMs) / 1_000).toFixed(1)} s`;
-      const time = new Date(atMs).toISOString().slice(11, 19);
-      return `${this.name}: a gap of ${length} from ${time}: ${result.stderr.split("\n")[0]}`;
-    });
   }
 }

@@ -1,8 +1,9 @@
 /** What the managers do for a node with the label of `skep node reboot`, on virtual time. */
 import { describe, expect, test } from "vitest";
 import { updateNode } from "../../../../manager/control/node-writes.ts";
+import { applyNodeUpdate } from "../../../../manager/dispatcher/node-writes.ts";
 import { problemsFor } from "../../../../manager/features/notify/situation.ts";
-import { NEEDS_REBOOT } from "../../../../manager/features/problems/reboots.ts";
+import { NEEDS_REBOOT, withReboots } from "../../../../manager/features/problems/reboots.ts";
 import { type Reboot, rebootOf, withReboot } from "../../../../shared/domain/nodes/node-reboot.ts";
 import type { NodeSpec, ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { MoveCluster } from "../../../lib/move-cluster.ts";
@@ -62,6 +63,18 @@ describe("the tasks of a node that reboots", () => {
       expect([cluster.nodeOf("db"), cluster.homes(), cluster.moves()]).toEqual(["a", homes, []]);
     },
   );
+
+  test.each([
+    ["rebooting", "returning", ["a"]],
+    ["stopping", "stopping", []],
+  ])("at the step %s are at %s when the node connects again", async (step, next, nodes) => {
+    const cluster = await MoveCluster.withServices({ db: mounting(["data"]) });
+    await drain(cluster, rebootAt(step, { waits: idsOf(cluster, "db") }));
+    const state = { state: "ready", message: "", at: cluster.clock.now() } as const;
+    await cluster.store.update((tx) => applyNodeUpdate(tx, "a", { state }, state.at));
+    await cluster.run(20);
+    expect([rebootOf(specOf(cluster)).step, cluster.nodesOf("db")]).toEqual([next, nodes]);
+  });
 
   test("run elsewhere if they can do without their volume", async () => {
     const cache = mounting(["data"], { Labels: { "skep.volume": "anywhere" } });
@@ -136,6 +149,23 @@ describe("the problems of a reboot", () => {
     await cluster.setState("b", "down");
     await cluster.run(90);
     expect(notified(cluster)).toEqual(["other keeps crashing", "The node host-b is down"]);
+  });
+
+  test("include a failing check only if the task is on the node itself", async () => {
+    const cluster = await MoveCluster.withServices({ db: on("a") });
+    const [{ id, serviceId }] = cluster.tasks("db");
+    const finding = {
+      kind: "failing-check",
+      services: [{ id: serviceId }],
+      evidence: { task: id },
+    };
+    const isToldWhile = async (node: string): Promise<boolean> => {
+      const reboot = rebootAt("returning", { waits: [serviceId], untilMs: 1 });
+      await update(cluster, (spec) => withReboot(spec, reboot), node);
+      const told = cluster.store.view((tx) => withReboots({ tx, now: 0 }, [finding], [], []));
+      return told.includes(finding);
+    };
+    expect([await isToldWhile("b"), await isToldWhile("a")]).toEqual([true, false]);
   });
 
   test("are sent after the stated time", async () => {

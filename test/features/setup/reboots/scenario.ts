@@ -10,7 +10,7 @@ import { aptSources } from "../../../lib/hosts/apt-repository.ts";
 import { debianRoot } from "../../../lib/hosts/debian.ts";
 import { SERVERS } from "../../../lib/hosts/engines.ts";
 import { outputOf, ROUTER_ADDRESS } from "../../../lib/hosts/lan.ts";
-import type { Machines } from "../../../lib/hosts/machines.ts";
+import type { Machine, Machines } from "../../../lib/hosts/machines.ts";
 import { flag } from "../../../lib/options.ts";
 import { eventually } from "../../../lib/wait.ts";
 import { declare, type Run } from "../../../programs/program.ts";
@@ -23,14 +23,20 @@ import { NEW_ENGINE, repositories } from "./updates.ts";
 const [SITE, ADDRESS] = ["shop.test", "203.0.113.50"];
 const WAIT_MS = 300_000;
 const SINGLE = `postgresql://postgres@${ADDRESS}:5432/postgres`;
+const TIMELINE = "select substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)";
 const REPLICATED = `postgresql://app:${SECRETS.app_password}@${ADDRESS}:5433/app`;
+
+/** The page is slow, so that a request is open whenever something moves. */
+const SERVE = `mkdir /tmp/cgi-bin && cd /tmp/cgi-bin
+printf '#!/bin/sh\\nsleep 0.3; echo Content-Type: text/plain; echo; echo hello' >page
+chmod +x page && exec httpd -f -p 8080 -h /tmp`;
 
 const SHOP = {
   services: {
     web: {
       image: "pg",
       init: true,
-      command: ["sh", "-c", "echo hello >/tmp/index.html; exec httpd -f -p 8080 -h /tmp"],
+      command: ["sh", "-c", SERVE],
       stop_signal: "SIGTERM",
       deploy: { replicas: 2, labels: { "skep.http": `${SITE}:8080` } },
     },
@@ -50,7 +56,7 @@ export const program = declare({
   needs: "hosts",
   options: {
     single: flag("leaves the replicated database out"),
-    interrupt: flag("presses Ctrl-C in the first reboot, and runs the command again"),
+    interrupt: flag("presses Ctrl-C three times, and runs the command again"),
   },
   async run({ single, interrupt }, run) {
     const servers = await startCluster(run, single);
@@ -78,7 +84,7 @@ export const program = declare({
         "10",
         "--resolve",
         `${SITE}:443:${ADDRESS}`,
-        `https://${SITE}/`,
+        `https://${SITE}/cgi-bin/page`,
       );
     const databases = Object.entries({
       "the single database": SINGLE,
@@ -97,21 +103,21 @@ export const program = declare({
     if (!/\sb +Ready \(needs reboot\)/.test(nodes)) run.fault(`b needs no reboot:\n${nodes}`);
     for (const one of machines) one.write("/etc/apt/sources.list", aptSources("updates"));
 
-    const site = new Client("the site", 200, visit);
+    const site = new Client("the site", 50, run.note, visit);
     const writers = databases.map(
       ([name, url]) =>
-        new Client(name, 400, (id) => psql(url, `insert into confirmed values (${id})`)),
+        new Client(name, 400, run.note, (id) => psql(url, `insert into confirmed values (${id})`)),
     );
     const stop = (): Promise<unknown> => Promise.all([site, ...writers].map((one) => one.stop()));
     run.atEnd(stop);
-    if (interrupt && (await reboot(run, servers, true)) !== 130)
-      run.fault("Ctrl-C did not end the command");
-    const code = await reboot(run, servers, false);
+    const timeline = async (): Promise<number> =>
+      single ? 0 : Number.parseInt(await rowsOf(REPLICATED, TIMELINE), 16);
+    const timelineBefore = await timeline();
+    if (interrupt) await interruptThrice(run, servers);
+    const code = await reboot(run, servers);
     await stop();
-    for (const { name, confirmed, gaps } of [site, ...writers]) {
-      run.note(`${name}: ${confirmed.length} successes, ${gaps.length} gaps`);
-      for (const gap of gaps) run.note(gap);
-    }
+    for (const { name, confirmed, gaps } of [site, ...writers])
+      run.note(`${name}: ${confirmed.length} successes, ${gaps} gaps`);
     if (code !== 0) {
       const script =
         "skep status; docker service ps $(docker service ls -q); journalctl -n 40 -u skepd";
@@ -119,13 +125,15 @@ export const program = declare({
       throw new Error(`skep node reboot exited with ${code}`);
     }
 
-    if (site.gaps.length > 0) run.fault("requests to the site have failed");
+    if (site.gaps > 0) run.fault("requests to the site have failed");
     if (messages.length > 0) run.fault(`notifications were sent: ${messages.join("\n")}`);
     for (const [at, [name, url]] of databases.entries()) {
       const kept = new Set((await rowsOf(url, "select id from confirmed")).split("\n").map(Number));
       const lost = writers[at].confirmed.filter((id) => !kept.has(id));
       if (lost.length > 0) run.fault(`${name} has lost the confirmed writes ${lost.join(", ")}`);
     }
+    const switches = (await timeline()) - timelineBefore;
+    if (switches > 1) run.fault(`the replicated database switched over ${switches} times`);
     const log = await skep("service", "logs", "shop_db").catch(String);
     if (!/was shut down at/.test(log) || /was interrupted|not properly shut down/.test(log)) {
       run.fault(`the single database did not stop cleanly:\n${log}`);
@@ -141,6 +149,8 @@ export const program = declare({
       if ((await one.run("test", "-e", "/run/before")).code === 0)
         run.fault(`${one.name} was not rebooted`);
     }
+    const states = await skep("node", "ls");
+    if (states.match(/\sReady +Active\s/g)?.length !== 3) run.fault(`the nodes are:\n${states}`);
     await expectWell(run, servers);
     const again = await skep("node", "reboot", "--all", "--if-needed", "--yes");
     if (!again.startsWith("Nothing to change")) run.fault(`--if-needed said: ${again}`);
@@ -172,7 +182,7 @@ async function startCluster(run: Run, isSingle: boolean): Promise<Machines> {
   await Promise.all([
     laptop.runOk("skep", "setup", "--yes", ...machines.map(({ login }) => login)),
     loadPostgresImage(machines),
-    isSingle || loadBaseImage(machines),
+    isSingle || loadBaseImage(machines.slice(0, 1)),
   ]);
   run.note("the cluster is set up");
   const up = (project: string): Promise<string> => laptop.runOk("env", "-C", project, "skep", "up");
@@ -206,16 +216,48 @@ async function receiveNotifications(
   const child = spawn(command, args, { stdio: ["ignore", "pipe", "inherit"] });
   run.atEnd(() => child.kill());
   const messages: string[] = [];
-  createInterface(child.stdout).on("line", (line) => messages.push(line));
+  const lines = createInterface(child.stdout).on("line", (line) => messages.push(line));
   await laptop.runOk("skep", "notify", "add", `http://${ROUTER_ADDRESS}:8099/hook`);
   await eventually("the receiver listens", WAIT_MS, () => laptop.runOk("skep", "notify", "test"));
   await eventually("the test has arrived", WAIT_MS, () => messages.length > 0);
   messages.length = 0;
+  lines.on("line", run.note);
   return messages;
 }
 
-/** Prints each line of the command with its time, and the status during each reboot. */
-async function reboot(run: Run, { laptop }: Machines, interrupts: boolean): Promise<number> {
+/** The third run begins while the first node is away. Nobody but the managers ends the second reboot. */
+async function interruptThrice(run: Run, servers: Machines): Promise<void> {
+  const { laptop, machines } = servers;
+  const key = await laptop.runOk("skep", "unlock-key", "-q");
+  const rebooted: Machine[] = [];
+  const isNewReboot = (line: string): boolean => {
+    const named = machines.find(({ name }) => new RegExp(`\\b${name}\\b.*rebooting$`).test(line));
+    return named !== undefined && !rebooted.includes(named) && rebooted.push(named) > 0;
+  };
+  for (const isDue of [isInstalling, isNewReboot, isNewReboot]) {
+    const code = await reboot(run, servers, isDue);
+    if (code !== 130) throw new Error(`the interrupted command exited with ${code}`);
+  }
+  const unlock = `[ ! -e /run/before ] && echo "$0" | skep unlock`;
+  await eventually("it is unlocked", WAIT_MS, () => rebooted[1].runOk("sh", "-c", unlock, key));
+  await eventually("its tasks have returned", WAIT_MS, async () => {
+    const { stdout } = await laptop.run("skep", "status", "--json");
+    return JSON.parse(stdout).services.every(({ isOk }) => isOk);
+  });
+  run.note((await laptop.run("skep", "status")).stdout);
+}
+
+const isInstalling = (line: string): boolean => line.endsWith("installing updates");
+
+/**
+ * Prints each line of the command with its time, and the status during each reboot.
+ * @param isDue is true for the line after which Ctrl-C is pressed
+ */
+async function reboot(
+  run: Run,
+  { laptop }: Machines,
+  isDue = (_: string) => false,
+): Promise<number> {
   const [command, ...args] = [
     ...laptop.enter,
     "skep",
@@ -229,9 +271,10 @@ async function reboot(run: Run, { laptop }: Machines, interrupts: boolean): Prom
   run.atEnd(() => child.kill("SIGKILL"));
   const onLine = async (line: string): Promise<void> => {
     run.note(`| ${line}`);
-    if (interrupts && /rebooting$/.test(line))
-      setTimeout(() => process.kill(commandPid(child.pid), "SIGINT"), 2_000);
-    if (!/installing updates$/.test(line)) return;
+    if (isDue(line)) process.kill(commandPid(child.pid), "SIGINT");
+    else if (isInstalling(line)) await expectNamed();
+  };
+  const expectNamed = async (): Promise<void> => {
     const { code, stdout } = await laptop.run("skep", "status");
     run.note(stdout);
     if (code === 0 || !stdout.includes("is being rebooted"))
