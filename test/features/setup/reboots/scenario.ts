@@ -179,13 +179,20 @@ async function startCluster(run: Run, isSingle: boolean): Promise<Machines> {
   }
   machines[1].write("/run/reboot-required", "");
   run.note("the machines are up");
+  // To copy an image of this size between the machines takes minutes, so each builds its own.
+  const project = copyProject(folder, "pg");
+  const build = async (one: Machine): Promise<void> => {
+    await loadBaseImage([one]);
+    await one.engine("build", "--tag", "pg-postgres", project);
+  };
   await Promise.all([
     laptop.runOk("skep", "setup", "--yes", ...machines.map(({ login }) => login)),
     loadPostgresImage(machines),
-    isSingle || loadBaseImage(machines.slice(0, 1)),
+    isSingle || Promise.all(machines.map(build)),
   ]);
   run.note("the cluster is set up");
-  const up = (project: string): Promise<string> => laptop.runOk("env", "-C", project, "skep", "up");
+  const up = (at: string, ...flags: string[]): Promise<string> =>
+    laptop.runOk("env", "-C", at, "skep", "up", ...flags);
   const shop = join(folder, "shop");
   mkdirSync(shop);
   writeFileSync(join(shop, "compose.yaml"), JSON.stringify(SHOP));
@@ -196,10 +203,9 @@ async function startCluster(run: Run, isSingle: boolean): Promise<Machines> {
       .then(() => laptop.runOk("skep", "http", "address", "add", `${ADDRESS}/24`)),
   ];
   if (!isSingle) {
-    const project = copyProject(folder, "pg");
     const published = { services: { db: { ports: ["5433:5432"] } } };
     writeFileSync(join(project, "compose.override.yaml"), JSON.stringify(published));
-    deploys.push(up(project));
+    deploys.push(up(project, "--no-build", "--resolve-image", "never"));
   }
   await Promise.all(deploys);
   run.note("the stacks run");
