@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { CommandResult } from "../../../lib/cluster.ts";
+import { type CommandResult, runCommand } from "../../../lib/cluster.ts";
 import { commandPid } from "../../../lib/command-pid.ts";
 import { aptSources } from "../../../lib/hosts/apt-repository.ts";
 import { debianRoot } from "../../../lib/hosts/debian.ts";
@@ -183,7 +183,17 @@ async function startCluster(run: Run, isSingle: boolean): Promise<Machines> {
   const project = copyProject(folder, "pg");
   const build = async (one: Machine): Promise<void> => {
     await loadBaseImage([one]);
-    await one.engine("build", "--tag", "pg-postgres", project);
+    const [command, ...args] = [
+      ...one.enter,
+      "docker",
+      "-H",
+      "unix:///run/docker.sock",
+      "build",
+      "--tag",
+      "pg-postgres",
+      project,
+    ];
+    outputOf(one.name, ["docker build"], await runCommand(command, args, { timeoutMs: WAIT_MS }));
   };
   await Promise.all([
     laptop.runOk("skep", "setup", "--yes", ...machines.map(({ login }) => login)),
