@@ -15,6 +15,7 @@ import { isJob } from "../../../api/api-verdict.ts";
 import { stopOrder } from "../../stop/order.ts";
 import { nameOf } from "../nodes.ts";
 import { unwellnessOf, wasWell } from "../upgrade/health.ts";
+import type { Cluster } from "../upgrade/plan.ts";
 import { type Facts, hasFewManagers, tasksOn } from "./plan.ts";
 
 function servicesOn(facts: Facts, node: ApiNode): readonly ApiService[] {
@@ -35,6 +36,17 @@ export function runningWork(facts: Facts, node: ApiNode): string | undefined {
     if (isHome && Backup?.IsRunning) return `a backup of the volume ${Name} runs`;
   }
   return facts.backsUp && node.ManagerStatus ? "a backup of the cluster runs" : undefined;
+}
+
+/** After Ctrl-C, a node's tasks start again. A run must not take them for ones that were not well. */
+export function toSettle({ nodes, verdicts, problems }: Cluster): string | undefined {
+  if (nodes.some(({ Spec }) => rebootOf(Spec))) return undefined;
+  const named = problems.flatMap(({ kind, services }) => (kind === "reboot" ? [] : services));
+  return verdicts
+    .filter(
+      ({ id, isOk, state }) => !isOk && state !== "updating" && !named.some((one) => one.id === id),
+    )
+    .map(describeVerdict)[0];
 }
 
 /** Returns the ids of the services that are not well now, and so need not be afterwards. */

@@ -154,6 +154,21 @@ describe("a run", () => {
     expect(chosen(nodes, { ...ALL, named: ["w"] })).toBe("w is down.");
   });
 
+  test("does not pass over a node that has gone down in the first run", () => {
+    expect(chosen([a, b, c, at(worker("w", DOWN), "queued")])).toBe("w is down.");
+  });
+
+  test("waits for the tasks that start after Ctrl-C, but not for those with a problem", () => {
+    const starting = { services: [service("db")], tasks: [task("db", "b", "starting")] };
+    const why = (kind: string, nodes = [a, b, c]) =>
+      awaited.toSettle(
+        factsOf({ ...starting, nodes, problems: [problem(kind, { service: "db" })] }),
+      );
+    expect(why("reboot")).toMatch(/^db is starting/);
+    expect(why("crash-loop")).toBeUndefined();
+    expect(why("reboot", [a, at(b, "returning"), c])).toBeUndefined();
+  });
+
   test("is refused with a manager of 0.4.0, and on a node that it would reboot", () => {
     expect(chosen([a, b, { ...c, FeatureLevel: 4 }])).toContain("needs Skep 0.5.0");
     expect(chosen([a, b, c], ALL, "a")).toContain("would end with it");

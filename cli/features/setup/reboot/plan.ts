@@ -73,7 +73,8 @@ export function choose(
     managersLevel(cluster.nodes) < LEVEL && "This needs Skep 0.5.0 on all managers.",
     nodes.some(({ ID }) => ID === ownId) &&
       "This command runs on one of these nodes, and would end with it. Run it on another computer.",
-    ...down.map((node) => named.length > 0 && `${nameOf(node)} is down.`),
+    // An earlier run's updates may have broken it, and would break the next node too.
+    ...down.map((node) => named.length + left.length > 0 && `${nameOf(node)} is down.`),
     ...new Set(judged.map((node) => obstacleTo(cluster, node))),
   ].flatMap((text) => text || []);
   const blank = { availability: "active", waits: [], keeps: [], excused: [] } as const;
