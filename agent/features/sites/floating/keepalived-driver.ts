@@ -110,7 +110,7 @@ export class Keepalived {
 
   /**
    * Lets another edge take the addresses while this one still answers at them. That takes more than
-   * a second, in which the open requests end. New connections wait, because the move would break them.
+   * a second, in which open requests end. New connections wait, because the move would break them.
    */
   async handOver(): Promise<void> {
     const { folder, clock, commands, logger } = this.#options;

@@ -8,7 +8,7 @@ import { type Machine, outputOf, type ScriptOptions } from "./machine.ts";
 export const PACKAGE_FOLDER = "/var/cache/skep/packages";
 const APT_LOG = "/var/log/skep-install.log";
 const APT_FAILED = `apt failed (its output is in ${APT_LOG} there)`;
-const NO_UPDATES = "no updates";
+const NO_UPDATES = "up-to-date";
 const LOCK_WAIT_S = 900;
 const TIMEOUT_MS = 3_600_000;
 
