@@ -4,8 +4,16 @@ import type { NodeSpec } from "../../shared/domain/spec.ts";
 
 export function rebootAt(step: Reboot["step"], more: Partial<Reboot> = {}): Reboot {
   const request = { named: [], upgrade: false, ifNeeded: false };
-  const lists = { waits: [], keeps: [], excused: [] };
-  return { ...request, ...lists, step, untilMs: 2 ** 50, availability: "active", ...more };
+  const lists = { waits: [], keeps: [], enough: {} };
+  return {
+    ...request,
+    ...lists,
+    step,
+    runMs: 1,
+    untilMs: 2 ** 50,
+    availability: "active",
+    ...more,
+  };
 }
 
 export function drainedFor(spec: NodeSpec, reboot: Reboot): NodeSpec {

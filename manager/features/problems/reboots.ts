@@ -1,7 +1,12 @@
 /** Makes one finding of a node that `skep node reboot` has taken, and of the gaps that it expects. */
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
-import { type Reboot, rebootCommand, rebootOf } from "../../../shared/domain/nodes/node-reboot.ts";
+import {
+  atStep,
+  type Reboot,
+  rebootCommand,
+  rebootOf,
+} from "../../../shared/domain/nodes/node-reboot.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { ProblemKind, Subject } from "../../../shared/domain/verdict/problem.ts";
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
@@ -21,7 +26,12 @@ export const NEEDS_REBOOT: DutyView<Pick<LeaderTopic<object, object>, "reportsOf
 
 /** What a reboot causes, for its node and for the services that wait for it. */
 const OF_THE_NODE: readonly ProblemKind[] = ["lost-node", "quorum", "engine", "edge"];
-const OF_SERVICES: readonly ProblemKind[] = ["waiting-volume", "waiting-tasks", "missing-replicas"];
+const OF_SERVICES: readonly ProblemKind[] = [
+  "waiting-volume",
+  "waiting-tasks",
+  "missing-replicas",
+  "failing-check",
+];
 
 export function nodesNeedingReboot({ tx, views }: Scene): readonly Subject[] {
   const topic = views.read(NEEDS_REBOOT);
@@ -52,9 +62,9 @@ export function withReboots(
   const isExpected = ({ key, kind, nodes, services, evidence }: Finding): boolean => {
     if (reboots.length === 0 || open.some((entry) => entry.key === key)) return false;
     if (OF_THE_NODE.includes(kind)) return areRebooting(tx, nodes, now);
-    // The node's own task may have to catch up. A standby that does not take over is a fault.
-    const task = kind === "failing-check" && tx.get("task", (evidence.task ?? "") as TaskId);
-    if (task) return areRebooting(tx, [{ id: task.nodeId }], now);
+    // Neither a task's trouble on another node is expected, nor two tasks that serve at once.
+    const { nodeId: id } = (evidence.task && tx.get("task", evidence.task as TaskId)) || {};
+    if (id ? !areRebooting(tx, [{ id }], now) : kind === "failing-check") return false;
     const others = services.filter(({ id }) => !waits.includes(id));
     const isOfWaits = others.length < services.length && others.every(({ id }) => waitsToo(id));
     return OF_SERVICES.includes(kind) && isOfWaits;
@@ -71,7 +81,8 @@ function findingOf(
   checked: readonly CheckedService[],
   now: Instant,
 ): Finding {
-  const { step, untilMs, waits, availability } = reboot;
+  const { step, untilMs, waits } = reboot;
+  const { Availability = "active" } = atStep({}, { ...reboot, step: "returning" });
   const [name, key, isExpected] = [hostnameOf(node), `reboot ${node.id}`, now < untilMs];
   const short = checked.filter(({ service, shortage }) => shortage && waits.includes(service.id));
   const again = {
@@ -80,7 +91,7 @@ function findingOf(
   };
   const end = {
     text: "Or end the reboot, and let the node take its tasks back.",
-    command: sh`skep node update --availability ${availability} --label-rm skep.reboot ${node.id}`,
+    command: sh`skep node update --availability ${Availability} --label-rm skep.reboot ${node.id}`,
   };
   const time = isExpected ? "That sends no notification before" : "That should have ended by";
   return {

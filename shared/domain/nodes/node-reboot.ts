@@ -3,7 +3,16 @@
  * node's availability. The managers read the label, and a second run goes on from it.
  */
 import { type CommandLine, sh } from "../../util/command-line.ts";
-import { boolean, choice, conform, list, number, object, string } from "../../util/document.ts";
+import {
+  boolean,
+  choice,
+  conform,
+  list,
+  map,
+  number,
+  object,
+  string,
+} from "../../util/document.ts";
 import type { NodeSpec } from "../spec.ts";
 
 export const REBOOT_LABEL = "skep.reboot";
@@ -17,8 +26,17 @@ export const REBOOT_LABEL = "skep.reboot";
  * | `stopping` | drain | the other tasks have stopped, and the updates are installed |
  * | `rebooting` | drain | the node connects again. The leader writes the next step |
  * | `returning` | one that takes its tasks back | the services are well |
+ * | `postponed` | the same, after Ctrl-C or a failure in `stopping` | the next run finds them well |
  */
-const STEPS = ["queued", "finishing", "leaving", "stopping", "rebooting", "returning"] as const;
+const STEPS = [
+  "queued",
+  "finishing",
+  "leaving",
+  "stopping",
+  "rebooting",
+  "returning",
+  "postponed",
+] as const;
 
 /** The command's arguments. `--all` names no node. */
 export interface RebootRequest {
@@ -29,6 +47,8 @@ export interface RebootRequest {
 
 export interface Reboot extends RebootRequest {
   readonly step: (typeof STEPS)[number];
+  /** The start of the run that has the node. Any other run leaves the label alone. */
+  readonly runMs: number;
   /** The step should end by then, by a manager's clock. */
   readonly untilMs: number;
   /** What the node gets back in the end. */
@@ -36,8 +56,8 @@ export interface Reboot extends RebootRequest {
   /** The ids of the services that wait for the node, and of those among them that run on for now. */
   readonly waits: readonly string[];
   readonly keeps: readonly string[];
-  /** The ids of the services that need not be well afterwards. */
-  readonly excused: readonly string[];
+  /** By id, for the services that were not well: how many ready replicas are enough. */
+  readonly enough: Readonly<Record<string, number>>;
 }
 
 const REBOOT = object({
@@ -45,11 +65,12 @@ const REBOOT = object({
   upgrade: boolean,
   ifNeeded: boolean,
   step: choice(...STEPS),
+  runMs: number,
   untilMs: number,
   availability: choice("active", "pause", "drain"),
   waits: list(string),
   keeps: list(string),
-  excused: list(string),
+  enough: map(number),
 });
 
 /** Undefined without the label, and for a value that the command has not written. */
@@ -86,10 +107,10 @@ export function atStep(spec: NodeSpec, reboot: Reboot): NodeSpec {
 }
 
 /** A paused or drained node is active until the tasks that have waited for it run again. */
-function availabilityIn({ step, availability, waits, excused }: Reboot): Reboot["availability"] {
+function availabilityIn({ step, availability, waits, enough }: Reboot): Reboot["availability"] {
   if (step === "finishing") return availability === "drain" ? "drain" : "pause";
-  if (step !== "returning") return "drain";
-  const returns = (id: string): boolean => availability === "pause" || !excused.includes(id);
+  if (step !== "returning" && step !== "postponed") return "drain";
+  const returns = (id: string): boolean => availability === "pause" || !(id in enough);
   return waits.some(returns) ? "active" : availability;
 }
 

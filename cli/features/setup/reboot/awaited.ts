@@ -3,6 +3,7 @@
 import type { ApiNode, ApiService } from "../../../../shared/domain/api/api-types.ts";
 import {
   atStep,
+  queuedRebootOf,
   type Reboot,
   rebootOf,
   withReboot,
@@ -13,9 +14,8 @@ import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
 import { edgesWith } from "../../../../shared/features/sites/floating/address-report.ts";
 import { isJob } from "../../../api/api-verdict.ts";
 import { stopOrder } from "../../stop/order.ts";
-import { nameOf } from "../nodes.ts";
-import { unwellnessOf, wasWell } from "../upgrade/health.ts";
-import type { Cluster } from "../upgrade/plan.ts";
+import { isReady, nameOf } from "../nodes.ts";
+import { unwellnessOf } from "../upgrade/health.ts";
 import { type Facts, hasFewManagers, tasksOn } from "./plan.ts";
 
 function servicesOn(facts: Facts, node: ApiNode): readonly ApiService[] {
@@ -38,43 +38,33 @@ export function runningWork(facts: Facts, node: ApiNode): string | undefined {
   return facts.backsUp && node.ManagerStatus ? "a backup of the cluster runs" : undefined;
 }
 
-/** After Ctrl-C, a node's tasks start again. A run must not take them for ones that were not well. */
-export function toSettle({ nodes, verdicts, problems }: Cluster): string | undefined {
-  if (nodes.some(({ Spec }) => rebootOf(Spec))) return undefined;
-  const named = problems.flatMap(({ kind, services }) => (kind === "reboot" ? [] : services));
-  return verdicts
-    .filter(
-      ({ id, isOk, state }) => !isOk && state !== "updating" && !named.some((one) => one.id === id),
-    )
-    .map(describeVerdict)[0];
+/** A service that is not well must keep the replicas that it has. Those of a crash loop come and go. */
+export function enoughIn({ verdicts, problems }: Facts): Reboot["enough"] {
+  const loops = problems.flatMap(({ kind, services }) => (kind === "crash-loop" ? services : []));
+  return Object.fromEntries([
+    ...verdicts.flatMap(({ id, state, ready }) => (state === "well" ? [] : [[id, ready]])),
+    ...loops.map(({ id }) => [id, 0]),
+  ]);
 }
 
-/** Returns the ids of the services that are not well now, and so need not be afterwards. */
-export function unwellIn(facts: Facts): readonly string[] {
-  return facts.services.flatMap(({ ID }) => (wasWell(facts, ID) ? [] : ID));
-}
-
-export function unwellServices(facts: Facts, { excused }: Reboot): readonly string[] {
-  const counts = (id = ""): boolean =>
-    !excused.includes(id) && facts.services.some(({ ID, Spec }) => ID === id && !isJob(Spec));
+export function unwellServices(facts: Facts, { enough }: Reboot): readonly string[] {
+  const lacks = (id = "", ready = 0): boolean =>
+    ready < (enough[id] ?? Number.POSITIVE_INFINITY) &&
+    facts.services.some(({ ID, Spec }) => ID === id && !isJob(Spec));
   return [
-    ...facts.verdicts.filter(({ id, isOk }) => !isOk && counts(id)).map(describeVerdict),
+    ...facts.verdicts
+      .filter(({ id, isOk, ready }) => !isOk && lacks(id, ready))
+      .map(describeVerdict),
     // A service in a crash loop looks well between two crashes.
     ...facts.problems.flatMap(({ kind, services, title }) =>
-      kind === "crash-loop" && counts(services[0]?.id) ? title : [],
+      kind === "crash-loop" && lacks(services[0]?.id) ? title : [],
     ),
   ];
 }
 
-/** @param isPatient false once a service that was not well has had its time to leave */
-export function toLeave(
-  facts: Facts,
-  node: ApiNode,
-  reboot: Reboot,
-  isPatient: boolean,
-): string | undefined {
+export function toLeave(facts: Facts, node: ApiNode, reboot: Reboot): string | undefined {
   const staying = servicesOn(facts, node).find(
-    ({ ID }) => !reboot.waits.includes(ID) && (isPatient || !reboot.excused.includes(ID)),
+    ({ ID }) => !reboot.waits.includes(ID) && reboot.enough[ID] !== 0,
   );
   if (staying !== undefined) return `${staying.Spec.Name} does not run elsewhere yet`;
   if (node.ManagerStatus?.Leader && !hasFewManagers(facts)) return "it still leads";
@@ -92,6 +82,7 @@ export function keptFor(facts: Facts, node: ApiNode, { keeps }: Reboot): readonl
 }
 
 export function toStop(facts: Facts, node: ApiNode): string | undefined {
+  if (!isReady(node)) return `it is ${node.Status.State}`;
   const [first] = stopOrder(servicesOn(facts, node));
   return first
     ? `${first.map(({ Spec }) => Spec.Name).join(", ")} must stop`
@@ -99,7 +90,7 @@ export function toStop(facts: Facts, node: ApiNode): string | undefined {
 }
 
 export function toReturn(facts: Facts, node: ApiNode, reboot: Reboot): string | undefined {
-  // The services' problems are judged below, where those that were not well are excused.
+  // The services' problems are judged below, where fewer replicas may be enough.
   const problems = facts.problems.filter(
     ({ kind, services }) => kind !== "reboot" && services.length === 0,
   );
@@ -113,9 +104,9 @@ export function toReturn(facts: Facts, node: ApiNode, reboot: Reboot): string | 
 
 /** Returns the node's spec for the next step. Undefined ends the reboot. */
 export function specAt(spec: NodeSpec, last: Reboot, next: Reboot | undefined): NodeSpec {
-  const stored = rebootOf(spec);
-  // The operator has ended the reboot.
-  if (last.step !== "queued" && stored === undefined) return spec;
+  // The operator has ended the reboot, or another run has taken it over.
+  if (queuedRebootOf(spec)?.runMs !== last.runMs) return spec;
   if (next !== undefined && next.step !== "queued") return atStep(spec, next);
+  const stored = rebootOf(spec);
   return withReboot({ ...spec, ...(stored && { Availability: stored.availability }) }, next);
 }

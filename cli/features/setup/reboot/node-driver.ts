@@ -1,7 +1,11 @@
 /** Takes one node through the steps of its reboot, from the one that its label names. */
 
 import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
-import { type Reboot, rebootOf } from "../../../../shared/domain/nodes/node-reboot.ts";
+import {
+  queuedRebootOf,
+  type Reboot,
+  rebootOf,
+} from "../../../../shared/domain/nodes/node-reboot.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
@@ -10,18 +14,20 @@ import type { CliContext } from "../../../context/context.ts";
 import { upgradeSystem } from "../machines/install-driver.ts";
 import { connect, orMachineError } from "../machines/login-driver.ts";
 import { lastLines, type Machine, MachineError, outputOf } from "../machines/machine.ts";
-import { isReady, nameOf } from "../nodes.ts";
+import { nameOf } from "../nodes.ts";
 import { awaitSteady } from "../steady-driver.ts";
 import { readInfo } from "../upgrade/cluster-driver.ts";
 import type { Show, Taken, Turn } from "../upgrade/turns-driver.ts";
 import * as awaited from "./awaited.ts";
 import { RebootManagers } from "./cluster-driver.ts";
-import { type Facts, obstacleTo } from "./plan.ts";
-import { HAS_REBOOTED, MARK_BOOT, NEEDS_REBOOT, REBOOT } from "./scripts.ts";
+import { type Facts, hasFewManagers, obstacleTo } from "./plan.ts";
+import { APT_RUNS, HAS_REBOOTED, MARK_BOOT, NEEDS_REBOOT, REBOOT } from "./scripts.ts";
 
 interface Run {
   /** Of managers. */
   readonly apis: readonly ApiClient[];
+  /** The cluster for which the plan was shown. */
+  readonly agreed: Facts;
   readonly queued: Reboot;
   readonly key: string;
   readonly timeoutMs: number;
@@ -37,8 +43,6 @@ type Awaited = (facts: Facts, node: ApiNode) => string | undefined | Promise<str
 export const LOGIN_PAUSE_MS = 6_500;
 /** A task without a health check may crash just after its start. */
 const STEADY_MS = 5_000;
-/** A service that was not well may never run elsewhere. */
-const UNWELL_MS = 30_000;
 const CLEAN_UP_MS = 30_000;
 const IGNORES_CTRL_C = new AbortController().signal;
 
@@ -61,7 +65,7 @@ export class NodeReboot implements Turn<Facts> {
     this.node = node;
     this.#machine = machine;
     this.#managers = this.#managersFor(context);
-    this.#reboot = rebootOf(node.Spec) ?? run.queued;
+    this.#reboot = { ...(rebootOf(node.Spec) ?? run.queued), runMs: run.queued.runMs };
   }
 
   async take(show: Show): Promise<Taken<Facts>> {
@@ -70,18 +74,26 @@ export class NodeReboot implements Turn<Facts> {
     const needsReboot = async (): Promise<boolean> =>
       !ifNeeded || says(this.#machine, NEEDS_REBOOT);
     this.#show = (text) => show(text && escapedLine(text));
+    if (!isAt("queued")) await this.#unlock();
+    if (isAt("postponed")) {
+      await this.#wait(0, (facts, node) => awaited.toReturn(facts, node, this.#reboot));
+      await this.#update(this.#run.queued);
+      this.#reboot = this.#run.queued;
+    }
     if (isAt("queued")) {
       const hasUpdates =
         upgrade && (await upgradeSystem(this.#machine, "download", { onLine: this.#show }));
       if (!hasUpdates && !(await needsReboot())) return this.#end("needs no reboot");
       const { Availability: availability = "active" } = (await this.#check()).Spec;
       await this.#write({ step: "finishing", availability });
-    } else {
-      await this.#unlock();
-      if (isAt("rebooting") && !(await says(this.#machine, HAS_REBOOTED))) await this.#check();
     }
+    if (isAt("rebooting") && !(await says(this.#machine, HAS_REBOOTED))) await this.#check();
     if (isAt("finishing")) await this.#drain();
-    if (isAt("leaving")) await this.#leave();
+    if (isAt("leaving")) {
+      await this.#wait(STEADY_MS, (facts, node) => awaited.toLeave(facts, node, this.#reboot));
+      await this.#check();
+      await this.#write({ step: "stopping" });
+    }
     if (isAt("stopping")) {
       await this.#wait(0, async (facts, node) => {
         const keeps = awaited.keptFor(facts, node, this.#reboot);
@@ -101,18 +113,8 @@ export class NodeReboot implements Turn<Facts> {
   async #drain(): Promise<void> {
     const facts = await this.#wait(0, awaited.runningWork);
     const { waits, ends } = await this.#managers.forecast(facts, this.node, this.#reboot);
-    const excused = [...awaited.unwellIn(facts), ...ends];
-    await this.#write({ step: "leaving", waits, keeps: waits, excused });
-  }
-
-  async #leave(): Promise<void> {
-    const [{ now }, reboot] = [this.#context, this.#reboot];
-    const until = now() + UNWELL_MS;
-    await this.#wait(STEADY_MS, (facts, node) =>
-      awaited.toLeave(facts, node, reboot, now() < until),
-    );
-    await this.#check();
-    await this.#write({ step: "stopping" });
+    const enough = { ...awaited.enoughIn(facts), ...Object.fromEntries(ends.map((id) => [id, 0])) };
+    await this.#write({ step: "leaving", waits, keeps: waits, enough });
   }
 
   /** Ctrl-C waits for apt, because the tasks must not return while it may restart the engine. */
@@ -124,9 +126,9 @@ export class NodeReboot implements Turn<Facts> {
     signal.addEventListener("abort", tell);
     await upgradeSystem(this.#machine, "install", { onLine, signal: IGNORES_CTRL_C });
     signal.removeEventListener("abort", tell);
-    // A new Node.js or engine makes the node connect again, which would end the step `rebooting`.
+    // A new Node.js or engine makes the node connect again, and a backup may have begun.
     await this.#unlock();
-    await this.#wait(0, (_, node) => (isReady(node) ? undefined : `it is ${node.Status.State}`));
+    await this.#wait(0, awaited.toStop);
   }
 
   async #restart(): Promise<void> {
@@ -140,7 +142,9 @@ export class NodeReboot implements Turn<Facts> {
     }
     await this.#onMachine(LOGIN_PAUSE_MS, async () => {
       await connect(this.#context, machine);
-      return (await says(machine, HAS_REBOOTED)) ? undefined : "it has not shut down";
+      if (await says(machine, HAS_REBOOTED)) return undefined;
+      await machine.run(REBOOT);
+      return "it has not shut down";
     });
     await this.#unlock();
   }
@@ -191,7 +195,11 @@ export class NodeReboot implements Turn<Facts> {
         ? `${name} takes its tasks back when it has booted${unlocked}.`
         : `${name} stays at the step "${step}".`;
     try {
-      if (step !== "rebooting" && step !== "returning") {
+      if (step === "stopping" && !(await this.#mayInstall(signal))) {
+        await this.#write({ step: "postponed", keeps: [] });
+        return [`${name} was not rebooted, and takes its tasks back.`];
+      }
+      if (step === "finishing" || step === "leaving") {
         await this.#update(this.#run.queued);
         return [`${name} was not rebooted, and its availability is ${availability} again.`];
       }
@@ -204,6 +212,13 @@ export class NodeReboot implements Turn<Facts> {
     }
   }
 
+  /** apt outlasts a broken connection. */
+  async #mayInstall(signal: AbortSignal): Promise<boolean> {
+    const asked =
+      this.#reboot.upgrade && (await orMachineError(this.#machine.run(APT_RUNS, { signal })));
+    return asked && (asked instanceof MachineError || asked.code === 0);
+  }
+
   /** The node's own manager is asked last, because it goes away. */
   #managersFor(context: CliContext): RebootManagers {
     const { api } = this.#machine;
@@ -214,13 +229,15 @@ export class NodeReboot implements Turn<Facts> {
   async #look(): Promise<readonly [Facts, ApiNode]> {
     const facts = await this.#managers.facts();
     const node = facts.nodes.find(({ ID }) => ID === this.node.ID);
-    if (node && (this.#reboot.step === "queued" || rebootOf(node.Spec))) return [facts, node];
+    if (node && queuedRebootOf(node.Spec)?.runMs === this.#reboot.runMs) return [facts, node];
     this.#reboot = this.#run.queued;
-    throw new CliError(EXIT.failed, "somebody has removed it, or changed its availability");
+    throw new CliError(EXIT.failed, "another command has taken, changed or removed it");
   }
 
   async #check(): Promise<ApiNode> {
     const [facts, node] = await this.#look();
+    if (node.ManagerStatus && hasFewManagers(facts) && !hasFewManagers(this.#run.agreed))
+      throw new CliError(EXIT.failed, "the cluster has fewer than three managers now");
     const obstacle = obstacleTo(facts, node, this.#reboot.step !== "queued");
     if (obstacle !== undefined) throw new CliError(EXIT.failed, escapedLine(obstacle));
     return node;

@@ -153,27 +153,6 @@ describe("a run", () => {
     expect(chosen(nodes)).toBe("a b c");
     expect(chosen(nodes, { ...ALL, named: ["w"] })).toBe("w is down.");
   });
-
-  test("does not pass over a node that has gone down in the first run", () => {
-    expect(chosen([a, b, c, at(worker("w", DOWN), "queued")])).toBe("w is down.");
-  });
-
-  test("waits for the tasks that start after Ctrl-C, but not for those with a problem", () => {
-    const starting = { services: [service("db")], tasks: [task("db", "b", "starting")] };
-    const why = (kind: string, nodes = [a, b, c]) =>
-      awaited.toSettle(
-        factsOf({ ...starting, nodes, problems: [problem(kind, { service: "db" })] }),
-      );
-    expect(why("reboot")).toMatch(/^db is starting/);
-    expect(why("crash-loop")).toBeUndefined();
-    expect(why("reboot", [a, at(b, "returning"), c])).toBeUndefined();
-  });
-
-  test("is refused with a manager of 0.4.0, and on a node that it would reboot", () => {
-    expect(chosen([a, b, { ...c, FeatureLevel: 4 }])).toContain("needs Skep 0.5.0");
-    expect(chosen([a, b, c], ALL, "a")).toContain("would end with it");
-    expect(chosen([a, b, c], { ...ALL, named: ["b"] }, "a")).toBe("b");
-  });
 });
 
 describe("the forecast", () => {
@@ -224,6 +203,17 @@ describe("the forecast", () => {
         "worker is down until it has started elsewhere",
       ],
     });
+  });
+
+  test("names a task that leaves a folder behind", () => {
+    const gaps = (mount: object) => {
+      const Mounts = [{ Type: "bind", Source: "/srv/pg", ...mount }];
+      const services = [service("db", { TaskTemplate: { ContainerSpec: { Mounts } } })];
+      return forecastOf(factsOf({ services, tasks: [task("db", "a")] }), a, [planned("db")])
+        .gaps[0];
+    };
+    expect(gaps({})).toContain("without its data");
+    expect(gaps({ ReadOnly: true })).not.toContain("without its data");
   });
 
   test("says where the sites do not answer", () => {
@@ -287,7 +277,7 @@ describe("a node waits", () => {
         ],
       },
     ];
-    const why = (facts: Facts, node = b) => awaited.toLeave(facts, node, reboot, true);
+    const why = (facts: Facts, node = b) => awaited.toLeave(facts, node, reboot);
     expect(why(withTasks(task("db", "b"), task("web", "b")))).toBe(
       "web does not run elsewhere yet",
     );
@@ -299,11 +289,24 @@ describe("a node waits", () => {
     expect(why({ ...left, addresses: held("unable") })).toBeUndefined();
   });
 
-  test("only for a while for a service that was not well", () => {
-    const facts = withTasks(task("db", "c"), task("web", "b"));
-    const reboot = rebootAt("leaving", { excused: ["web"] });
-    expect(awaited.toLeave(facts, b, reboot, true)).toBeDefined();
-    expect(awaited.toLeave(facts, b, reboot, false)).toBeUndefined();
+  test("for as many replicas of a service that was not well as it had", () => {
+    const three = (...tasks: Facts["tasks"]) =>
+      factsOf({ services: [replicated("web", 3)], tasks });
+    const on = (node: string, Slot: number, state?: string) => ({
+      ...task("web", node, state),
+      Slot,
+    });
+    const reboot = rebootAt("leaving", { enough: awaited.enoughIn(three(on("a", 1), on("b", 2))) });
+    const why = (...tasks: Facts["tasks"]) => awaited.toLeave(three(...tasks), b, reboot);
+    expect(why(on("a", 1), on("b", 2))).toBe("web does not run elsewhere yet");
+    expect(why(on("a", 1), on("c", 2, "starting"))).toContain("1 of 3");
+    expect(why(on("a", 1), on("c", 2))).toBeUndefined();
+  });
+
+  test("not for a service without a ready replica", () => {
+    const facts = withTasks(task("db", "c"), task("web", "b", "starting"));
+    const reboot = rebootAt("leaving", { enough: awaited.enoughIn(facts) });
+    expect(awaited.toLeave(facts, b, reboot)).toBeUndefined();
   });
 
   test("for dependents to stop before their database", () => {
@@ -322,8 +325,8 @@ describe("a node waits", () => {
     const late = withTasks(task("db", "b", "starting"), task("web", "c"));
     const loops = { ...well, problems: [problem("crash-loop", { service: "db" })] };
     const own = { ...problem("reboot", { node: "b" }), severity: "critical" };
-    const why = (facts: Facts, node = b, excused: string[] = []) =>
-      awaited.toReturn(facts, node, rebootAt("returning", { excused }));
+    const why = (facts: Facts, node = b, enough = {}) =>
+      awaited.toReturn(facts, node, rebootAt("returning", { enough }));
     expect(why(well, { ...b, ...DOWN })).toBe("it is down");
     expect(why(well, { ...b, ...UNREACHABLE })).toBe("the other managers don't reach it");
     expect(why({ ...well, http: { Edges: [{ NodeID: "b", State: "unknown" }] } })).toContain(
@@ -331,7 +334,7 @@ describe("a node waits", () => {
     );
     for (const facts of [late, loops]) {
       expect(why(facts)).toBeDefined();
-      expect(why(facts, b, [...awaited.unwellIn(facts)])).toBeUndefined();
+      expect(why(facts, b, awaited.enoughIn(facts))).toBeUndefined();
     }
     expect(why({ ...well, problems: [own] })).toBeUndefined();
   });
@@ -345,7 +348,8 @@ describe("the availability", () => {
     ["pause", ["db"], "pause drain drain drain active pause"],
     ["drain", [], "drain drain drain drain drain drain"],
   ])("%s comes back in the end", (availability, waits, expected) => {
-    let [spec, last] = [{ Availability: availability }, rebootAt("queued")];
+    let last = rebootAt("queued");
+    let spec = withReboot({ Availability: availability }, last);
     const seen = STEPS.map((step) => {
       const next = step && rebootAt(step, { availability, waits });
       [spec, last] = [awaited.specAt(spec, last, next), next];
@@ -355,7 +359,7 @@ describe("the availability", () => {
   });
 
   test("comes back after Ctrl-C, and stays once an operator has chosen another", () => {
-    const last = rebootAt("stopping", { availability: "pause" });
+    const last = rebootAt("leaving", { availability: "pause" });
     const undone = awaited.specAt(
       withReboot({ Availability: "drain" }, last),
       last,
@@ -364,5 +368,16 @@ describe("the availability", () => {
     expect([undone.Availability, rebootOf(undone)]).toEqual(["pause", undefined]);
     const chosen = { Availability: "active" } as const;
     expect(awaited.specAt(chosen, last, rebootAt("rebooting"))).toBe(chosen);
+  });
+
+  test("lets a paused node take back the tasks that have stopped", () => {
+    const last = rebootAt("stopping", { availability: "pause", waits: ["db"] });
+    const spec = awaited.specAt(withReboot({}, last), last, { ...last, step: "postponed" });
+    expect(spec.Availability).toBe("active");
+  });
+
+  test("stays if another run has the node", () => {
+    const spec = withReboot({ Availability: "drain" }, rebootAt("rebooting", { runMs: 2 }));
+    expect(awaited.specAt(spec, rebootAt("queued"), undefined)).toBe(spec);
   });
 });

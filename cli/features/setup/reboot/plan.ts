@@ -13,6 +13,7 @@ import {
   rebootOf,
 } from "../../../../shared/domain/nodes/node-reboot.ts";
 import { isOnNode, type TaskState } from "../../../../shared/domain/task-state.ts";
+import { isSystemPath } from "../../../../shared/domain/volumes/folders.ts";
 import type { AddressStatus } from "../../../../shared/features/sites/floating/address-report.ts";
 import { formatExactDuration } from "../../../../shared/util/duration.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
@@ -73,13 +74,13 @@ export function choose(
     managersLevel(cluster.nodes) < LEVEL && "This needs Skep 0.5.0 on all managers.",
     nodes.some(({ ID }) => ID === ownId) &&
       "This command runs on one of these nodes, and would end with it. Run it on another computer.",
-    // An earlier run's updates may have broken it, and would break the next node too.
-    ...down.map((node) => named.length + left.length > 0 && `${nameOf(node)} is down.`),
+    ...down.map((node) => named.length > 0 && `${nameOf(node)} is down.`),
     ...new Set(judged.map((node) => obstacleTo(cluster, node))),
   ].flatMap((text) => text || []);
-  const blank = { availability: "active", waits: [], keeps: [], excused: [] } as const;
+  const blank = { availability: "active", waits: [], keeps: [], enough: {} } as const;
   const queued: Reboot = {
     step: "queued",
+    runMs: cluster.atMs,
     untilMs: cluster.atMs + DAY_MS,
     named,
     upgrade,
@@ -188,7 +189,8 @@ export function forecastOf(
     if (Spec.TaskTemplate?.RestartPolicy?.Condition === "none") {
       ends.push(ID);
       tell("ends there, and its restart policy starts no other task");
-    } else if (leaves && drained.Warnings?.length) tell("starts elsewhere, without its data");
+    } else if (leaves && (drained.Warnings?.length || writesFolder(service)))
+      tell("starts elsewhere, without its data");
     else if (!leaves && ready <= own) tell("is down until the node is back");
     else if (primaries.includes(service)) tell("is down until another of its tasks takes over");
     else if (!leaves) tell(`runs ${ready - own} of ${wanted} replicas`);
@@ -196,6 +198,14 @@ export function forecastOf(
       tell("is down until it has started elsewhere");
   }
   return { waits, ends, gaps: [...gaps.sort(), ...siteGaps(facts, node)] };
+}
+
+/** The docker CLI's bind mounts have no home, so nothing keeps their task on its node. */
+function writesFolder({ Spec }: ApiService): boolean {
+  return (Spec.TaskTemplate?.ContainerSpec?.Mounts ?? []).some(
+    ({ Type, ReadOnly, Source = "" }) =>
+      Type === "bind" && !ReadOnly && !isSystemPath(Source) && !Source.endsWith(".sock"),
+  );
 }
 
 function siteGaps({ http, addresses }: Facts, node: ApiNode): readonly string[] {

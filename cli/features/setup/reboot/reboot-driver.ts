@@ -16,14 +16,10 @@ import { isManager, nameOf } from "../nodes.ts";
 import { get } from "../upgrade/cluster-driver.ts";
 import { type Entry, rememberMachines, withNodeMachines } from "../upgrade/machines-driver.ts";
 import { oneAtATime, refusing } from "../upgrade/turns-driver.ts";
-import { toSettle } from "./awaited.ts";
 import { RebootManagers } from "./cluster-driver.ts";
 import { LOGIN_PAUSE_MS, NodeReboot, says } from "./node-driver.ts";
 import { choose, hasFewManagers, inRebootOrder, planText, type RebootOptions } from "./plan.ts";
 import { NEEDS_REBOOT, PURPOSE } from "./scripts.ts";
-
-/** A start that does not advance is a problem by then. */
-const SETTLE_MS = 150_000;
 
 export const refuse: (obstacles: readonly string[]) => void = refusing("reboot");
 
@@ -34,13 +30,7 @@ export async function reboot(
 ): Promise<void> {
   const { api } = entry;
   const named = await Promise.all(options.named.map((name) => getNode({ api: () => api }, name)));
-  const cluster = await poll(context, {
-    everyMs: 1_000,
-    deadline: context.now() + Math.min(SETTLE_MS, options.timeoutMs),
-    ask: () => new RebootManagers(context, [api]).read(),
-    until: (now) => toSettle(now) === undefined,
-    meanwhile: (now, round) => void (round === 1 && context.note(`waiting: ${toSettle(now)}\n`)),
-  });
+  const cluster = await new RebootManagers(context, [api]).read();
   const ownId = api.target.address.kind === "unix" ? entry.selfId : undefined;
   const { nodes, down, obstacles, queued } = choose(cluster, options, named, ownId);
   refuse(obstacles);
@@ -101,11 +91,24 @@ async function carryOut(
 
   await rememberMachines(new Map(turns.map(({ node, address }) => [node.ID, address])));
   for (const node of nodes) {
-    await managers.update(node, (spec) => withReboot(spec, rebootOf(spec) ?? queued));
+    await managers.update(node, (spec) => {
+      const begun = rebootOf(spec);
+      // Another command may have begun the node while this one asked.
+      if (begun && !rebootOf(node.Spec)) return spec;
+      return withReboot(spec, { ...(begun ?? queued), runMs: queued.runMs });
+    });
   }
   const own = nodes.filter(isManager).flatMap(({ ID }) => machines.get(ID)?.api ?? []);
-  const run = { ...options, apis: [...own, entry.api], queued, key, aheadMs, pending };
-  await oneAtATime(context, "reboot", cluster, (now) =>
+  const run = {
+    ...options,
+    apis: [...own, entry.api],
+    agreed: cluster,
+    queued,
+    key,
+    aheadMs,
+    pending,
+  };
+  await oneAtATime(context, "reboot", await managers.facts(), (now) =>
     inRebootOrder(now, pending).flatMap((node) => {
       const machine = machines.get(node.ID);
       return machine === undefined ? [] : new NodeReboot(context, run, node, machine);

@@ -19,6 +19,8 @@ export const NEEDS_REBOOT: string = `{
   for pid in $(pidof dockerd containerd); do readlink /proc/$pid/exe | grep ' (deleted)$'; done
 } 2> /dev/null | sed -n '1c yes'`;
 
+export const APT_RUNS = "pidof apt-get dpkg";
+
 export const MARK_BOOT: string = `touch ${MARK}`;
 
 export const HAS_REBOOTED: string = `[ -e ${MARK} ] || echo yes`;

@@ -98,7 +98,7 @@ function endedTask(before: Cluster, now: Cluster, nodeId: string): string | unde
   return undefined;
 }
 
-export function wasWell({ verdicts, problems, services }: Cluster, id: string): boolean {
+function wasWell({ verdicts, problems, services }: Cluster, id: string): boolean {
   return (
     verdicts.some((verdict) => verdict.id === id && verdict.state === "well") &&
     services.some(({ ID, Spec }) => ID === id && !isJob(Spec)) &&

@@ -1,6 +1,7 @@
 /** A client outside the cluster that tries again and again, and tells its gaps. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { CommandResult } from "../../../lib/cluster.ts";
+import { eventually } from "../../../lib/wait.ts";
 
 export class Client {
   readonly name: string;
@@ -34,6 +35,11 @@ export class Client {
         await pause(pauseMs);
       }
     })();
+  }
+
+  async succeeds(timeoutMs: number): Promise<void> {
+    const before = this.confirmed.length;
+    await eventually(`${this.name} answers`, timeoutMs, () => this.confirmed.length > before);
   }
 
   stop(): Promise<void> {

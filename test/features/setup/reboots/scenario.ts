@@ -109,12 +109,16 @@ export const program = declare({
         new Client(name, 400, run.note, (id) => psql(url, `insert into confirmed values (${id})`)),
     );
     const stop = (): Promise<unknown> => Promise.all([site, ...writers].map((one) => one.stop()));
+    const served = () => Promise.all([site, ...writers].map((one) => one.succeeds(WAIT_MS)));
     run.atEnd(stop);
     const timeline = async (): Promise<number> =>
       single ? 0 : Number.parseInt(await rowsOf(REPLICATED, TIMELINE), 16);
     const timelineBefore = await timeline();
-    if (interrupt) await interruptThrice(run, servers);
-    const code = await reboot(run, servers);
+    await served();
+    const statuses: string[] = [];
+    if (interrupt) await interruptThrice(run, servers, statuses);
+    const code = await reboot(run, servers, statuses);
+    if (code === 0) await served();
     await stop();
     for (const { name, confirmed, gaps } of [site, ...writers])
       run.note(`${name}: ${confirmed.length} successes, ${gaps} gaps`);
@@ -126,6 +130,8 @@ export const program = declare({
     }
 
     if (site.gaps > 0) run.fault("requests to the site have failed");
+    if (!statuses.some((text) => text.includes("shop_db runs 0 of 1")))
+      run.fault("`skep status` never said that the single database was down");
     if (messages.length > 0) run.fault(`notifications were sent: ${messages.join("\n")}`);
     for (const [at, [name, url]] of databases.entries()) {
       const kept = new Set((await rowsOf(url, "select id from confirmed")).split("\n").map(Number));
@@ -135,7 +141,11 @@ export const program = declare({
     const switches = (await timeline()) - timelineBefore;
     if (switches > 1) run.fault(`the replicated database switched over ${switches} times`);
     const log = await skep("service", "logs", "shop_db").catch(String);
-    if (!/was shut down at/.test(log) || /was interrupted|not properly shut down/.test(log)) {
+    // The first task has logged that too, after initdb.
+    if (
+      log.split("was shut down at").length < 3 ||
+      /was interrupted|not properly shut down/.test(log)
+    ) {
       run.fault(`the single database did not stop cleanly:\n${log}`);
     }
     const moved = (await homes())
@@ -242,7 +252,7 @@ async function receiveNotifications(
 }
 
 /** The third run begins while the first node is away. Nobody but the managers ends the second reboot. */
-async function interruptThrice(run: Run, servers: Machines): Promise<void> {
+async function interruptThrice(run: Run, servers: Machines, statuses: string[]): Promise<void> {
   const { laptop, machines } = servers;
   const key = await laptop.runOk("skep", "unlock-key", "-q");
   const rebooted: Machine[] = [];
@@ -251,7 +261,7 @@ async function interruptThrice(run: Run, servers: Machines): Promise<void> {
     return named !== undefined && !rebooted.includes(named) && rebooted.push(named) > 0;
   };
   for (const isDue of [isInstalling, isNewReboot, isNewReboot]) {
-    const code = await reboot(run, servers, isDue);
+    const code = await reboot(run, servers, statuses, isDue);
     if (code !== 130) throw new Error(`the interrupted command exited with ${code}`);
   }
   const unlock = `[ ! -e /run/before ] && echo "$0" | skep unlock`;
@@ -272,6 +282,7 @@ const isInstalling = (line: string): boolean => line.endsWith("installing update
 async function reboot(
   run: Run,
   { laptop }: Machines,
+  statuses: string[],
   isDue = (_: string) => false,
 ): Promise<number> {
   const [command, ...args] = [
@@ -288,11 +299,10 @@ async function reboot(
   const onLine = async (line: string): Promise<void> => {
     run.note(`| ${line}`);
     if (isDue(line)) process.kill(commandPid(child.pid), "SIGINT");
-    else if (isInstalling(line)) await expectNamed();
-  };
-  const expectNamed = async (): Promise<void> => {
+    if (!isInstalling(line)) return;
     const { code, stdout } = await laptop.run("skep", "status");
     run.note(stdout);
+    statuses.push(stdout);
     if (code === 0 || !stdout.includes("is being rebooted"))
       run.fault("`skep status` did not name the reboot");
   };
