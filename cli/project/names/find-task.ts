@@ -19,14 +19,11 @@ export async function findTask(context: CliContext, name: string): Promise<strin
   if (typeof service === "string") return service;
   const filters = filtersQuery([`service=${service.ID}`, "desired-state=running"]);
   const tasks = await api.call<readonly ApiTask[]>("/tasks", { query: { filters } });
-  const inState = (state: string): readonly ApiTask[] =>
-    tasks
-      .filter(({ Status }) => Status.State === state)
-      .sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0));
-  // The container of a starting task runs, and may need a command to become healthy.
+  const running = tasks
+    .filter(({ Status }) => Status.State === "running")
+    .sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0));
   const first =
-    inState("running").find(({ Status }) => !Status.Err) ??
-    (await firstReachable(context, [...inState("running"), ...inState("starting")]));
+    running.find(({ Status }) => !Status.Err) ?? (await firstReachable(context, running));
   if (first === undefined) {
     throw new CliError(
       EXIT.unavailable,
