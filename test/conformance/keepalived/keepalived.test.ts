@@ -27,7 +27,7 @@ const POLL = { timeout: 30_000, interval: 100 };
 class Edge {
   answer = { status: 200, text: HEALTHY_TEXT };
   readonly reports = new Map();
-  readonly session = { connected: true };
+  readonly session = { connected: true, onConnected: () => ({ close() {} }) };
   readonly #server = createServer((_, response) =>
     response.writeHead(this.answer.status).end(this.answer.text),
   );

@@ -5,6 +5,7 @@ import { sleep } from "../../../../shared/node/sleep.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { IpAddress } from "../../../../shared/util/ip.ts";
+import type { CapabilityNode } from "../../../capability/capability.ts";
 import { type HealthOptions, watchHealth } from "./health-loop.ts";
 import { Keepalived, type KeepalivedOptions } from "./keepalived-driver.ts";
 import type { Floating, Order } from "./order.ts";
@@ -15,7 +16,7 @@ import { AddressScript, type ScriptOptions, scriptLack } from "./script-driver.t
 export interface FloatingOptions
   extends Omit<KeepalivedOptions & ScriptOptions, "onChange">,
     HealthOptions {
-  readonly session: { readonly connected: boolean };
+  readonly session: Pick<CapabilityNode["session"], "connected" | "onConnected">;
   /** Without a report, the address is no longer this edge's concern. */
   readonly report: (address: IpAddress, report: HolderReport | undefined) => void;
 }
@@ -60,6 +61,7 @@ export class FloatingLoop {
     };
     const { signal } = this.#end;
     this.#passes = new Reconciler({ ...options, signal, pass, onFailure, retryMs: LOOK_MS });
+    signal.addEventListener("abort", options.session.onConnected(this.#wake).close);
   }
 
   order(order: Order | undefined): void {
