@@ -129,8 +129,9 @@ check_health() {
   local ready=http://127.0.0.1:2381/readyz alive=http://127.0.0.1:2381/livez
   [ "$PROGRAM" = etcd ] || ready="$(api)/read-only-quorum?lag=64MB" alive=$(api)/liveness
   if [ -e $JOINED ]; then passes "$alive"; return; fi
-  # A member that may_promote has stopped leaves a list of candidates, which lacks the later ones.
-  if [ -e $UNCOMPARED ] && ! has_key sync; then ask_etcd del $KEYS/failsafe >/dev/null; fi
+  # A member that may_promote stops looks like a primary for a moment. It also leaves a list of
+  # candidates, which lacks the members that start later.
+  if [ -e $UNCOMPARED ] && ! has_key sync; then ask_etcd del $KEYS/failsafe >/dev/null; return 1; fi
   passes "$ready" && touch $JOINED && rm -f $UNCOMPARED
 }
 

@@ -79,6 +79,15 @@ test("after etcd's loss, a member that starts late becomes a candidate", () => {
   expect(member.list(KEYS)).toEqual(["failsafe", "sync"]);
 });
 
+test("after etcd's loss, a member that only holds the leader's key is not healthy", () => {
+  const curl = "#!/bin/bash\n[[ $* = *quorum* ]]";
+  const member = memberWith({ "dev/shm/uncompared": "", "bin/curl": curl });
+  const runs = ["health", "may-promote", "may-promote"];
+  expect(runs.map((command) => member.run(command).status)).toEqual([1, 1, 1]);
+  member.write(`${KEYS}/sync`, "{}");
+  expect(member.run("health").status).toBe(0);
+});
+
 test("a member is promoted at once while etcd knows who has all commits", () => {
   const usual = memberWith({ ...DATA, [`${KEYS}/sync`]: "{}" });
   const later = memberWith(DATA);

@@ -108,12 +108,13 @@ const failover: Step = async (db) => {
       return Promise.all(names.map(async (name) => ({ name, at: Number(await ask(name)) })));
     });
     const [{ name }] = positions.toSorted((a, b) => b.at - a.at);
+    const ctl = `skep exec pg_db.${name.at(-1)} member ctl`;
     await eventually("Patroni knows both as standbys", SETTLE_MS, async () => {
-      const list = await db.type("skep exec pg_db member ctl list");
+      const list = await db.type(`${ctl} list`);
       assert.equal(list.match(/(Replica|Standby) +\| running/g)?.length, 2, list);
       return !list.includes("Leader");
     });
-    await db.type(`skep exec pg_db member ctl failover postgres --candidate ${name} --force`);
+    await db.type(`${ctl} failover postgres --candidate ${name} --force`);
     await db.gapSince(Date.now());
   } finally {
     await host.powerOn();

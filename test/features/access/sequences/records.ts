@@ -75,7 +75,7 @@ export const RECORDS: Sequences = {
       for (const person of [gone, stays]) {
         await prints(person, "docker service ls 2>&1 | grep -c 'skep access confirm' || true", "1");
       }
-      await refuses(gone, "skep access confirm", /skep access confirm/);
+      await refuses(gone, "skep access confirm", /skep -H ssh:\S+ access confirm/);
 
       await ok(stage.skep("access", "rm", gone.name));
       await ok(stage.skep("access", "confirm"));
