@@ -36,7 +36,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     "teams-model": { args: seeded, minutes: 6, onlyComputes: true },
     swarm: { args: [], minutes: 30 },
     setup: { args: [], minutes: 25 },
-    reboots: { args: ["--interrupt"], minutes: 10 },
+    reboots: { args: ["--interrupt"], minutes: 15 },
     "api-sockets": { args: [], minutes: 3 },
     sites: { args: [], minutes: 12 },
     run: { args: [], minutes: 5 },

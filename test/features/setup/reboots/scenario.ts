@@ -140,7 +140,7 @@ export const program = declare({
     }
     const switches = (await timeline()) - timelineBefore;
     if (switches > 1) run.fault(`the replicated database switched over ${switches} times`);
-    const log = await skep("service", "logs", "shop_db").catch(String);
+    const log = await laptop.runOk("sh", "-c", "skep service logs shop_db 2>&1");
     // The first task has logged that too, after initdb.
     if (
       log.split("was shut down at").length < 3 ||
