@@ -40,6 +40,7 @@ class Shop {
   constructor(stage: Stage, machine: Machine) {
     this.#stage = stage;
     this.log = mkdtempSync(join(stage.servers.folder, "log-"));
+    writeFileSync(join(this.log, "events"), "");
     const on = (operator: string) => ({
       placement: { constraints: [`node.hostname${operator}${machine.name}`] },
     });

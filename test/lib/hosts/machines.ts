@@ -131,8 +131,9 @@ export async function startMachines(options: MachinesOptions): Promise<Machines>
       machine.write("/etc/ssh/sshd_config.d/key.conf", "HostKey /etc/ssh/own_key\n");
       machine.write("/root/.ssh/authorized_keys", login.shown);
       machine.write("/etc/apt/sources.list", aptSources(system));
-      if (system === "podman")
-        machine.write("/etc/containers/containers.conf", readFileSync(PODMAN_SETTINGS, "utf8"));
+      // Podman's default limit needs the controller pids, which the outer machine may use in version 1.
+      const settings = `${readFileSync(PODMAN_SETTINGS, "utf8")}pids_limit = 0\n`;
+      if (system === "podman") machine.write("/etc/containers/containers.conf", settings);
       laptop.append("/etc/hosts", `${machine.station.address} ${name}\n`);
       laptop.append("/root/.ssh/known_hosts", `${name},${machine.station.address} ${host.shown}`);
       await machine.powerOn();
