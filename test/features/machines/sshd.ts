@@ -61,7 +61,7 @@ export const SSHD: Sequences = {
         `cd ${folder}; skep exec -i shop_web cat <large | cmp - large`,
       );
       await skep("upgrade", "--yes");
-      await skep("down");
+      await skep("down", "--yes");
 
       for (const machine of servers.machines) {
         const log = await machine.runOk(
