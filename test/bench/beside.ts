@@ -79,7 +79,7 @@ export async function runBeside(
     });
   }
   console.log(`\n==== medians of ${turns} turns; less is better\n`);
-  console.log(comparison(ours, theirs, name));
+  console.log(comparison(ours, theirs, [name, "THIS BUILD"]));
 }
 
 /** Runs `work` for each item. One runs until it ends or gives way, and then the next goes on. */
@@ -104,14 +104,18 @@ export async function oneAtATime<T>(
   await Promise.all(all);
 }
 
-function comparison(ours: readonly Figure[], theirs: readonly Figure[], release: string): string {
+export function comparison(
+  ours: readonly Figure[],
+  theirs: readonly Figure[],
+  [theirName, ourName]: readonly [string, string],
+): string {
   const aims = new Map(ours.map(({ name, aim = 1 }) => [name, aim]));
   const rows = [...aims].map(([name, aim]) => {
     const [now, before] = [middleOf(ours, name), middleOf(theirs, name)];
     const ratio = (now / before).toFixed(2);
     return { name, before: rounded(before), now: rounded(now), ratio, aim: aim.toFixed(2) };
   });
-  return table(rows, { name: "", before: release, now: "THIS BUILD", ratio: "RATIO", aim: "AIM" });
+  return table(rows, { name: "", before: theirName, now: ourName, ratio: "RATIO", aim: "AIM" });
 }
 
 /** The mean of the two middle values if their number is even: with two turns, both count. */

@@ -5,7 +5,7 @@ import { Fleet } from "./fleet-process.ts";
 import type { BenchManager } from "./managers.ts";
 import { networkingOf } from "./networks.ts";
 import { usageOf } from "./process-usage.ts";
-import type { RunningTask } from "./protocol.ts";
+import type { NetworkCounts, RunningTask } from "./protocol.ts";
 
 /** The agents of one process wait for each other, which real ones do not. */
 const AGENTS_A_PROCESS = 2_500;
@@ -76,8 +76,12 @@ export class BenchCluster {
     return leader;
   }
 
-  count(what: "running" | "lost" | "connected" | "networkRows"): number {
+  count(what: "running" | "lost" | "connected"): number {
     return this.fleets.reduce((sum, fleet) => sum + fleet[what], 0);
+  }
+
+  countOfNetworks(what: keyof NetworkCounts): number {
+    return this.fleets.reduce((sum, fleet) => sum + (fleet.networkCounts?.[what] ?? 0), 0);
   }
 
   async join(agents: number, token: string): Promise<void> {

@@ -13,13 +13,14 @@ import {
   wholeFrom,
 } from "../../lib/options.ts";
 import { declare } from "../../programs/program.ts";
-import { ALONE, BESIDE_OPTIONS, type Figure, runBeside, type Turn } from "../beside.ts";
+import { ALONE, BESIDE_OPTIONS, comparison, type Figure, runBeside, type Turn } from "../beside.ts";
 import { BenchCluster } from "./bench-cluster.ts";
 import {
   burstFigures,
   type Figures,
   joinFigure,
   leaderMsPerTask,
+  networkFigures,
   tasksPerSecond,
 } from "./figures.ts";
 import { growthPlot } from "./growth-plot.ts";
@@ -48,6 +49,7 @@ const OPTIONS = {
     wholeFrom(1),
   ),
   networks: flag("gives every service an overlay, and a tenth of them a route"),
+  compare: flag("runs the services of --networks without and with them, and gives the ratios"),
   managers: whole("how many managers", 3),
   small: flag("200 agents"),
   full: flag("5,000 agents"),
@@ -120,8 +122,8 @@ function measureSize(agents: number, turn: Turn, settings: Settings): Promise<Re
   const { managers, networks, tasks = TASKS_AN_AGENT * agents } = settings;
   const { services = networks ? Math.ceil(tasks / REPLICAS_WITH_NETWORKS) : SERVICES } = settings;
   turn.print(
-    `\n== ${managers} managers, ${agents} agents, ${tasks} tasks of ${services} services, ` +
-      `${cpus().length} processors shared by all\n`,
+    `\n== ${managers} managers, ${agents} agents, ${tasks} tasks of ${services} services` +
+      `${networks ? " with networks" : ""}, ${cpus().length} processors shared by all\n`,
   );
   return measureNewCluster(
     { agents, services, replicasPerService: Math.ceil(tasks / services) },
@@ -149,15 +151,32 @@ async function plot(file: string, settings: Settings): Promise<void> {
   writeFileSync(file, svg);
 }
 
+/** Both sides have the same services. Each goes first in every other turn. */
+async function compare(agents: number, settings: Settings): Promise<void> {
+  const { tasks = TASKS_AN_AGENT * agents, turns } = settings;
+  const { services = Math.ceil(tasks / REPLICAS_WITH_NETWORKS) } = settings;
+  const [plain, networked]: Figure[][] = [[], []];
+  for (let turn = 0; turn < turns; turn++) {
+    for (const networks of turn % 2 === 0 ? [false, true] : [true, false]) {
+      const side = { ...settings, services, networks, until: "burst" } as const;
+      const { figures } = await measureSize(agents, ALONE, side);
+      (networks ? networked : plain).push(...networkFigures(figures));
+    }
+  }
+  console.log(`\n==== medians of ${turns} turns; less is better\n`);
+  console.log(comparison(networked, plain, ["WITHOUT NETWORKS", "WITH"]));
+}
+
 export const program = declare({
   needs: "build",
   options: OPTIONS,
   run(settings) {
-    if (settings.networks && settings.beside !== undefined) {
+    if ((settings.networks || settings.compare) && settings.beside !== undefined) {
       refuse("--beside", settings.beside, "none with --networks, which a release's agents lack");
     }
     if (settings.plot !== undefined) return plot(settings.plot, settings);
     const { full, small, cold, agents = full ? 5_000 : small ? 200 : 1_000 } = settings;
+    if (settings.compare) return compare(agents, settings);
     return runBeside(settings, async (turn) => {
       // A cold cluster is never at rest, so it ends before the other starts.
       const own = cold ? { ...turn, giveWay: ALONE.giveWay } : turn;

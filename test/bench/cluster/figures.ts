@@ -44,3 +44,12 @@ export function burstFigures(figures: Figures): readonly Figure[] {
     { name: "a single service on a quiet cluster, p99, ms", value: quantile(quietMs, 0.99) },
   ];
 }
+
+/** Networks may double each of these. */
+export function networkFigures(figures: Figures): readonly Figure[] {
+  return [
+    { name: "the leader's CPU for a task, ms", value: leaderMsPerTask(figures) },
+    { name: "the burst, s", value: quantile(figures.burstMs, 1) / 1_000 },
+    { name: "a single service in the burst, p50, ms", value: quantile(figures.amongMs, 0.5) },
+  ].map((figure) => ({ ...figure, aim: 2 }));
+}

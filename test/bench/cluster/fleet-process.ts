@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { bundle } from "../../lib/bundle.ts";
 import { type Build, THIS_BUILD } from "../beside.ts";
-import type { FromFleet, RunningTask, ToFleet } from "./protocol.ts";
+import type { FromFleet, NetworkCounts, RunningTask, ToFleet } from "./protocol.ts";
 
 const PROBE = new URL("./probe.mjs", import.meta.url).href;
 /** One process holds the short-lived objects of thousands of agents. */
@@ -26,7 +26,7 @@ export class Fleet {
   running = 0;
   lost = 0;
   connected = 0;
-  networkRows = 0;
+  networkCounts: NetworkCounts | undefined;
   lateMs = 0;
   readonly #child: ChildProcess;
   readonly #waiters: ((message: FromFleet) => void)[] = [];
@@ -62,7 +62,7 @@ export class Fleet {
       this.running = message.running;
       this.lost = message.lost;
       this.connected = message.connected;
-      this.networkRows = message.networkRows ?? 0;
+      this.networkCounts = message.networkCounts;
     } else for (const waiter of this.#waiters.splice(0)) waiter(message);
   }
 

@@ -74,7 +74,7 @@ let members: readonly Member[] = [];
 let managers: readonly ManagerAddr[] = [];
 let opened = 0;
 let lost = 0;
-let networkRows = 0;
+const networkCounts = { networks: 0, peers: 0, members: 0, services: 0, messages: 0 };
 const running = new Map<string, RunningTask>();
 const sessions: AgentSession[] = [];
 const allChannels: ManagerChannels[] = [];
@@ -183,7 +183,11 @@ class NetworkedRuntime extends FakeRuntime {
   readonly #waiting: (() => void)[] = [];
 
   receive(state: skep.v1.NetworkState, acknowledge: (ack: object) => void): void {
-    for (const rows of Object.values(state)) if (Array.isArray(rows)) networkRows += rows.length;
+    networkCounts.networks += state.networks.length + state.removedNetworks.length;
+    networkCounts.peers += state.peers.length + state.removedPeers.length;
+    networkCounts.members += state.members.length + state.removedMembers.length;
+    networkCounts.services += state.services.length + state.removedServices.length;
+    networkCounts.messages++;
     for (const id of state.removedNetworks) this.#networks.delete(id);
     for (const { id } of state.networks) this.#networks.add(id);
     if (state.more) return;
@@ -278,9 +282,9 @@ function refuse(reason: string): never {
 function watchCounts(): void {
   let told = 0;
   setInterval(() => {
-    if (running.size + opened + lost + networkRows === told) return;
-    told = running.size + opened + lost + networkRows;
-    tell({ kind: "count", running: running.size, lost, connected: opened - lost, networkRows });
+    if (running.size + opened + lost + networkCounts.messages === told) return;
+    told = running.size + opened + lost + networkCounts.messages;
+    tell({ kind: "count", running: running.size, lost, connected: opened - lost, networkCounts });
   }, COUNT_MS).unref();
 }
 

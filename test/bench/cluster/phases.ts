@@ -12,6 +12,7 @@ import { joinTokens } from "./managers.ts";
 import { usageOf } from "./process-usage.ts";
 
 const BOUND_MS = 60_000;
+const BOUND_MS_A_TASK = 20;
 const COUNT_EVERY_MS = 1_000;
 const PROGRESS_MS = 10_000;
 const QUIET_SERVICES = 100;
@@ -50,7 +51,8 @@ async function timesOf(
 }
 
 async function untilRunning(cluster: BenchCluster, tasks: number): Promise<void> {
-  await eventually(`${tasks} tasks run`, BOUND_MS, () => cluster.count("running") >= tasks);
+  const boundMs = BOUND_MS + tasks * BOUND_MS_A_TASK;
+  await eventually(`${tasks} tasks run`, boundMs, () => cluster.count("running") >= tasks);
 }
 
 /** @returns the leader's CPU time in milliseconds */
@@ -126,8 +128,7 @@ export async function startTasks(
   );
   cluster.turn.print(useTable(phase, burstMs.length, "A TASK"));
   if (cluster.hasNetworks) {
-    const each = (cluster.count("networkRows") / burstMs.length).toFixed(0);
-    cluster.turn.print(`rows of networks that agents have got, for each task: ${each}`);
+    cluster.turn.print(`agents have got, for each task: ${rowsText(cluster, burstMs.length)}`);
     const { Peers } = await cluster.leader.api.call("/networks/ingress");
     cluster.turn.print(`hosts on the ingress network: ${Peers.length}`);
   }
@@ -135,6 +136,15 @@ export async function startTasks(
   cluster.turn.print(`a single service among them:      ${spread(amongMs)}`);
   const { cpuMs, pauseMs, rssMiB } = phase.leader;
   return { burstMs, amongMs, burstCpuMs: cpuMs, burstPauseMs: pauseMs, leaderMiB: rssMiB };
+}
+
+function rowsText(cluster: BenchCluster, tasks: number): string {
+  const kinds = ["members", "peers", "services", "networks"] as const;
+  const each = (count: number): string => (count / tasks).toFixed(1);
+  const rows = kinds.reduce((sum, kind) => sum + cluster.countOfNetworks(kind), 0);
+  const parts = kinds.map((kind) => `${each(cluster.countOfNetworks(kind))} of ${kind}`);
+  const messages = each(cluster.countOfNetworks("messages"));
+  return `${each(rows)} rows (${parts.join(", ")}) in ${messages} messages`;
 }
 
 function useTable({ leader, others }: Phase, count: number, each: string): string {

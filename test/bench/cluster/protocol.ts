@@ -26,11 +26,17 @@ export type FromFleet =
       readonly lost: number;
       readonly connected: number;
       /** Absent from the agents of a release. */
-      readonly networkRows?: number;
+      readonly networkCounts?: NetworkCounts;
     }
   | { readonly kind: "times"; readonly tasks: readonly RunningTask[] }
   | { readonly kind: "standbys"; readonly open: number }
   | Probed;
+
+/** What the agents have got: the rows of each kind with their removals, and the messages. */
+export type NetworkCounts = Record<
+  "networks" | "peers" | "members" | "services" | "messages",
+  number
+>;
 
 export interface RunningTask {
   readonly serviceId: string;
