@@ -4,8 +4,9 @@
  */
 import { skep } from "../../proto/messages.ts";
 import type { Draft } from "../../shared/domain/codec.ts";
-import type { Meta, Task } from "../../shared/domain/objects.ts";
+import type { Meta, Node, Task } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
+import { isSame } from "../../shared/util/is-same.ts";
 import { whyLater } from "./entry-form.ts";
 import { batchOf, raisedLevel } from "./entry-level.ts";
 import type { Row } from "./schema.ts";
@@ -80,6 +81,7 @@ function applyAction(state: State, action: StoreAction, index: number): Change |
   if (written) {
     const row = decodeStoreObject(written);
     stamp(row.object, index);
+    if (row.table === "node") keepUnchanged(row.object, state.get("node", row.object.id));
     Object.freeze(row.object);
     return putRow(state, row);
   }
@@ -93,6 +95,17 @@ function applyAction(state: State, action: StoreAction, index: number): Change |
 
 function stamp(object: { readonly meta: Meta }, index: number): void {
   (object.meta as Draft<Meta>).versionIndex = index;
+}
+
+/**
+ * Listeners tell by identity whether a node's spec or description has changed. Most writes of a node
+ * change only its state or its networks, and must not make them all look at the node again.
+ */
+function keepUnchanged(node: Draft<Node>, before: Node | undefined): void {
+  if (before === undefined) return;
+  const { spec, description } = before;
+  if (isSame(spec, node.spec)) node.spec = spec;
+  if (description && isSame(description, node.description)) node.description = description;
 }
 
 function putRow(state: State, { table, object: after }: Row): Change {

@@ -1,6 +1,6 @@
-/** Gives the stored services their verdicts. A service's tasks are counted again only after a change. */
+/** Gives the stored services their verdicts. A task's change has only its slot counted again. */
 
-import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
+import type { Node, Service } from "../../../shared/domain/objects.ts";
 import { awaitedBy, type ServiceFacts } from "../../../shared/domain/verdict/facts.ts";
 import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import {
@@ -15,6 +15,7 @@ import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
 import { isPerNode } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
+import { counts, SlotCounts } from "./slot-counts.ts";
 import { nodeFacts, serviceFacts, taskFacts } from "./stored-facts.ts";
 
 export interface Standing {
@@ -24,22 +25,29 @@ export interface Standing {
 
 export class Verdicts {
   readonly #standings = new Map<ServiceId, Standing>();
+  /** Of the services whose slots don't depend on each other. */
+  readonly #slots = new Map<ServiceId, SlotCounts>();
   /** The names of the services whose completion another one waits for. */
   #awaited: ReadonlySet<string> | undefined;
 
   apply(change: Change): void {
-    if (change.table === "task") this.#standings.delete((change.after ?? change.before).serviceId);
-    else if (change.table === "service") {
+    if (change.table === "task") {
+      const task = change.after ?? change.before;
+      this.#standings.delete(task.serviceId);
+      this.#slots.get(task.serviceId)?.put(task, change.kind === "remove");
+    } else if (change.table === "service") {
       this.#standings.delete((change.after ?? change.before).id);
+      this.#slots.delete((change.after ?? change.before).id);
       const awaits = (one: Service | undefined): string => awaitedBy(one?.spec ?? {}).join();
       if (awaits(change.before) !== awaits(change.after)) this.reset();
     } else if (change.table === "node" && countsDifferently(change.before, change.after)) {
-      this.#standings.clear();
+      this.reset();
     }
   }
 
   reset(): void {
     this.#standings.clear();
+    this.#slots.clear();
     this.#awaited = undefined;
   }
 
@@ -56,9 +64,13 @@ export class Verdicts {
   standingOf(tx: ReadTx, service: Service): Standing {
     return cached(this.#standings, service.id, () => {
       const own = serviceFacts(service, this.isAwaited(tx, service));
+      const nodeOf = nodesIn(tx);
+      if (!isPerNode(own.mode) && own.serve !== "one") {
+        const slots = cached(this.#slots, service.id, () => new SlotCounts(tx, service));
+        return { facts: own, replicas: slots.replicas(own, nodeOf) };
+      }
       const stored = tx.by("task", "service", service.id);
       const tasks = stored.filter((task) => counts(service, task)).map(taskFacts);
-      const nodeOf = nodesIn(tx);
       const ids = (): string[] => Array.from(tx.all("node"), ({ id }) => id);
       const facts = isPerNode(own.mode)
         ? { ...own, replicas: countOwedNodes(own, tasks, ids(), nodeOf) }
@@ -80,11 +92,6 @@ export function nodesIn(tx: ReadTx): NodeOf {
   };
 }
 
-/** The earlier run of a job says nothing of the present one. */
-function counts({ jobIteration, schedule }: Service, task: Task): boolean {
-  return task.jobIteration === jobIteration || schedule !== undefined;
-}
-
 /** After an election every node is written twice, and that changes no count. */
 export function countsDifferently(before: Node | undefined, after: Node | undefined): boolean {
   if (before === undefined || after === undefined) return true;
@@ -93,6 +100,7 @@ export function countsDifferently(before: Node | undefined, after: Node | undefi
     isDown(before) !== isDown(after) ||
     before.spec !== after.spec ||
     before.description !== after.description ||
-    before.role !== after.role
+    before.role !== after.role ||
+    before.status.addr !== after.status.addr
   );
 }

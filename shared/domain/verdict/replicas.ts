@@ -62,6 +62,14 @@ export function runsWell({ state, unhealthy, reason }: TaskFacts): boolean {
   return state === "running" && !unhealthy && reason?.kind !== "node-shutdown";
 }
 
+/** What one slot adds to its service's count. It has a gap only if it is not ready. */
+export interface SlotCount {
+  readonly isReady: boolean;
+  readonly gap?: Gap | undefined;
+  readonly incoming?: Gap | undefined;
+  readonly failedMs?: Instant | undefined;
+}
+
 /** @param tasks the service's own, in any order */
 export function replicasOf(
   service: ServiceFacts,
@@ -69,42 +77,62 @@ export function replicasOf(
   nodeOf: NodeOf,
 ): Replicas {
   const isPerNode = service.mode.startsWith("global");
-  const slots = groupBy(tasks.filter(isKept), (task) =>
-    isPerNode ? task.node : String(task.slot),
-  );
-  const isAway = ({ node }: TaskFacts): boolean =>
-    node !== "" && (nodeOf(node)?.state ?? "down") === "down";
-  const isUp = (task: TaskFacts): boolean => isWanted(task) && runsWell(task) && !isAway(task);
+  const slots = groupBy(tasks, (task) => (isPerNode ? task.node : String(task.slot)));
   // Where one task should serve, the others are ready while one does and they could take over.
-  const mustPass =
-    service.serve === "one" ? tasks.filter(isUp).every(fails) : service.serve === "all";
+  const up = service.serve === "one" && tasks.filter((task) => isUp(task, nodeOf));
+  const mustPass = up ? up.every(fails) : service.serve === "all";
+  const counts = [...slots].map(([slot, own]) => countSlot(service, slot, own, nodeOf, mustPass));
+  return sumSlots(service, counts);
+}
+
+/** @param mustPass a task that fails its traffic check is not ready */
+export function countSlot(
+  service: ServiceFacts,
+  slot: string,
+  tasks: readonly TaskFacts[],
+  nodeOf: NodeOf,
+  mustPass: boolean,
+): SlotCount {
+  const own = tasks.filter(isKept).sort(byAge);
+  const isAway = (task: TaskFacts): boolean => isOnDownNode(task, nodeOf);
   const isOut = (task: TaskFacts): boolean => fails(task) && (mustPass || !!task.check?.isUnfit);
-  const isReady = (task: TaskFacts): boolean => isUp(task) && !isOut(task);
-  const [all, incoming, failedMs]: [Gap[], Gap[], Instant[]] = [[], [], []];
-  let ready = 0;
-  for (const [slot, unsorted] of slots) {
-    const own = unsorted.length > 1 ? unsorted.toSorted(byAge) : unsorted;
-    if (!own.some(isReady)) {
-      const gap = gapOf(service, slot, own, isAway);
-      if (isOwed(service, gap, nodeOf(slot))) all.push(gap);
-      continue;
-    }
-    ready += 1;
-    const failed = own.findLast(hasFailed);
-    if (failed !== undefined) failedMs.push(failed.sinceMs);
-    const task = own.findLast(
-      (one) => isWanted(one) && (!hasArrived(one) || isOut(one)) && !isAway(one),
-    );
-    if (task !== undefined) incoming.push({ kind: waitOf(service, task), slot, task });
+  if (!own.some((task) => isUp(task, nodeOf) && !isOut(task))) {
+    const gap = own.length > 0 ? gapOf(service, slot, own, isAway) : undefined;
+    return { isReady: false, gap: gap && isOwed(service, gap, nodeOf(slot)) ? gap : undefined };
   }
-  const isIdle = ({ kind }: Gap): boolean => kind === "done" || kind === "resting";
-  const gaps = all.filter((gap) => !isIdle(gap));
-  gaps.sort(
-    (a, b) => GAP_KINDS.indexOf(a.kind) - GAP_KINDS.indexOf(b.kind) || byAge(a.task, b.task),
+  const task = own.findLast(
+    (one) => isWanted(one) && (!hasArrived(one) || isOut(one)) && !isAway(one),
   );
-  const wanted = wantedOf(service, ready + all.length);
-  const idle = all.filter(isIdle);
+  return {
+    isReady: true,
+    incoming: task && { kind: waitOf(service, task), slot, task },
+    failedMs: own.findLast(hasFailed)?.sinceMs,
+  };
+}
+
+/** @param ready how many more slots are ready, and have nothing else to tell */
+export function sumSlots(service: ServiceFacts, counts: Iterable<SlotCount>, ready = 0): Replicas {
+  const [gaps, idle, incoming, failedMs]: [Gap[], Gap[], Gap[], Instant[]] = [[], [], [], []];
+  for (const count of counts) {
+    const { gap } = count;
+    if (count.isReady) ready += 1;
+    if (gap) (gap.kind === "done" || gap.kind === "resting" ? idle : gaps).push(gap);
+    if (count.incoming) incoming.push(count.incoming);
+    if (count.failedMs !== undefined) failedMs.push(count.failedMs);
+  }
+  const rank = ({ kind }: Gap): number => GAP_KINDS.indexOf(kind);
+  const worstFirst = (a: Gap, b: Gap): number => rank(a) - rank(b) || byAge(a.task, b.task);
+  for (const some of [gaps, idle, incoming]) some.sort(worstFirst);
+  const wanted = wantedOf(service, ready + gaps.length + idle.length);
   return { wanted, ready: Math.min(ready, wanted), idle, gaps, incoming, failedMs };
+}
+
+function isOnDownNode({ node }: TaskFacts, nodeOf: NodeOf): boolean {
+  return node !== "" && (nodeOf(node)?.state ?? "down") === "down";
+}
+
+function isUp(task: TaskFacts, nodeOf: NodeOf): boolean {
+  return isWanted(task) && runsWell(task) && !isOnDownNode(task, nodeOf);
 }
 
 function wantedOf({ mode, role, replicas = 0, update }: ServiceFacts, slots: number): number {
