@@ -15,12 +15,12 @@ import {
   formatCidr,
   formatIp,
   type IpNetwork,
-  lastOf,
+  type IpNumber,
   networkOf,
-  overlap,
   parseCidr,
 } from "../../shared/util/ip.ts";
 import { bareAddress, memberRange } from "./address-pool.ts";
+import { meet, parseSubnets, type Subnet, subnetsOf, toSubnet } from "./subnets.ts";
 
 /** As in Swarm; users choose lower ones by hand. */
 const FIRST_VNI = 4_096;
@@ -51,6 +51,8 @@ export interface NetworkPlanContext {
    * on every node.
    */
   readonly hostNetworks: readonly string[];
+  /** These count as much: a network around a node's address would cut that node off. */
+  readonly nodeAddresses?: readonly Subnet[];
   /**
    * Networks that nodes report. They count less than the above, so that a node that claims
    * everything can't push a network onto other machines' subnets.
@@ -59,32 +61,27 @@ export interface NetworkPlanContext {
 }
 
 export function planNetwork(spec: NetworkSpec, around: NetworkPlanContext): NetworkPlan {
-  const others = around.networks.flatMap((network) =>
-    (network.ipam?.pools ?? []).flatMap(({ subnet }) => {
-      const parsed = parseCidr(subnet);
-      return parsed === undefined ? [] : [{ parsed, name: network.spec.Name ?? network.id }];
-    }),
-  );
   const given = (spec.IPAM?.Config ?? []).map((config) => ({
     config,
     subnet: parseCidr(config.Subnet ?? ""),
   }));
   for (const [at, { subnet }] of given.entries()) {
-    const clash = subnet && others.find((other) => overlap(other.parsed, subnet));
-    if (clash !== undefined) {
-      return { kind: "overlap", config: at, subnet: formatCidr(clash.parsed), network: clash.name };
+    const wanted = subnet && toSubnet(subnet);
+    for (const other of around.networks) {
+      const clash = wanted && subnetsOf(other).find((one) => meet(one, wanted));
+      if (clash === undefined) continue;
+      const network = other.spec.Name ?? other.id;
+      return { kind: "overlap", config: at, subnet: formatCidr(clash), network };
     }
   }
-  const taken = [
-    ...others.map(({ parsed }) => parsed),
-    ...given.flatMap(({ subnet }) => (subnet === undefined ? [] : [networkOf(subnet)])),
-  ];
+  const taken = given.flatMap(({ subnet }) => (subnet === undefined ? [] : toSubnet(subnet)));
+  for (const network of around.networks) taken.push(...subnetsOf(network));
   const pools: NetworkPool[] = [];
   for (const { config, subnet } of withDefaults(spec, given)) {
     const chosen =
       subnet === "ipv6" ? freeIpv6(around, taken) : (subnet ?? freeIpv4(around, taken));
     if (chosen === undefined) return { kind: "no-subnet" };
-    taken.push(networkOf(chosen));
+    taken.push(toSubnet(chosen));
     pools.push(poolOf(config, chosen));
   }
   const vnis = nextVnis(around.networks, segmentsOf(pools).length);
@@ -119,7 +116,7 @@ function poolOf(config: IpamPool, subnet: IpNetwork): NetworkPool {
   };
 }
 
-function freeGateway(config: IpamPool, subnet: IpNetwork): ReturnType<typeof lastOf> {
+function freeGateway(config: IpamPool, subnet: IpNetwork): IpNumber {
   const kept = new Set(
     Object.values(config.AuxiliaryAddresses ?? {}).map((text) => bareAddress(text)?.bits),
   );
@@ -147,21 +144,18 @@ function nextVnis(
 }
 
 function freeIpv4(
-  { cluster, lingering, hostNetworks, nodeNetworks }: NetworkPlanContext,
-  taken: readonly IpNetwork[],
+  { cluster, lingering, hostNetworks, nodeAddresses = [], nodeNetworks }: NetworkPlanContext,
+  taken: readonly Subnet[],
 ): IpNetwork | undefined {
   const prefix = cluster.subnetSize;
-  const held = lingering.flatMap((text) => {
-    const address = bareAddress(text);
-    return address === undefined ? [] : [{ ...address, prefix: address.width } as IpNetwork];
-  });
-  const hosts = hostNetworks.flatMap((text) => parseCidr(text) ?? []);
-  const nodes = nodeNetworks.flatMap((text) => parseCidr(text) ?? []);
+  const held = parseSubnets(lingering.map((cidr) => cidr.replace(/\/.*/, "")));
+  const hosts = parseSubnets(hostNetworks).concat(nodeAddresses);
+  const nodes = parseSubnets(nodeNetworks);
   for (const avoided of fewerAndFewer(hosts, nodes)) {
     for (const text of cluster.defaultAddressPool) {
       const pool = parseCidr(text);
       if (pool === undefined || pool.width !== 32 || pool.prefix > prefix) continue;
-      const found = lowestFree(pool, prefix, [...taken, ...held, ...avoided]);
+      const found = lowestFree(pool, prefix, taken.concat(held, avoided));
       if (found !== undefined) return found;
     }
   }
@@ -173,9 +167,9 @@ function freeIpv4(
  * engine's address pool may cover the cluster's, while the engine uses little of it.
  */
 function* fewerAndFewer(
-  hosts: readonly IpNetwork[],
-  nodes: readonly IpNetwork[],
-): Iterable<readonly IpNetwork[]> {
+  hosts: readonly Subnet[],
+  nodes: readonly Subnet[],
+): Iterable<readonly Subnet[]> {
   const prefixes = [...new Set(nodes.map(({ prefix }) => prefix))].sort((a, b) => a - b);
   for (const widest of prefixes) {
     yield [...hosts, ...nodes.filter(({ prefix }) => prefix >= widest)];
@@ -187,7 +181,7 @@ function* fewerAndFewer(
 /** Cuts /64s from the cluster's unique local prefix (RFC 4193). */
 function freeIpv6(
   { cluster }: NetworkPlanContext,
-  taken: readonly IpNetwork[],
+  taken: readonly Subnet[],
 ): IpNetwork | undefined {
   let hash = 0xcbf29ce484222325n;
   for (const char of cluster.id) {
@@ -205,19 +199,18 @@ function freeIpv6(
 function lowestFree(
   pool: IpNetwork,
   prefix: number,
-  taken: readonly IpNetwork[],
+  taken: readonly Subnet[],
 ): IpNetwork | undefined {
   const size = 1n << BigInt(pool.width - prefix);
-  const end = lastOf(pool).bits;
-  let { bits } = networkOf(pool);
+  const whole = toSubnet(pool);
+  let { bits } = whole;
   const inOrder = taken
-    .filter((network) => network.width === pool.width)
-    .map((network) => ({ first: networkOf(network).bits, last: lastOf(network).bits }))
-    .sort((a, b) => (a.first < b.first ? -1 : a.first > b.first ? 1 : 0));
-  for (const { first, last } of inOrder) {
+    .filter((subnet) => meet(subnet, whole))
+    .sort((a, b) => (a.bits < b.bits ? -1 : a.bits > b.bits ? 1 : 0));
+  for (const { bits: first, last } of inOrder) {
     if (last < bits) continue;
     if (first > bits + size - 1n) break;
     bits = (last / size + 1n) * size;
   }
-  return bits + size - 1n <= end ? { bits, width: pool.width, prefix } : undefined;
+  return bits + size - 1n <= whole.last ? { bits, width: pool.width, prefix } : undefined;
 }

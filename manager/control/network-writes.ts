@@ -2,7 +2,6 @@
 
 import { withDefaultEncryption } from "../../shared/domain/network/encrypted.ts";
 import { isNodeLocal } from "../../shared/domain/network/node-local.ts";
-import { dataAddressOf } from "../../shared/domain/nodes/data-address.ts";
 import type { Cluster } from "../../shared/domain/objects.ts";
 import type { NetworkSpec } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
@@ -10,10 +9,15 @@ import { holdsAddresses } from "../../shared/domain/tasks/task-networks.ts";
 import { refuse } from "../../shared/util/document.ts";
 import type { ErrorReason } from "../../shared/util/error-reason.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
-import { parseIpAddress } from "../../shared/util/ip.ts";
 import { joinsIngress } from "../allocator/needs.ts";
-import { type NetworkPlan, planNetwork } from "../allocator/network-plan.ts";
+import {
+  type NetworkPlan,
+  type NetworkPlanContext,
+  planNetwork,
+} from "../allocator/network-plan.ts";
+import { dataSubnetsOf, type Subnet } from "../allocator/subnets.ts";
 import { newMeta } from "../store/new-meta.ts";
+import { EVERY_STOPPING } from "../store/schema.ts";
 import { shown, shownTask } from "../store/shown.ts";
 import { onlyCluster } from "../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
@@ -55,8 +59,8 @@ export function createNetwork(
     cluster,
     networks,
     lingering: lingering(tx),
-    hostNetworks: [...hostNetworks, ...nodeAddresses(tx)],
-    nodeNetworks: nodeNetworks(tx),
+    hostNetworks,
+    ...aroundNodes(tx),
   });
   if (plan.kind !== "planned") refusePlan(tx, plan, spec, cluster);
   const { driverState, pools } = plan;
@@ -92,34 +96,23 @@ function refusePlan(
   }
 }
 
-/** A network around a node's address would cut that node off. */
-function nodeAddresses(tx: ReadTx): readonly string[] {
-  const found = new Set<string>();
+function aroundNodes(tx: ReadTx): Pick<NetworkPlanContext, "nodeAddresses" | "nodeNetworks"> {
+  const nodeAddresses: Subnet[] = [];
+  const reported = new Set<string>();
   tx.each("node", (node) => {
-    const address = parseIpAddress(dataAddressOf(node));
-    if (address !== undefined) found.add(`${address}/${address.includes(":") ? 128 : 32}`);
+    nodeAddresses.push(...dataSubnetsOf(node));
+    for (const subnet of node.description?.hostNetworks ?? []) reported.add(subnet);
   });
-  return [...found];
+  return { nodeAddresses, nodeNetworks: [...reported] };
 }
 
-function nodeNetworks(tx: ReadTx): readonly string[] {
-  const found = new Set<string>();
-  tx.each("node", ({ description }) => {
-    for (const subnet of description?.hostNetworks ?? []) found.add(subnet);
-  });
-  return [...found];
-}
-
-/** Addresses that tasks still have on removed networks. */
+/** Addresses that tasks still have on removed networks. A wanted task prevents the removal. */
 function lingering(tx: ReadTx): readonly string[] {
-  const found: string[] = [];
-  tx.each("task", (task) => {
-    if (task.networks.length === 0 || !holdsAddresses(task)) return;
-    for (const { networkId, addresses } of task.networks) {
-      if (tx.get("network", networkId) === undefined) found.push(...addresses);
-    }
-  });
-  return found;
+  return tx
+    .by("task", "stopping", EVERY_STOPPING)
+    .flatMap(({ networks }) => networks)
+    .filter(({ networkId }) => tx.get("network", networkId) === undefined)
+    .flatMap(({ addresses }) => addresses);
 }
 
 export function removeNetwork(tx: WriteTx, id: NetworkId): void {

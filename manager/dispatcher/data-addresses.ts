@@ -4,22 +4,8 @@
  */
 import { dataAddressOf, lacksAddress } from "../../shared/domain/nodes/data-address.ts";
 import type { Network, Node } from "../../shared/domain/objects.ts";
-import { cached } from "../../shared/util/cached.ts";
 import type { NetworkId, NodeId } from "../../shared/util/ids.ts";
-import { type IpNumber, lastOf, networkOf, parseCidr, parseIp } from "../../shared/util/ip.ts";
-
-type Subnet = readonly [first: IpNumber, last: IpNumber];
-
-/** A new leader checks every node against every network. */
-const SUBNETS = new WeakMap<Network, readonly Subnet[]>();
-
-function subnetsOf(network: Network): readonly Subnet[] {
-  return cached(SUBNETS, network, () =>
-    (network.ipam?.pools ?? [])
-      .flatMap(({ subnet }) => parseCidr(subnet) ?? [])
-      .map((subnet): Subnet => [networkOf(subnet), lastOf(subnet)]),
-  );
-}
+import { dataSubnetsOf, meet, parseSubnets, type Subnet, subnetsOf } from "../allocator/subnets.ts";
 
 function subnetCount(network: Network | undefined): number {
   return network === undefined ? 0 : subnetsOf(network).length;
@@ -27,10 +13,12 @@ function subnetCount(network: Network | undefined): number {
 
 /** Returns the networks that have the address in a subnet. */
 export function networksAround(address: string, networks: Iterable<Network>): readonly Network[] {
-  const ip = parseIp(address);
-  const hasAddress = ([first, last]: Subnet): boolean =>
-    ip?.width === first.width && first.bits <= ip.bits && ip.bits <= last.bits;
-  return [...networks].filter((network) => subnetsOf(network).some(hasAddress));
+  const [ip] = parseSubnets([address]);
+  return [...networks].filter((network) => hasAddress(network, ip));
+}
+
+function hasAddress(network: Network, address: Subnet | undefined): boolean {
+  return address !== undefined && subnetsOf(network).some((subnet) => meet(subnet, address));
 }
 
 export class DataAddresses {
@@ -51,7 +39,8 @@ export class DataAddresses {
     const touched = [before, network].filter((one) => one !== undefined);
     const changed: NodeId[] = [];
     for (const node of nodes) {
-      const isTouched = networksAround(dataAddressOf(node), touched).length > 0;
+      const [address] = dataSubnetsOf(node);
+      const isTouched = touched.some((one) => hasAddress(one, address));
       if (isTouched && this.putNode(node)) changed.push(node.id);
     }
     return changed;

@@ -76,6 +76,8 @@ import {
 } from "../../shared/domain/spec.ts";
 import { publishedPorts } from "../../shared/domain/specs/published-ports.ts";
 import { servedSpec } from "../../shared/domain/specs/served-spec.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
+import { holdsAddresses } from "../../shared/domain/tasks/task-networks.ts";
 import { hasRoutes, placesOf } from "../../shared/features/sites/labels.ts";
 import type { Shape } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
@@ -147,6 +149,9 @@ function ofSpec(keys: (spec: ServiceSpec) => readonly (string | undefined)[]): I
 /** The index `httpPlace` lists all services with routes under this key, which is no place. */
 export const EVERY_SITE = "/";
 
+/** The index `stopping` lists the unwanted tasks that may still have addresses under this key. */
+export const EVERY_STOPPING = "/";
+
 /** In the order of an image. */
 export const KINDS: { readonly [T in TableName]: Kind<T> } = {
   node: {
@@ -212,6 +217,10 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
         // Tasks without a node would share one huge key, and nothing looks them up.
         keys: (task) => (task.nodeId === "" ? [] : [task.nodeId]),
         same: (before, after) => before.nodeId === after.nodeId,
+      },
+      stopping: {
+        keys: (task) => (!isWanted(task) && holdsAddresses(task) ? [EVERY_STOPPING] : []),
+        same: (before, after) => isWanted(before) && isWanted(after),
       },
     },
     events: false,

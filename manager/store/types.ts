@@ -80,7 +80,7 @@ export interface Indexes {
    * `httpPlace`: HOST or HOST/PATH, from `skep.http` and its redirects.
    */
   readonly service: "name" | "network" | "secret" | "config" | "port" | "address" | "httpPlace";
-  readonly task: "service" | "node";
+  readonly task: "service" | "node" | "stopping";
   readonly network: "name";
   readonly cluster: "name";
   readonly secret: "name";

@@ -1,0 +1,42 @@
+import { expect, test } from "vitest";
+import { HandClock } from "../../test/lib/hand-clock.ts";
+import { node, task } from "../../test/lib/objects.ts";
+import { clusterForTest } from "../gateway/testing/gateway.ts";
+import { storeForTest } from "../store/testing.ts";
+import { createNetwork, removeNetwork } from "./network-writes.ts";
+
+async function cluster() {
+  const { store } = storeForTest({ clock: new HandClock() });
+  await store.update((tx) => tx.create("cluster", clusterForTest()));
+  const create = async (Name: string): Promise<string> => {
+    await store.update((tx) => createNetwork(tx, Name, { Name, Driver: "overlay" }, []));
+    return store.view((tx) => tx.get("network", Name).ipam.pools[0].subnet);
+  };
+  return { store, create };
+}
+
+test("a removed network's subnet is free only when its last task has ended", async () => {
+  const { store, create } = await cluster();
+  expect(await create("old")).toBe("10.0.0.0/24");
+  const networks = [{ networkId: "old", addresses: ["10.0.0.7/24"], aliases: [] }];
+  const status = { state: "running", timestampMs: 0, message: "" };
+  await store.update((tx) => tx.create("task", { ...task("t", "web"), networks, status }));
+  await store.update((tx) => {
+    tx.update("task", { ...tx.get("task", "t"), desiredState: "remove" });
+    removeNetwork(tx, "old");
+  });
+  expect(await create("second")).toBe("10.0.1.0/24");
+  await store.update((tx) => {
+    tx.update("task", { ...tx.get("task", "t"), status: { ...status, state: "shutdown" } });
+  });
+  expect(await create("third")).toBe("10.0.0.0/24");
+});
+
+test("a new network avoids the address that a node has now", async () => {
+  const { store, create } = await cluster();
+  const at = (one, addr: string) => ({ ...one, status: { ...one.status, addr } });
+  await store.update((tx) => tx.create("node", at(node("a"), "10.0.0.9")));
+  expect(await create("first")).toBe("10.0.1.0/24");
+  await store.update((tx) => tx.update("node", at(tx.get("node", "a"), "10.0.2.9")));
+  expect([await create("second"), await create("third")]).toEqual(["10.0.0.0/24", "10.0.3.0/24"]);
+});
