@@ -4,11 +4,13 @@ import { CHANGES_A_WRITE, SMALL_WRITE, type WriteTx } from "../store/types.ts";
 import { updateEach } from "../store/update-each.ts";
 import { executeAction } from "./allocator-actions.ts";
 import { AllocatorView } from "./allocator-view.ts";
-import { type AllocatorAction, planAllocations } from "./plan.ts";
+import { type AllocatorAction, planAllocations, planSmallest } from "./plan.ts";
 
 export class AllocatorLoop {
   readonly #options: DutyOptions;
   #view: AllocatorView = new AllocatorView();
+  /** The objects of the large plan that is being written, while a small one may overtake it. */
+  #decided: ReadonlySet<string> | undefined;
 
   constructor(options: DutyOptions) {
     this.#options = options;
@@ -20,12 +22,23 @@ export class AllocatorLoop {
       load: (tx) => {
         this.#view = new AllocatorView();
         this.#view.load(tx);
+        this.#decided = undefined;
       },
       apply: (change) => {
+        // The stored object replaces the decision in the view, whose addresses then seem free.
+        if (this.#decided?.has((change.after ?? change.before).id)) this.#decided = undefined;
         this.#view.apply(change);
         return this.#view.hasWork;
       },
-      plan: () => planAllocations(this.#view, clock.now(), CHANGES_A_WRITE),
+      plan: () => {
+        const plan = planAllocations(this.#view, clock.now(), CHANGES_A_WRITE);
+        this.#decided = plan.decided;
+        return plan;
+      },
+      overtake: () => {
+        const actions = this.#decided ? planSmallest(this.#view, clock.now(), this.#decided) : [];
+        return actions.length === 0 ? undefined : { actions, wakeAt: null };
+      },
       execute: async ({ actions, wakeAt }) => {
         if (actions.length > 0) await this.#write(actions, signal);
         return this.#view.hasWork ? clock.now() : wakeAt;

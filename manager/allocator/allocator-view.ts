@@ -17,6 +17,8 @@ import type {
 } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { publishedPorts } from "../../shared/domain/specs/published-ports.ts";
+import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
+import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { predecessorIdOf } from "../../shared/domain/tasks/successor.ts";
@@ -63,6 +65,8 @@ export class AllocatorView {
   readonly idle: Map<string, ReadonlyMap<NetworkId, number>> = new Map();
   readonly shortages: Map<ServiceId, TaskError> = new Map();
   ingressId: NetworkId | undefined;
+  /** Counts the addresses that have become free. */
+  releases = 0;
   readonly #revisions: Map<string, SpecRevision> = new Map();
   readonly #held: Map<string, readonly Held[]> = new Map();
   readonly #holdingTasks: Map<string, Task> = new Map();
@@ -201,7 +205,7 @@ export class AllocatorView {
     if (holds && task.networks.length > 0) this.#holdingTasks.set(id, task);
     else this.#holdingTasks.delete(id);
     this.#holdersChanged();
-    this.#place(id, task.networks, holds ? task.nodeId : NOWHERE);
+    this.#place(id, task.networks, holds ? task.nodeId : NOWHERE, this.replicasOf(task.serviceId));
     if (fresh && holds) {
       const known = this.newTasks.get(id);
       this.newTasks.set(id, task);
@@ -254,6 +258,13 @@ export class AllocatorView {
   wantedNetworks({ networks, ingress }: Needs): readonly NetworkId[] {
     const wanted = overlaysOf(networks) as readonly NetworkId[];
     return ingress && this.ingressId !== undefined ? [...wanted, this.ingressId] : wanted;
+  }
+
+  /** A container without a service counts as one replica. */
+  replicasOf(id: ServiceId): number {
+    const service = this.services.get(id);
+    if (service === undefined) return 1;
+    return isPerNode(service.spec) ? this.networkHosts.nodes.size : wantedReplicas(service);
   }
 
   nameOf(id: NetworkId): string {
@@ -312,7 +323,9 @@ export class AllocatorView {
     }
     for (const { networkId, addresses } of before) {
       for (const address of addresses) {
-        if (this.addresses.release(networkId, address)) this.#freed(networkId);
+        if (!this.addresses.release(networkId, address)) continue;
+        this.releases++;
+        this.#freed(networkId);
       }
     }
     if (now.length > 0) this.#held.set(owner, now);
@@ -340,7 +353,7 @@ export class AllocatorView {
   }
 
   /** A task's networks do not change once it has a node and addresses. */
-  #place(id: TaskId, networks: readonly Held[], nodeId: NodeId): void {
+  #place(id: TaskId, networks: readonly Held[], nodeId: NodeId, replicas = 0): void {
     const before = this.#placed.get(id);
     const now = networks.length > 0 ? nodeId : NOWHERE;
     if ((before?.nodeId ?? NOWHERE) === now) return;
@@ -349,12 +362,12 @@ export class AllocatorView {
       this.#placed.delete(id);
     } else {
       this.#placed.set(id, { nodeId: now, networks });
-      this.#countTask(networks, now, 1);
+      this.#countTask(networks, now, 1, replicas);
     }
   }
 
-  #countTask(networks: readonly Held[], nodeId: NodeId, by: 1 | -1): void {
-    for (const { networkId } of networks) this.networkHosts.countTask(nodeId, networkId, by);
+  #countTask(networks: readonly Held[], nodeId: NodeId, by: 1 | -1, replicas = 0): void {
+    for (const one of networks) this.networkHosts.countTask(nodeId, one.networkId, by, replicas);
   }
 }
 

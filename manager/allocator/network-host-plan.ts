@@ -31,6 +31,7 @@ export function planNetworkHost(
   actions: { push(action: NodeAction): unknown },
 ): Outcome {
   const nodes = view.networkHosts.nodesOf(networkHost);
+  for (const { id } of nodes) view.networkHosts.joining.delete(id);
   const inUse = networkHost === NO_HOST ? NOTHING : view.networkHosts.inUse(networkHost);
   const serves = view.hasIngress || (view.hasSites && nodes.some(isEdge));
   const ingress = networkHost !== NO_HOST && serves ? view.ingressId : undefined;

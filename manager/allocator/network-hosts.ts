@@ -12,6 +12,8 @@ const NONE: readonly NetworkAttachment[] = [];
 export class NetworkHosts {
   readonly nodes: Map<NodeId, Node> = new Map();
   readonly dirty: Set<string> = new Set();
+  /** The nodes that may need a new network, with the fewest replicas of a service that asks. */
+  readonly joining: Map<NodeId, number> = new Map();
   readonly #members: Map<string, Set<NodeId>> = new Map();
   readonly #tasks: Map<NodeId, Map<NetworkId, number>> = new Map();
   /** Several nodes have the same address if they share a network host. */
@@ -52,6 +54,7 @@ export class NetworkHosts {
     this.#drop(node);
     this.nodes.delete(id);
     this.#tasks.delete(id);
+    this.joining.delete(id);
     this.#touch(NetworkHosts.networkHostOf(node));
   }
 
@@ -81,10 +84,13 @@ export class NetworkHosts {
     }
   }
 
-  countTask(nodeId: NodeId, networkId: NetworkId, by: 1 | -1): void {
+  countTask(nodeId: NodeId, networkId: NetworkId, by: 1 | -1, replicas: number): void {
     const networks = this.#tasks.get(nodeId) ?? new Map<NetworkId, number>();
     this.#tasks.set(nodeId, networks);
-    if (tally(networks, networkId, by) <= 1) this.touchNode(nodeId);
+    if (tally(networks, networkId, by) > 1) return;
+    this.touchNode(nodeId);
+    if (by < 0 || !this.nodes.get(nodeId)?.description?.networkHost) return;
+    this.joining.set(nodeId, Math.min(replicas, this.joining.get(nodeId) ?? replicas));
   }
 
   nodesOf(networkHost: string): readonly Node[] {

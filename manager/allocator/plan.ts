@@ -21,13 +21,15 @@ import {
 } from "../../shared/domain/task-reasons/words.ts";
 import { isNetworkAttachment } from "../../shared/domain/tasks/task-networks.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import type { NetworkId } from "../../shared/util/ids.ts";
+import type { NetworkId, ServiceId } from "../../shared/util/ids.ts";
+import { smallest } from "../store/smallest.ts";
 import { SMALL_WRITE } from "../store/types.ts";
 import { PENDING_MESSAGE, portsForTask } from "./allocation.ts";
 import type { AllocatorView } from "./allocator-view.ts";
 import { fixedOn, whyHeld } from "./fixed-address-plan.ts";
 import { hasVirtualIp, needsOfSpec, publishesIngress } from "./needs.ts";
 import { LINGER_MS, type NodeAction, planNetworkHost } from "./network-host-plan.ts";
+import { NO_HOST } from "./network-hosts.ts";
 import { FIRST_DYNAMIC_PORT, LAST_DYNAMIC_PORT } from "./port-book.ts";
 import type { Outcome } from "./retry-queue.ts";
 
@@ -46,13 +48,17 @@ export interface AllocatorPlan {
   readonly actions: readonly AllocatorAction[];
   /** When to release a lingering address. */
   readonly wakeAt: Instant | null;
+  /** The ids of its objects, if a small plan may overtake it. */
+  readonly decided?: ReadonlySet<string>;
 }
 
 const NO_PORTS: readonly Port[] = Object.freeze([]);
 
 /** @param limit approximate number of actions */
 export function planAllocations(view: AllocatorView, now: Instant, limit: number): AllocatorPlan {
-  const actions: AllocatorAction[] = [];
+  const { waitingServices, waitingHosts, waitingTasks, releases } = view;
+  const untried = waitingServices.untried + waitingHosts.untried + waitingTasks.untried;
+  const actions = untried + view.networkHosts.dirty.size > limit ? planSmallest(view, now) : [];
   const mayGoOn = (): boolean => actions.length < limit;
   for (const before of view.abandoned.values()) {
     if (!mayGoOn()) break;
@@ -72,17 +78,47 @@ export function planAllocations(view: AllocatorView, now: Instant, limit: number
     (networkHost) => planNetworkHost(view, networkHost, now, actions),
     mayGoOn,
   );
-  view.waitingTasks.tryAll(
-    (id) => {
-      const task = view.newTasks.get(id);
-      return task === undefined ? undefined : planTask(view, task, now, actions);
-    },
-    mayGoOn,
-    // The tasks of the smallest services overtake a backlog.
-    view.waitingTasks.untried > limit ? SMALL_WRITE : 0,
-  );
+  view.waitingTasks.tryAll((id) => {
+    const task = view.newTasks.get(id);
+    return task === undefined ? undefined : planTask(view, task, now, actions);
+  }, mayGoOn);
   const idleSince = Math.min(...[...view.idle.values()].map(firstOf));
-  return { actions, wakeAt: Number.isFinite(idleSince) ? idleSince + LINGER_MS : null };
+  const wakeAt = Number.isFinite(idleSince) ? idleSince + LINGER_MS : null;
+  // An address that this plan releases is still taken in the store until it is written.
+  if (actions.length <= SMALL_WRITE || view.releases > releases) return { actions, wakeAt };
+  return { actions, wakeAt, decided: new Set(actions.map(({ before }) => before.id)) };
+}
+
+/**
+ * Takes each of the three steps out of turn for the smallest services.
+ * @param busy the objects of a plan under way, whose decisions must all be in the view still
+ */
+export function planSmallest(
+  view: AllocatorView,
+  now: Instant,
+  busy: ReadonlySet<string> = new Set(),
+): AllocatorAction[] {
+  const { waitingServices, waitingHosts, waitingTasks, networkHosts } = view;
+  const actions: AllocatorAction[] = [];
+  if ([waitingServices, waitingHosts, waitingTasks].some(({ isDue }) => isDue)) return actions;
+  const tryService = (id: ServiceId): void => {
+    const service = waitingServices.isUntried(id) && !busy.has(id) && view.services.get(id);
+    if (service) waitingServices.settle(id, planService(view, service, actions));
+  };
+  const services = [...waitingServices.groups].flatMap((ids) => [...ids]);
+  for (const id of smallest(services, (one) => view.replicasOf(one))) tryService(id);
+  for (const [id] of smallest(networkHosts.joining, ([, replicas]) => replicas, 1)) {
+    const networkHost = networkHosts.nodes.get(id)?.description?.networkHost ?? NO_HOST;
+    if (networkHosts.nodesOf(networkHost).some((one) => busy.has(one.id))) continue;
+    waitingHosts.settle(networkHost, planNetworkHost(view, networkHost, now, actions));
+  }
+  for (const id of smallest(waitingTasks.groups, ({ size }) => size).flatMap((ids) => [...ids])) {
+    const task = view.newTasks.get(id);
+    if (task === undefined || busy.has(id) || busy.has(task.serviceId)) continue;
+    tryService(task.serviceId);
+    waitingTasks.settle(id, planTask(view, task, now, actions));
+  }
+  return actions;
 }
 
 function firstOf(networks: ReadonlyMap<NetworkId, Instant>): Instant {

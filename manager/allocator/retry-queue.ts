@@ -56,23 +56,29 @@ export class RetryQueue<Key> {
     return this.#fresh.size;
   }
 
-  /** @param overtaking so many untried keys of the smallest groups come before the other untried ones */
-  tryAll(attempt: (key: Key) => Outcome, mayGoOn: () => boolean, overtaking = 0): void {
+  /** True while a released resource is due to waiters, which nothing may overtake. */
+  get isDue(): boolean {
+    return this.#freed.size > 0;
+  }
+
+  /** The untried keys. */
+  get groups(): Iterable<ReadonlySet<Key>> {
+    return this.#groups.values();
+  }
+
+  isUntried(key: Key): boolean {
+    return this.#fresh.has(key);
+  }
+
+  tryAll(attempt: (key: Key) => Outcome, mayGoOn: () => boolean): void {
     for (const resource of [...this.#freed]) {
       if (!this.#tryQueue(resource, attempt, mayGoOn)) return;
       this.#freed.delete(resource);
     }
-    for (const key of [...this.#smallest(overtaking), ...this.#fresh.keys()]) {
+    for (const key of [...this.#fresh.keys()]) {
       if (!mayGoOn()) return;
-      if (this.#fresh.has(key)) this.#settle(key, attempt(key));
+      if (this.#fresh.has(key)) this.settle(key, attempt(key));
     }
-  }
-
-  #smallest(count: number): readonly Key[] {
-    if (count === 0) return [];
-    const small = [...this.#groups.values()].filter(({ size }) => size <= count);
-    const first = small.sort((a, b) => a.size - b.size).slice(0, count);
-    return first.flatMap((keys) => [...keys]).slice(0, count);
   }
 
   #tryQueue(resource: Resource, attempt: (key: Key) => Outcome, mayGoOn: () => boolean): boolean {
@@ -80,12 +86,12 @@ export class RetryQueue<Key> {
       if (!mayGoOn()) return false;
       const missing = attempt(key);
       if (missing === resource) return true;
-      this.#settle(key, missing);
+      this.settle(key, missing);
     }
     return true;
   }
 
-  #settle(key: Key, missing: Outcome): void {
+  settle(key: Key, missing: Outcome): void {
     this.leave(key);
     if (missing === undefined) return;
     this.#missing.set(key, missing);

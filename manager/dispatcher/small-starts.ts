@@ -8,25 +8,27 @@ import type { Task } from "../../shared/domain/objects.ts";
 import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
+import { smallest } from "../store/smallest.ts";
 import { type Change, type ReadTx, SMALL_WRITE } from "../store/types.ts";
 
-const NONE: ReadonlySet<NodeId> = new Set();
-
 export class SmallStarts {
-  readonly #starting = new Map<TaskId, NodeId>();
+  readonly #starting = new Map<TaskId, { readonly nodeId: NodeId; readonly replicas: number }>();
+  #nodes: ReadonlySet<NodeId> | undefined;
 
-  /** None while many small services start at once: then they are the backlog. */
   get nodes(): ReadonlySet<NodeId> {
-    const { size } = this.#starting;
-    return size === 0 || size > SMALL_WRITE ? NONE : new Set(this.#starting.values());
+    this.#nodes ??= new Set(
+      smallest(this.#starting.values(), ({ replicas }) => replicas, 1).map(({ nodeId }) => nodeId),
+    );
+    return this.#nodes;
   }
 
-  note(tx: ReadTx, change: Change): void {
-    if (change.table !== "task") return;
-    const { before, after } = change;
-    if (after !== undefined && isStarting(after)) {
-      if (isOfSmallService(tx, after)) this.#starting.set(after.id, after.nodeId);
-    } else if (before !== undefined && this.#starting.size > 0) this.#starting.delete(before.id);
+  note(tx: ReadTx, { table, before, after }: Change): void {
+    if (table !== "task") return;
+    const replicas = after !== undefined && isStarting(after) ? replicasOf(tx, after) : Infinity;
+    if (after !== undefined && replicas <= SMALL_WRITE) {
+      this.#starting.set(after.id, { nodeId: after.nodeId, replicas });
+    } else if (before === undefined || !this.#starting.delete(before.id)) return;
+    this.#nodes = undefined;
   }
 }
 
@@ -38,7 +40,7 @@ function isStarting({ desiredState, status: { state } }: Task): boolean {
   );
 }
 
-function isOfSmallService(tx: ReadTx, { serviceId }: Task): boolean {
+function replicasOf(tx: ReadTx, { serviceId }: Task): number {
   const service = serviceId === "" ? undefined : tx.get("service", serviceId);
-  return service?.spec.Mode?.Replicated !== undefined && wantedReplicas(service) <= SMALL_WRITE;
+  return service?.spec.Mode?.Replicated ? wantedReplicas(service) : Number.POSITIVE_INFINITY;
 }

@@ -10,6 +10,7 @@ import type { Rng } from "../../shared/util/rng.ts";
 import type { NewTaskPlacer, WithNode } from "../scheduler/new-tasks.ts";
 import type { Refuges } from "../scheduler/refuges.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
+import { smallest } from "../store/smallest.ts";
 import { CHANGES_A_WRITE, type ReadTx, SMALL_WRITE } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";
 import { planEnforcement, specToKeep, withoutPlacement } from "./enforcer.ts";
@@ -21,6 +22,8 @@ import { Wakeups } from "./wakeups.ts";
 
 /** A round ends after this many, and other work gets a turn. A new leader checks every task. */
 const SERVICES_A_ROUND = 512;
+/** To find the smallest among more would take longer than a round. */
+const MAX_COMPARED = 16 * SERVICES_A_ROUND;
 const TASKS_A_ROUND = 5_000;
 /** A round of large services leaves room for small ones. */
 const GROUPS_A_WRITE = 2 * CHANGES_A_WRITE;
@@ -96,7 +99,9 @@ export class OrchestratorLoop {
     const planned: ServiceId[] = [];
     const groups = [...this.#planNodes(tx)];
     let slots = 0;
-    for (const id of [...this.#view.dirty].slice(0, SERVICES_A_ROUND)) {
+    const { dirty } = this.#view;
+    const first = dirty.size > SMALL_WRITE ? this.#smallest() : [];
+    for (const id of new Set([...first, ...[...dirty].slice(0, SERVICES_A_ROUND)])) {
       const backlog = this.#view.services.get(id)?.backlog ?? 0;
       // The other services stay marked. Planning them now would only pause the leader.
       const hasRoom = groups.length < NEW_TASKS_A_WRITE && slots < TASKS_A_ROUND;
@@ -109,22 +114,21 @@ export class OrchestratorLoop {
     return { planned, groups };
   }
 
-  /** Plans the small services while a large write is under way, unless they are a backlog too. */
+  /** Plans the smallest services while a large write is under way. */
   #overtake(underWay: Round): Round | undefined {
-    const { dirty, services } = this.#view;
-    if (underWay.groups.length <= SMALL_WRITE || dirty.size > SERVICES_A_ROUND) return undefined;
-    const planned: ServiceId[] = [];
-    let slots = 0;
-    for (const id of dirty) {
-      const view = services.get(id);
-      if (view === undefined || Math.max(view.slots.size, view.backlog) > SMALL_WRITE) continue;
-      if (underWay.planned.includes(id)) continue;
-      planned.push(id);
-      slots += view.backlog;
-      if (slots > SMALL_WRITE) return undefined;
-    }
+    if (underWay.groups.length <= SMALL_WRITE) return undefined;
+    const planned = this.#smallest(new Set(underWay.planned));
     if (planned.length === 0) return undefined;
     return { planned, groups: planned.flatMap((id) => this.#planService(id)) };
+  }
+
+  #smallest(busy: ReadonlySet<ServiceId> = new Set()): readonly ServiceId[] {
+    const { dirty, services } = this.#view;
+    if (dirty.size > MAX_COMPARED) return [];
+    const views = [...dirty].flatMap((id) => (!busy.has(id) && services.get(id)) || []);
+    return smallest(views, ({ slots, backlog }) => Math.max(slots.size, backlog)).map(
+      ({ id }) => id,
+    );
   }
 
   async #execute({ planned, groups }: Round, signal: AbortSignal): Promise<Instant | null> {

@@ -2,6 +2,9 @@
  * A FIFO queue without duplicates. An array and a flag per item are faster than a Set for 100,000
  * groups.
  */
+import { smallest } from "../store/smallest.ts";
+import { CHANGES_A_WRITE } from "../store/types.ts";
+
 export interface Queued {
   /** Set by the queue only. */
   queued: boolean;
@@ -23,16 +26,12 @@ export class GroupQueue<T extends Queued> {
     this.#items.push(group);
   }
 
-  /**
-   * Takes the groups that have at most `most` tasks, out of turn. Takes none if they have more
-   * together, or if the queue has more groups than that: then they are the backlog.
-   */
-  takeSmall(most: number): readonly T[] {
-    if (this.#items.length - this.#next > most) return [];
+  /** Takes the smallest groups out of turn. Takes none from a long queue, which is the backlog. */
+  takeSmall(): readonly T[] {
+    if (this.#items.length - this.#next > CHANGES_A_WRITE) return [];
     const waiting = this.#items.slice(this.#next);
-    const small = waiting.filter(({ tasks }) => tasks.size <= most);
-    if (small.reduce((sum, { tasks }) => sum + tasks.size, 0) > most) return [];
-    this.#items = waiting.filter(({ tasks }) => tasks.size > most);
+    const small = smallest(waiting, ({ tasks }) => tasks.size);
+    this.#items = waiting.filter((group) => !small.includes(group));
     this.#next = 0;
     for (const group of small) group.queued = false;
     return small.filter(({ tasks }) => tasks.size > 0);

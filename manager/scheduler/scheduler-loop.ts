@@ -205,7 +205,7 @@ export class SchedulerLoop implements NewTaskPlacer {
     const { fresh, freshPreassigned } = this.#view;
     const isOpen = this.#inFlight > 0 && this.#inFlight <= MAX_IN_FLIGHT;
     if (!isOpen || freshPreassigned.size > 0) return [];
-    return fresh.takeSmall(SMALL_WRITE).flatMap((group) => this.#tryGroup(group, SMALL_WRITE));
+    return fresh.takeSmall().flatMap((group) => this.#tryGroup(group, SMALL_WRITE));
   }
 
   #tryGroup(group: PendingGroup, limit: number): readonly Decision[] {

@@ -16,7 +16,7 @@ const COMMIT_MS = 5;
 const LARGE = 3_000;
 
 /** A leader in the middle of starting a large service. Its agents report RUNNING at once. */
-async function busyLeader() {
+async function busyLeader(backlog: Record<string, number> = { large: LARGE }) {
   const clock = new HandClock();
   const { store, consensus } = storeForTest({ clock });
   const create = (name: string, Replicas: number): Promise<void> => {
@@ -33,7 +33,7 @@ async function busyLeader() {
   await store.update((tx) => {
     for (let at = 0; at < 50; at++) tx.create("node", node(`n${at}`));
   });
-  await create("large", LARGE);
+  await Promise.all(Object.entries(backlog).map(([name, replicas]) => create(name, replicas)));
   const propose = consensus.propose.bind(consensus);
   const state = { refusals: 0 };
   consensus.propose = async (data) => {
@@ -84,6 +84,15 @@ test("a small service runs after three writes and the one that was under way", a
   await clock.advance(1_000);
   expect(states("large")).toEqual(Array(LARGE).fill("running"));
   expect(states("small")).toHaveLength(2);
+});
+
+test("a service of one replica overtakes a backlog of services that are small too", async () => {
+  const names = Array.from({ length: 150 }, (_, at) => `s${at}`);
+  const { clock, create, states } = await busyLeader(Object.fromEntries(names.map((n) => [n, 20])));
+  void create("single", 1);
+  await clock.advance(5 * COMMIT_MS);
+  expect(states("single")).toEqual(["running"]);
+  expect(names.flatMap(states).length).toBeLessThan(LARGE);
 });
 
 test("an endless stream of small services holds a large one back only for a while", async () => {
