@@ -17,6 +17,19 @@ export class AdmittedEdges {
     return this.#nodes.has(id);
   }
 
+  /** True if the node may have connections to routed ports. */
+  mayServe(id: NodeId): boolean {
+    return this.#nodes.has(id) || this.#former.has(id);
+  }
+
+  /**
+   * A new leader can't tell whether a node that has just changed was an edge, as a demoted leader
+   * was. Such a node is not admitted, but may finish its open requests.
+   */
+  inherit({ id, meta }: Node, now: Instant): void {
+    if (now - meta.updatedMs < FORMER_EDGE_MS) this.#former.set(id, undefined);
+  }
+
   /** Returns true if the node is newly admitted. */
   put(id: NodeId, node: Node | undefined): boolean {
     const wasAdmitted = this.#nodes.has(id);
@@ -29,17 +42,14 @@ export class AdmittedEdges {
     return false;
   }
 
-  /** Returns the nodes that are no longer admitted. */
-  sweep(now: Instant): readonly NodeId[] {
+  /** Returns the nodes that serve no longer. */
+  sweep(now: Instant): readonly { readonly id: NodeId; readonly wasAdmitted: boolean }[] {
     const ended: NodeId[] = [];
     for (const [id, endsAt = now + FORMER_EDGE_MS] of this.#former) {
       if (now < endsAt) this.#former.set(id, endsAt);
       else ended.push(id);
     }
-    for (const id of ended) {
-      this.#former.delete(id);
-      this.#nodes.delete(id);
-    }
-    return ended;
+    for (const id of ended) this.#former.delete(id);
+    return ended.map((id) => ({ id, wasAdmitted: this.#nodes.delete(id) }));
   }
 }

@@ -102,7 +102,7 @@ export class LeaderLoop {
     const { store, consensus, clock } = this.#options;
     const { initial, subscription } = store.watch(
       (tx) => {
-        this.#networks.load(tx);
+        this.#networks.load(tx, clock.now());
         return [...tx.all("node")].filter(({ status }) => status.state !== "down");
       },
       (batch) => this.#noteBatch(batch),
@@ -299,7 +299,7 @@ export class LeaderLoop {
     if (batch.reset) {
       // A leader does not restore snapshots; if one ever does, it sends everything again.
       this.#networks = new NetworkView();
-      this.#options.store.view((tx) => this.#networks.load(tx));
+      this.#options.store.view((tx) => this.#networks.load(tx, this.#options.clock.now()));
       for (const session of this.#sessions.values()) {
         session.restart();
         this.#loadTasks(session);

@@ -7,6 +7,7 @@ import { expandHostname, type TemplateContext } from "../../shared/domain/specs/
 import { TemplateError } from "../../shared/domain/specs/template.ts";
 import { hasRoutes, taskPortsOf } from "../../shared/features/sites/labels.ts";
 import { type SpecRevisionId, specRevisionId } from "../../shared/util/ids.ts";
+import { publishesIngress } from "../allocator/needs.ts";
 import { isUnwanted, type MemberRow } from "./network-wire.ts";
 
 type Names = Pick<
@@ -27,6 +28,12 @@ export class MemberNames {
     const hasHostname = Boolean(spec?.TaskTemplate?.ContainerSpec?.Hostname);
     if (spec !== undefined && (hasHostname || hasRoutes(spec))) this.#specs.set(id, spec);
     else this.#specs.delete(id);
+  }
+
+  /** False if the task's spec is not known. */
+  hasOnlyRoutes({ serviceId, specVersion }: Task): boolean {
+    const spec = this.#specs.get(specRevisionId(serviceId, specVersion));
+    return spec !== undefined && hasRoutes(spec) && !publishesIngress(spec);
   }
 
   /** The id and `leaving` change when `ready` does, so they cost the agents no further message. */

@@ -2,7 +2,8 @@
 import type { NetworkAttachment, Node } from "../../shared/domain/objects.ts";
 import type { NetworkId, NodeId, ServiceId } from "../../shared/util/ids.ts";
 import { isSame } from "../../shared/util/is-same.ts";
-import type { NetworkCursor } from "./network-cursor.ts";
+import type { ClosedIngress } from "./closed-ingress.ts";
+import type { NetworkCursor, RowKind } from "./network-cursor.ts";
 import type { HostEntry, NetworkEntry } from "./network-entries.ts";
 
 const NONE: readonly never[] = [];
@@ -10,6 +11,12 @@ const NONE: readonly never[] = [];
 export class NetworkAudience {
   readonly networks: Map<NetworkId, NetworkEntry> = new Map();
   readonly networkHosts: Map<string, HostEntry> = new Map();
+  closed: ClosedIngress | undefined;
+
+  /** Whether a host on the network hears of the row. A peer's `id` is its network host. */
+  shows(networkId: NetworkId, networkHost: string, kind: RowKind, id: string): boolean {
+    return this.closed?.networkId !== networkId || this.closed.shows(networkHost, kind, id);
+  }
 
   leave(cursor: NetworkCursor): void {
     this.networkHosts.get(cursor.networkHost)?.cursors.delete(cursor);
@@ -26,29 +33,42 @@ export class NetworkAudience {
   }
 
   tellAll(cursor: NetworkCursor, networkId: NetworkId): void {
-    const entry = this.networks.get(networkId);
     cursor.note("network", networkId);
-    for (const id of entry?.members.keys() ?? NONE) cursor.note("member", id);
-    this.#tellAround(cursor, entry);
+    for (const id of this.networks.get(networkId)?.members.keys() ?? NONE) {
+      if (this.shows(networkId, cursor.networkHost, "member", id)) cursor.note("member", id);
+    }
+    this.#tellAround(cursor, networkId);
   }
 
   /** Another shared network may keep them visible. */
-  #tellAround(cursor: NetworkCursor, entry: NetworkEntry | undefined): void {
-    for (const id of entry?.services ?? NONE) cursor.note("service", id);
-    for (const networkHost of entry?.networkHosts ?? NONE) {
+  #tellAround(cursor: NetworkCursor, networkId: NetworkId): void {
+    for (const id of this.networks.get(networkId)?.services ?? NONE) {
+      if (this.shows(networkId, cursor.networkHost, "service", id)) cursor.note("service", id);
+    }
+    for (const networkHost of this.#hostsOf(networkId, "peer", cursor.networkHost)) {
       if (networkHost === cursor.networkHost) continue;
       for (const id of this.networkHosts.get(networkHost)?.nodes ?? NONE) cursor.note("peer", id);
     }
   }
 
-  *cursorsOn(networkId: NetworkId): Iterable<NetworkCursor> {
-    for (const networkHost of this.networks.get(networkId)?.networkHosts ?? NONE) {
+  #hostsOf(networkId: NetworkId, kind: RowKind, id: string): Iterable<string> {
+    const isPart = kind !== "network" && this.closed?.networkId === networkId;
+    return (
+      (isPart && this.closed?.hostsOf(kind, id)) ||
+      (this.networks.get(networkId)?.networkHosts ?? NONE)
+    );
+  }
+
+  /** Without a row: all sessions on the network. */
+  *cursorsOn(networkId: NetworkId, kind: RowKind = "network", id = ""): Iterable<NetworkCursor> {
+    for (const networkHost of this.#hostsOf(networkId, kind, id)) {
       yield* this.networkHosts.get(networkHost)?.cursors ?? NONE;
     }
   }
 
-  cursorsOnAny(networks: readonly { readonly networkId: NetworkId }[]): Set<NetworkCursor> {
-    return new Set(networks.flatMap(({ networkId }) => [...this.cursorsOn(networkId)]));
+  /** Returns the sessions that know the host's nodes through one of these networks. */
+  peersOf(networkHost: string, on: readonly NetworkAttachment[]): Set<NetworkCursor> {
+    return new Set(on.flatMap((one) => [...this.cursorsOn(one.networkId, "peer", networkHost)]));
   }
 
   /** The first node with addresses on a network decides for all. */
@@ -68,7 +88,7 @@ export class NetworkAudience {
       this.network(networkId).networkHosts.delete(networkHost);
       for (const cursor of entry.cursors) {
         cursor.leave(networkId);
-        this.#tellAround(cursor, this.networks.get(networkId));
+        this.#tellAround(cursor, networkId);
       }
       this.forgetIdleNetwork(networkId);
     }

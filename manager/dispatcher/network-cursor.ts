@@ -18,7 +18,7 @@ export interface NetworkRows {
   readonly service: (id: ServiceId) => ServiceRow | undefined;
 }
 
-type RowKind = keyof NetworkRows;
+export type RowKind = keyof NetworkRows;
 
 /** Rows per message, of about 200 bytes each; long names count as more. */
 const MAX_ROWS = 1_000;

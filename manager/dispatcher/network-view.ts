@@ -23,11 +23,12 @@ import { SetMap } from "../../shared/util/set-map.ts";
 import { connectionsEndAt } from "../orchestrator/failover.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { AdmittedEdges } from "./admitted-edges.ts";
+import { ClosedIngress } from "./closed-ingress.ts";
 import { Confirmation } from "./confirmation.ts";
 import { DataAddresses } from "./data-addresses.ts";
 import { MemberNames } from "./member-names.ts";
 import { NetworkAudience } from "./network-audience.ts";
-import { NetworkCursor, type NetworkRows } from "./network-cursor.ts";
+import { NetworkCursor, type NetworkRows, type RowKind } from "./network-cursor.ts";
 import type { ServiceEntry } from "./network-entries.ts";
 import { attachmentsOf, changedFor, networkHostOf, sameNode, samePlace } from "./network-nodes.ts";
 import {
@@ -40,6 +41,7 @@ import {
   networkRow,
   networksOfService,
   peerRow,
+  publishesPorts,
   serviceRow,
 } from "./network-wire.ts";
 import { OverdueTasks } from "./overdue-tasks.ts";
@@ -81,10 +83,11 @@ export class NetworkView {
   #settings: NetworkSettings = { dataPathPort: 0, isIngressClosed: true };
   #loading = false;
 
-  load(tx: ReadTx): void {
+  load(tx: ReadTx, now: Instant = Number.POSITIVE_INFINITY): void {
     this.#loading = true;
     for (const cluster of tx.all("cluster")) this.#putCluster(cluster);
     tx.each("network", (network) => this.#putNetwork(network.id, network));
+    tx.each("node", (node) => this.#edges.inherit(node, now));
     tx.each("node", (node) => this.#putNode(node.id, node));
     tx.each("service", (service) => this.#putService(service.id, service));
     tx.each("specRevision", (revision) => this.#names.put(revision.id, revision));
@@ -154,6 +157,8 @@ export class NetworkView {
       new Map<NetworkId, NetworkAttachment>();
     const isOn = (id: NetworkId): boolean =>
       own.has(id) && this.#audience.networks.get(id)?.network !== undefined;
+    const shows = (on: NetworkId, kind: RowKind, id: string): boolean =>
+      isOn(on) && this.#audience.shows(on, networkHost, kind, id);
     return {
       network: (id) => {
         const network = this.#audience.networks.get(id)?.network;
@@ -162,21 +167,22 @@ export class NetworkView {
       },
       peer: (id) => {
         const node = this.#nodes.get(id);
-        if (node === undefined || ["", networkHost].includes(networkHostOf(node))) return undefined;
-        const shared = (node.attachments ?? NONE).filter(({ networkId }) => isOn(networkId));
+        const other = networkHostOf(node);
+        if (node === undefined || other === "" || other === networkHost) return undefined;
+        const shared = attachmentsOf(node).filter((one) => shows(one.networkId, "peer", other));
         if (shared.length === 0) return undefined;
         const row = peerRow(node, this.#addresses.of(node), shared);
         return this.#edges.has(id) ? { ...row, edge: true } : row;
       },
       member: (id) => {
         const networkId = id.slice(id.indexOf("/") + 1) as NetworkId;
-        return isOn(networkId)
+        return shows(networkId, "member", id)
           ? this.#audience.networks.get(networkId)?.members.get(id)
           : undefined;
       },
       service: (id) => {
         const entry = this.#services.get(id);
-        return entry?.networkIds.some(isOn) === true ? entry.row : undefined;
+        return entry?.networkIds.some((on) => shows(on, "service", id)) ? entry.row : undefined;
       },
     };
   }
@@ -190,7 +196,10 @@ export class NetworkView {
     for (const all of [this.#drains, this.#announcements, this.#cursors]) {
       for (const one of all.values()) one.sweep(now);
     }
-    for (const id of this.#edges.sweep(now)) this.#notePeer(id, this.#nodes.get(id));
+    for (const { id, wasAdmitted } of this.#edges.sweep(now)) {
+      this.#placeEdge(id);
+      if (wasAdmitted) this.#notePeer(id, this.#nodes.get(id));
+    }
     const leadingSince = Math.min(this.#leadingSince, now);
     this.#leadingSince = leadingSince;
     const context = { nodes: this.#nodes, now, leadingSince, waitsForVolumes: this.#volumesWait };
@@ -230,7 +239,7 @@ export class NetworkView {
     }
     for (const { networkId } of before?.networks ?? NONE) {
       const stays = after?.networks.some((one) => one.networkId === networkId) ?? false;
-      if (!stays) this.#setMember(networkId, memberIdOf(id, networkId));
+      if (!stays && before !== undefined) this.#setMember(before, networkId);
     }
     if (after !== undefined) this.#setMembers(after);
   }
@@ -246,18 +255,24 @@ export class NetworkView {
         node === undefined || networkHostOf(node) === "" || this.#shared.isHidden(task, attachment)
           ? undefined
           : { ...memberRow(task, attachment, node, this.#addresses.of(node), ready), ...names };
-      this.#setMember(attachment.networkId, memberIdOf(task.id, attachment.networkId), row);
+      this.#setMember(task, attachment.networkId, row);
     }
   }
 
-  #setMember(networkId: NetworkId, id: string, row?: MemberRow): void {
+  #setMember(task: Task, networkId: NetworkId, row?: MemberRow): void {
+    const id = memberIdOf(task.id, networkId);
+    const { closed } = this.#audience;
+    if (closed?.networkId === networkId) {
+      const own = { serviceId: task.serviceId, hasOnlyRoutes: this.#names.hasOnlyRoutes(task) };
+      closed.putMember(id, row && { ...own, networkHost: row.networkHost ?? "" });
+    }
     const entry = this.#audience.network(networkId);
     const before = entry.members.get(id);
     // A task's status changes often, its row rarely.
     if (isSame(before, row)) return;
     if (row === undefined) entry.members.delete(id);
     else entry.members.set(id, row);
-    for (const cursor of this.#audience.cursorsOn(networkId)) cursor.note("member", id);
+    for (const one of this.#audience.cursorsOn(networkId, "member", id)) one.note("member", id);
     this.#audience.forgetIdleNetwork(networkId);
   }
 
@@ -272,14 +287,19 @@ export class NetworkView {
       this.#cursors.get(task.nodeId)?.drained(id);
     });
     this.#drains.set(id, drain);
-    for (const cursor of this.#audience.cursorsOnAny(task.networks)) this.#ask(cursor, id, drain);
+    const cursors = task.networks.flatMap(({ networkId }) => [
+      ...this.#audience.cursorsOn(networkId, "member", memberIdOf(id, networkId)),
+    ]);
+    for (const cursor of new Set(cursors)) this.#ask(cursor, id, drain);
     drain.settle();
   }
 
   #ask(cursor: NetworkCursor, id: TaskId, drain: Confirmation): void {
     const own = this.#audience.networkHosts.get(cursor.networkHost)?.networks;
     for (const { networkId } of this.#tasks.get(id)?.networks ?? NONE) {
-      if (own?.has(networkId)) cursor.await("member", memberIdOf(id, networkId), drain);
+      const member = memberIdOf(id, networkId);
+      const shows = this.#audience.shows(networkId, cursor.networkHost, "member", member);
+      if (shows && own?.has(networkId)) cursor.await("member", member, drain);
     }
   }
 
@@ -293,6 +313,7 @@ export class NetworkView {
     } else this.#nodes.set(id, after);
     this.#overdue.putNode(id, after);
     if (this.#edges.put(id, after)) this.#notePeer(id, after);
+    this.#placeEdge(id);
     if (before !== undefined && after !== undefined && sameNode(before, after)) return;
     const hasMoved = before === undefined || after === undefined || !samePlace(before, after);
     if (after !== undefined && hasMoved) this.#addresses.putNode(after);
@@ -301,10 +322,10 @@ export class NetworkView {
       if (was !== "") this.#audience.networkHost(was).nodes.delete(id);
       if (is !== "") this.#audience.networkHost(is).nodes.add(id);
     }
-    for (const networkHost of new Set([was, is]))
+    const changed = changedFor(before, after);
+    for (const networkHost of new Set([was, is])) {
       if (networkHost !== "") this.#audience.reattach(networkHost, this.#nodes);
-    for (const cursor of this.#audience.cursorsOnAny(changedFor(before, after))) {
-      cursor.note("peer", id);
+      for (const cursor of this.#audience.peersOf(networkHost, changed)) cursor.note("peer", id);
     }
     const cursor = this.#cursors.get(id);
     if (cursor !== undefined && cursor.networkHost !== is) this.#audience.enter(cursor, is);
@@ -316,7 +337,13 @@ export class NetworkView {
   }
 
   #notePeer(id: NodeId, node: Node | undefined): void {
-    for (const cursor of this.#audience.cursorsOnAny(attachmentsOf(node))) cursor.note("peer", id);
+    const cursors = this.#audience.peersOf(networkHostOf(node), attachmentsOf(node));
+    for (const cursor of cursors) cursor.note("peer", id);
+  }
+
+  #placeEdge(id: NodeId): void {
+    const networkHost = this.#edges.mayServe(id) ? networkHostOf(this.#nodes.get(id)) : "";
+    this.#audience.closed?.putHub(id, networkHost);
   }
 
   #noteMembersOf(nodeId: NodeId): void {
@@ -339,7 +366,7 @@ export class NetworkView {
       own.known(key);
     });
     this.#announcements.set(nodeId, announcement);
-    for (const cursor of this.#audience.cursorsOnAny(attachmentsOf(node))) {
+    for (const cursor of this.#audience.peersOf(networkHostOf(node), attachmentsOf(node))) {
       if (cursor.networkHost !== own.networkHost) cursor.await("peer", nodeId, announcement);
     }
     announcement.settle();
@@ -357,6 +384,7 @@ export class NetworkView {
       after.migration?.stage === service.migration?.stage
     )
       return;
+    this.#audience.closed?.putService(id, after !== undefined && publishesPorts(after));
     const networkIds = after === undefined ? NONE : networksOfService(after, this.#ingress);
     if (after === undefined) this.#services.delete(id);
     else {
@@ -369,7 +397,7 @@ export class NetworkView {
       const { services } = this.#audience.network(networkId);
       if (networkIds.includes(networkId)) services.add(id);
       else services.delete(id);
-      for (const cursor of this.#audience.cursorsOn(networkId)) cursor.note("service", id);
+      for (const one of this.#audience.cursorsOn(networkId, "service", id)) one.note("service", id);
       this.#audience.forgetIdleNetwork(networkId);
     }
   }
@@ -398,6 +426,7 @@ export class NetworkView {
   #setIngress(id: NetworkId | undefined): void {
     if (this.#ingress === id) return;
     this.#ingress = id;
+    this.#closeOrOpen();
     for (const [serviceId, { service }] of [...this.#services]) {
       // Removed first, because the same spec now means other networks.
       this.#putService(serviceId, undefined);
@@ -405,11 +434,28 @@ export class NetworkView {
     }
   }
 
+  #closeOrOpen(): void {
+    const [audience, was] = [this.#audience, this.#audience.closed?.networkId];
+    const is = this.#settings.isIngressClosed ? this.#ingress : undefined;
+    if (was === is) return;
+    audience.closed = undefined;
+    for (const id of [was, is].filter((one) => one !== undefined)) {
+      for (const cursor of audience.cursorsOn(id)) audience.tellAll(cursor, id);
+    }
+    if (is === undefined) return;
+    const closed = new ClosedIngress(is, audience.network(is), audience.networkHosts);
+    audience.closed = closed;
+    for (const id of this.#nodes.keys()) this.#placeEdge(id);
+    for (const [id, { service }] of this.#services) closed.putService(id, publishesPorts(service));
+    for (const task of this.#tasks.values()) this.#setMembers(task);
+  }
+
   #putCluster({ dataPathPort, spec, waitsForVolumes }: Cluster): void {
     this.#volumesWait = waitsForVolumes === true;
     const settings = { dataPathPort, isIngressClosed: ingressAccessOf(spec) === "closed" };
     if (isSame(this.#settings, settings)) return;
     this.#settings = settings;
+    this.#closeOrOpen();
     for (const id of this.#audience.networks.keys()) {
       for (const cursor of this.#audience.cursorsOn(id)) cursor.note("network", id);
     }

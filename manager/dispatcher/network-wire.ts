@@ -87,6 +87,10 @@ export function memberRow(
   };
 }
 
+export function publishesPorts({ endpoint }: Service): boolean {
+  return (endpoint?.ports ?? NONE).some(({ publishMode }) => publishMode === "ingress");
+}
+
 /** Includes the ingress network for published ports and for routes. */
 export function networksOfService(
   service: Service,
@@ -96,8 +100,7 @@ export function networksOfService(
   const ids = new Set<NetworkId>();
   for (const { networkId } of endpoint?.virtualIps ?? NONE) ids.add(networkId);
   for (const id of overlaysOf(networksOf(spec))) if (id !== "") ids.add(id as NetworkId);
-  const publishes = (endpoint?.ports ?? NONE).some(({ publishMode }) => publishMode === "ingress");
-  if ((publishes || hasRoutes(spec)) && ingress !== undefined) ids.add(ingress);
+  if ((publishesPorts(service) || hasRoutes(spec)) && ingress !== undefined) ids.add(ingress);
   return [...ids].sort();
 }
 

@@ -6,6 +6,10 @@ export class SetMap<K, V> {
     return this.#sets.get(key) ?? [];
   }
 
+  keys(): Iterable<K> {
+    return this.#sets.keys();
+  }
+
   values(): Iterable<ReadonlySet<V>> {
     return this.#sets.values();
   }

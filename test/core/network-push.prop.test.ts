@@ -6,11 +6,13 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeNetworkState } from "../../agent/network/decode-state.ts";
 import {
+  type NetworkMember,
   NetworkModel,
   type NetworkUpdate,
   type OverlayNetwork,
 } from "../../agent/network/model.ts";
 import { parseUpdate } from "../../agent/network/parse-rows.ts";
+import { FORMER_EDGE_MS } from "../../manager/dispatcher/admitted-edges.ts";
 import type { NetworkCursor, NetworkState } from "../../manager/dispatcher/network-cursor.ts";
 import { NetworkView } from "../../manager/dispatcher/network-view.ts";
 import type { Change } from "../../manager/store/types.ts";
@@ -18,6 +20,7 @@ import { skep } from "../../proto/messages.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { NetworkId, NodeId, TaskId } from "../../shared/util/ids.ts";
 import {
+  cluster as clusterWith,
   DESIRED,
   expected,
   NETWORKS,
@@ -26,6 +29,7 @@ import {
   node,
   objectsIn,
   ordered,
+  routedRevision,
   STATES,
   service,
   Tables,
@@ -40,6 +44,8 @@ class Agent {
   readonly drained: TaskId[] = [];
   #parts: NetworkState[] = [];
   #unacked: number[] = [];
+  /** Counts removals too. */
+  rows = 0;
 
   constructor(id: string) {
     this.id = id as NodeId;
@@ -61,6 +67,7 @@ class Agent {
     const { cursor } = this;
     const message = cursor?.next(() => view.rowsOf(cursor.networkHost), 0);
     if (message === undefined) return false;
+    this.rows += Object.values(message).filter(Array.isArray).flat().length;
     const wire = skep.v1.NetworkState.encode(message).finish();
     this.#parts.push(skep.v1.NetworkState.decode(wire));
     if (message.more === true) return true;
@@ -101,12 +108,14 @@ const op = fc.oneof(
     down: fc.boolean(),
     process: fc.boolean(),
     lost: fc.boolean(),
+    edge: fc.boolean(),
     on,
   }),
   fc.record({
     kind: fc.constant("service" as const),
     id: fc.nat(2),
     publishes: fc.boolean(),
+    routes: fc.boolean(),
     alias: fc.constantFrom("db", "cache"),
     on,
   }),
@@ -128,7 +137,8 @@ const op = fc.oneof(
     kind: fc.constantFrom("open" as const, "cut" as const, "take" as const, "ack" as const),
     id: fc.constantFrom(...NODES),
   }),
-  fc.record({ kind: fc.constant("leader" as const) }),
+  fc.record({ kind: fc.constantFrom("leader" as const, "settle" as const) }),
+  fc.record({ kind: fc.constant("ingress" as const), isOpen: fc.boolean() }),
 );
 type Op = typeof op extends fc.Arbitrary<infer T> ? T : never;
 
@@ -139,6 +149,8 @@ class Cluster {
 
   constructor() {
     for (const id of NETWORKS) this.note(this.tables.put("network", network(id, true, "1")));
+    // The tasks of s0 have no known spec.
+    for (const id of [1, 2]) this.note(this.tables.put("specRevision", routedRevision(id, false)));
     for (const id of NODES) {
       const pick = { id, moved: false, down: false, process: false };
       this.note(this.tables.put("node", node({ ...pick, on: ["ingress", "front"] })));
@@ -182,6 +194,12 @@ class Cluster {
       case "ack":
         this.agent(one.id).ack();
         return;
+      case "ingress":
+        this.note(this.tables.put("cluster", clusterWith(one.isOpen)));
+        return;
+      case "settle":
+        this.settle();
+        return;
       case "leader":
         for (const agent of this.agents.values()) agent.close(undefined);
         this.view = new NetworkView();
@@ -204,13 +222,32 @@ class Cluster {
     if (task?.desiredState === "running" && task.status.withdrawn !== true) return;
     for (const agent of this.agents.values()) {
       if (agent.cursor === undefined) continue;
-      const ready = [...agent.model.membersOf(id)].filter((member) => member.ready);
+      const ready = [...agent.model.membersOf(id)].filter(
+        (member) => member.ready && !this.#isHidden(agent, member, task),
+      );
       expect({ task: id, agent: agent.id, ready }).toEqual({
         task: id,
         agent: agent.id,
         ready: [],
       });
     }
+  }
+
+  /** The row is on its way out, because the host or the task has left the other's reach. */
+  #isHidden({ cursor }: Agent, { id, networkId }: NetworkMember, task?: Task): boolean {
+    const rows = this.view.rowsOf(cursor?.networkHost ?? "");
+    const network = rows.network(networkId);
+    if (task?.networks.every((one) => one.networkId !== networkId)) return true;
+    return network === undefined || (network.closed === true && rows.member(id) === undefined);
+  }
+
+  /** Former edges lose their admission meanwhile. */
+  rest(): void {
+    for (const now of [0, FORMER_EDGE_MS]) {
+      this.settle();
+      this.view.sweep(now);
+    }
+    this.settle();
   }
 
   settle(): void {
@@ -229,10 +266,10 @@ class Cluster {
 describe("the leader's network updates", () => {
   test("always converge to the state in the store", () => {
     fc.assert(
-      fc.property(fc.array(op, { maxLength: 60 }), (ops) => {
+      fc.property(fc.array(op, { maxLength: 60, size: "max" }), (ops) => {
         const cluster = new Cluster();
         for (const one of ops) cluster.do(one);
-        cluster.settle();
+        cluster.rest();
         for (const [id, agent] of cluster.agents) {
           const empty = { networks: [], peers: [], members: [], services: [] };
           const wanted = id === "x1" ? empty : ordered(expected(objectsIn(cluster.tables.tx), id));
@@ -347,5 +384,114 @@ describe("the leader's network updates", () => {
     const seen: number[] = [];
     while (agent.take(cluster.view)) seen.push([...agent.model.members()].length);
     expect(seen).toEqual([0, 0, 2_500]);
+  });
+});
+
+describe("a host on the closed ingress network", () => {
+  const running = { kind: "task", state: "running", desired: "running", withdrawn: false } as const;
+  const up = { kind: "node", moved: false, down: false, process: false, on: ["ingress"] } as const;
+  const site = { kind: "service", on: [], publishes: false, routes: true, alias: "db" } as const;
+
+  /** a1 is the edge. b1 has t1 of s1, and c1 has t2 of s2. */
+  function withSites(): Cluster {
+    const cluster = new Cluster();
+    for (const id of NODES) cluster.do({ ...up, id, edge: id === "a1" });
+    for (const id of [1, 2]) cluster.do({ ...site, id });
+    cluster.do({ ...running, id: 1, node: "b1", on: ["ingress"] });
+    cluster.do({ ...running, id: 2, node: "c1", on: ["ingress"] });
+    cluster.settle();
+    return cluster;
+  }
+
+  function known(cluster: Cluster, id: string): string {
+    const { peers, members, services } = cluster.agent(id).model.snapshot();
+    const ids = [
+      peers.map((p) => p.nodeId),
+      members.map((m) => m.taskId),
+      services.map((s) => s.id),
+    ];
+    return ids.flat().sort().join(" ");
+  }
+
+  test("knows only its own sites and the edges, and an edge knows all", () => {
+    const cluster = withSites();
+    expect(known(cluster, "b1")).toBe("a1 a2 s1 t1");
+    expect(known(cluster, "a2")).toBe("b1 c1 s1 s2 t1 t2");
+  });
+
+  test("gets no row when another host's site changes, and does not hold up its stop", () => {
+    const cluster = withSites();
+    const [owner, other] = [cluster.agent("b1"), cluster.agent("c1")];
+    other.rows = 0;
+    cluster.do({ ...running, id: 7, node: "b1", on: ["ingress"] });
+    cluster.do({ ...site, id: 1, on: ["back"] });
+    cluster.do({ ...up, id: "b1", down: true });
+    cluster.do({ ...running, id: 1, node: "b1", on: ["ingress"], desired: "shutdown" });
+    const answer = (id: string): void => {
+      while (cluster.take(cluster.agent(id)) || cluster.agent(id).ack());
+    };
+    for (const id of ["b1", "a2", "b1"]) answer(id);
+    expect(owner.drained).toEqual([]);
+    for (const id of ["a1", "b1"]) answer(id);
+    expect(owner.drained).toEqual(["t1"]);
+    cluster.do({ kind: "remove", table: "task", id: "t1" });
+    cluster.settle();
+    expect(other.rows).toBe(0);
+  });
+
+  test("knows all hosts and published tasks, and all tasks while it has a published one", () => {
+    const cluster = withSites();
+    cluster.do({ ...site, id: 2, publishes: true });
+    cluster.settle();
+    expect(known(cluster, "b1")).toBe("a1 a2 c1 s1 s2 t1 t2");
+    cluster.do({ ...site, id: 0, routes: false, publishes: true });
+    cluster.do({ ...site, id: 2 });
+    cluster.settle();
+    expect(known(cluster, "c1")).toBe("a1 a2 b1 s0 s2 t2");
+    cluster.do({ ...running, id: 3, node: "c1", on: ["ingress"], state: "assigned" });
+    cluster.settle();
+    expect(known(cluster, "c1")).toBe("a1 a2 b1 s0 s1 s2 t1 t2 t3");
+  });
+
+  test("keeps a task that was published for the connections that it still has", () => {
+    const cluster = withSites();
+    cluster.note(cluster.tables.put("specRevision", routedRevision(0, true)));
+    cluster.do({ ...running, id: 3, node: "c1", on: ["ingress"], desired: "shutdown" });
+    cluster.settle();
+    expect(known(cluster, "b1")).toBe("a1 a2 c1 s1 t1 t3");
+  });
+
+  test("learns all as an edge, and forgets it when its admission ends", () => {
+    const cluster = withSites();
+    cluster.do({ ...up, id: "b1", edge: true });
+    cluster.do({ ...up, id: "b1", edge: false });
+    cluster.settle();
+    expect(known(cluster, "b1")).toBe("a1 a2 c1 s1 s2 t1 t2");
+    expect(known(cluster, "c1")).toBe("a1 a2 b1 s2 t2");
+    cluster.rest();
+    expect(known(cluster, "b1")).toBe("a1 a2 s1 t1");
+    expect(known(cluster, "c1")).toBe("a1 a2 s2 t2");
+  });
+
+  test("keeps what a former edge knows through a change of the leader, without admitting it", () => {
+    const cluster = withSites();
+    const demoted = node({ ...up, id: "a1" });
+    cluster.tables.put("node", { ...demoted, meta: { ...demoted.meta, updatedMs: 60_000 } });
+    cluster.do({ kind: "leader" });
+    cluster.view = new NetworkView();
+    cluster.view.load(cluster.tables.tx, 61_000);
+    cluster.settle();
+    expect(known(cluster, "a1")).toBe("b1 c1 s1 s2 t1 t2");
+    expect(known(cluster, "b1")).toBe("a1 a2 s1 t1");
+    expect(cluster.agent("b1").model.peer("a1" as NodeId)?.edge).toBeFalsy();
+    cluster.rest();
+    expect(known(cluster, "b1")).toBe("s1 t1");
+  });
+
+  test("learns all when the network is opened", () => {
+    const cluster = withSites();
+    cluster.do({ kind: "ingress", isOpen: true });
+    cluster.settle();
+    expect(known(cluster, "b1")).toBe("a1 a2 c1 s1 s2 t1 t2");
   });
 });

@@ -3,14 +3,23 @@ import type { NetworkUpdate } from "../../agent/network/model.ts";
 import type { Change, ReadTx } from "../../manager/store/types.ts";
 import type { skep } from "../../proto/messages.ts";
 import { isWithin } from "../../shared/domain/network/segments.ts";
+import { isEdge } from "../../shared/domain/nodes/edge-nodes.ts";
 import type {
+  Cluster,
   Network,
   NetworkAttachment,
   Node,
   Service,
+  SpecRevision,
   Task,
 } from "../../shared/domain/objects.ts";
-import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
+import {
+  type NetworkId,
+  type NodeId,
+  type ServiceId,
+  specRevisionId,
+  type TaskId,
+} from "../../shared/util/ids.ts";
 import { networkUpdate } from "./network-values.ts";
 
 const meta = { versionIndex: 1, createdMs: 0, updatedMs: 0 };
@@ -19,12 +28,17 @@ export const NODES = ["a1", "a2", "b1", "c1", "x1"] as const;
 export const STATES = ["assigned", "running", "running", "running", "complete"] as const;
 export const DESIRED = ["running", "running", "shutdown", "remove"] as const;
 
-type Row = Network | Node | Service | Task;
-type TableName = "network" | "node" | "service" | "task";
+const ROUTED_PORT = 3000;
+export const ROUTES = { "skep.http": `example.test:${ROUTED_PORT}` };
+
+type Row = Cluster | Network | Node | Service | SpecRevision | Task;
+type TableName = "cluster" | "network" | "node" | "service" | "specRevision" | "task";
 
 /** A store without Raft. Reads return copies, as after decoding. */
 export class Tables {
   readonly rows: Record<TableName, Map<string, Row>> = {
+    cluster: new Map(),
+    specRevision: new Map(),
     network: new Map(),
     node: new Map(),
     service: new Map(),
@@ -68,6 +82,18 @@ export function network(id: (typeof NETWORKS)[number], allocated: boolean, label
   };
 }
 
+export function cluster(isOpen: boolean): Cluster {
+  const spec = { Labels: isOpen ? { "skep.ingress": "open" } : {} };
+  return { id: "cluster", meta, spec, dataPathPort: 0 } as Cluster;
+}
+
+/** The spec of all tasks of the service. It has routes, whatever the service has by now. */
+export function routedRevision(id: number, publishes: boolean): SpecRevision {
+  const spec = { Labels: ROUTES, EndpointSpec: { Ports: publishes ? [{ TargetPort: 80 }] : [] } };
+  const serviceId = `s${id}` as ServiceId;
+  return { id: specRevisionId(serviceId, 1), meta, serviceId, specVersion: 1, spec };
+}
+
 export interface NodePick {
   readonly id: (typeof NODES)[number];
   readonly moved: boolean;
@@ -75,16 +101,17 @@ export interface NodePick {
   readonly process: boolean;
   /** Its address lies in network `back`. */
   readonly lost?: boolean;
+  readonly edge?: boolean;
   readonly on: readonly (typeof NETWORKS)[number][];
 }
 
 /** a1 and a2 share a network host; x1 has none. */
-export function node({ id, moved, down, process, lost, on }: NodePick): Node {
+export function node({ id, moved, down, process, lost, edge, on }: NodePick): Node {
   const networkHost = id === "x1" ? undefined : `${id.slice(0, 1)}${moved ? "'" : ""}`;
   return {
     id: id as unknown as NodeId,
     meta,
-    spec: {},
+    spec: edge ? { Labels: { "skep.edge": "on" } } : {},
     role: "worker",
     membership: "accepted",
     status: {
@@ -109,10 +136,11 @@ export interface ServicePick {
   readonly id: number;
   readonly on: readonly (typeof NETWORKS)[number][];
   readonly publishes: boolean;
+  readonly routes?: boolean;
   readonly alias: string;
 }
 
-export function service({ id, on, publishes, alias }: ServicePick): Service {
+export function service({ id, on, publishes, routes, alias }: ServicePick): Service {
   const port = { name: "", protocol: "tcp", targetPort: 80, publishedPort: 8080 + id } as const;
   const targets = [...new Set(on)].filter((one) => one !== "ingress");
   return {
@@ -121,7 +149,7 @@ export function service({ id, on, publishes, alias }: ServicePick): Service {
     specVersion: 1,
     spec: {
       Name: `web${id}`,
-      Labels: { "skep.lb.sticky": "true", other: "x" },
+      Labels: { "skep.lb.sticky": "true", other: "x", ...(routes && ROUTES) },
       TaskTemplate: { Networks: targets.map((Target) => ({ Target, Aliases: [alias] })) },
     },
     endpoint: {
@@ -171,6 +199,8 @@ export interface Objects {
   readonly networks: readonly Network[];
   readonly services: readonly Service[];
   readonly tasks: readonly Task[];
+  readonly revisions: readonly SpecRevision[];
+  readonly isClosed: boolean;
 }
 
 export function objectsIn(tx: Pick<ReadTx, "all">): Objects {
@@ -179,6 +209,8 @@ export function objectsIn(tx: Pick<ReadTx, "all">): Objects {
     networks: [...tx.all("network")],
     services: [...tx.all("service")],
     tasks: [...tx.all("task")],
+    revisions: [...tx.all("specRevision")],
+    isClosed: [...tx.all("cluster")][0]?.spec.Labels?.["skep.ingress"] !== "open",
   };
 }
 
@@ -193,18 +225,60 @@ export function expected(objects: Objects, nodeId: string): NetworkUpdate {
   const ours = allocated.filter(({ id }) => own.some(({ networkId }) => networkId === id));
   const ourIds = new Set<string>(ours.map(({ id }) => id));
   const ingress = allocated.find(({ spec }) => spec.Ingress === true)?.id;
+  const sees = ingressSeenBy(networkHost, objects, ingress);
+  const others = new Set([...ourIds].filter((id) => id !== ingress));
+  const through = (isSeen: boolean): ReadonlySet<string> => (isSeen ? ourIds : others);
   return networkUpdate({
     complete: true,
-    networks: ours.map((one) => networkRow(one, own)),
-    peers: nodes.flatMap((node) => peerRow(node, networkHost, ourIds, reachedAt(node, allocated))),
-    members: tasks.flatMap((task) => memberRows(task, objects, ourIds)),
-    services: services.flatMap((service) => serviceRow(service, ingress, ourIds)),
+    networks: ours.map((one) => networkRow(one, own, objects.isClosed)),
+    peers: nodes.flatMap((node) =>
+      peerRow(node, networkHost, through(sees.node(node)), reachedAt(node, allocated)),
+    ),
+    members: tasks.flatMap((task) => memberRows(task, objects, through(sees.task(task)))),
+    services: services.flatMap((one) => serviceRow(one, ingress, through(sees.service(one)))),
   });
+}
+
+const hasRoutes = (spec: Service["spec"] | undefined): boolean => !!spec?.Labels?.["skep.http"];
+
+function specOf({ serviceId, specVersion }: Task, { revisions }: Objects) {
+  return revisions.find(({ id }) => id === specRevisionId(serviceId, specVersion))?.spec;
+}
+
+/** Says what a network host knows through the ingress network. */
+function ingressSeenBy(ours: string | undefined, objects: Objects, ingress: string | undefined) {
+  const { nodes, services, tasks, isClosed } = objects;
+  const hostOf = (id: string) => nodes.find((one) => one.id === id)?.description?.networkHost;
+  const publishes = ({ endpoint }: Service): boolean => (endpoint?.ports.length ?? 0) > 0;
+  const isPublished = (task: Task): boolean => {
+    const spec = specOf(task, objects);
+    if (!hasRoutes(spec) || (spec?.EndpointSpec?.Ports?.length ?? 0) > 0) return true;
+    return services.some((one) => one.id === task.serviceId && publishes(one));
+  };
+  const members = tasks.filter(
+    ({ status, networks, nodeId }) =>
+      PLACED.includes(status.state) &&
+      networks.some(({ networkId }) => networkId === ingress) &&
+      hostOf(nodeId) !== undefined,
+  );
+  const published = members.filter(isPublished);
+  const hubs = [...nodes.filter(isEdge).map(({ id }) => id), ...published.map((t) => t.nodeId)];
+  const isHub = (host: string | undefined): boolean => hubs.map(hostOf).includes(host);
+  const all = !isClosed || isHub(ours);
+  const hasMesh = published.length > 0 || services.some(publishes);
+  const own = members.filter(({ nodeId }) => hostOf(nodeId) === ours);
+  return {
+    node: ({ id }: Node) => all || hasMesh || isHub(hostOf(id)),
+    task: (task: Task) => all || isPublished(task) || own.includes(task),
+    service: (one: Service) =>
+      all || publishes(one) || own.some(({ serviceId }) => serviceId === one.id),
+  };
 }
 
 function networkRow(
   { id, spec, driverState, ipam }: Network,
   own: readonly NetworkAttachment[],
+  isClosed: boolean,
 ): skep.v1.OverlayNetwork.$Properties {
   const attachment = own.find(({ networkId }) => networkId === id);
   return {
@@ -217,7 +291,7 @@ function networkRow(
       return { subnet, gateway: gateway?.split("/")[0] ?? "" };
     }),
     ingress: spec.Ingress ?? false,
-    closed: spec.Ingress ?? false,
+    closed: spec.Ingress === true && isClosed,
     labels: { ...spec.Labels },
     dataPathPort: 4789,
   };
@@ -231,23 +305,25 @@ function reachedAt({ status }: Node, networks: readonly Network[]): string {
 }
 
 function peerRow(
-  { id, description, attachments = [] }: Node,
+  node: Node,
   ours: string | undefined,
   ourIds: ReadonlySet<string>,
   addr: string,
 ): skep.v1.NetworkPeer.$Properties[] {
+  const { id, description, attachments = [] } = node;
   const shared = attachments.filter(({ networkId }) => ourIds.has(networkId));
   const networkHost = description?.networkHost;
   if (networkHost === undefined || networkHost === ours || shared.length === 0) return [];
   const gateways = shared.map((one) => ({ ...one, addresses: [...one.addresses], aliases: [] }));
-  return [{ nodeId: id, networkHost, addr, gateways }];
+  return [{ nodeId: id, networkHost, addr, gateways, edge: isEdge(node) }];
 }
 
 function memberRows(
   task: Task,
-  { nodes, networks, tasks }: Objects,
+  objects: Objects,
   ourIds: ReadonlySet<string>,
 ): skep.v1.NetworkMember.$Properties[] {
+  const { nodes, networks, tasks } = objects;
   const { status, serviceId } = task;
   const node = nodes.find(({ id }) => id === task.nodeId);
   const networkHost = node?.description?.networkHost;
@@ -277,6 +353,7 @@ function memberRows(
       ready: serves(task) && (isHeard(task) || isLast),
       leaving: ["shutdown", "remove"].includes(task.desiredState) || task.status.withdrawn === true,
       hostAddr: onHost ? reachedAt(node, networks) : "",
+      routedPorts: hasRoutes(specOf(task, objects)) ? [ROUTED_PORT] : [],
     }));
 }
 
@@ -290,7 +367,7 @@ function serviceRow(
   const ports = endpoint?.ports ?? [];
   const virtualIps = (endpoint?.virtualIps ?? []).map((one) => ({ ...one }));
   on.push(...virtualIps.map(({ networkId }) => networkId));
-  if (ports.length > 0 && ingress !== undefined) on.push(ingress);
+  if ((ports.length > 0 || hasRoutes(spec)) && ingress !== undefined) on.push(ingress);
   if (!on.some((one) => ourIds.has(one))) return [];
   const sticky = spec.Labels?.["skep.lb.sticky"];
   return [
@@ -300,6 +377,7 @@ function serviceRow(
       virtualIps,
       ports: ports.map((port) => ({ ...port })),
       boundPorts: [],
+      routedPorts: hasRoutes(spec) ? [ROUTED_PORT] : [],
       aliases: attached
         .filter(({ Aliases = [] }) => Aliases.length > 0)
         .map(({ Target = "", Aliases = [] }) => ({ networkId: Target, names: [...Aliases] })),

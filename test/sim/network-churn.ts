@@ -7,8 +7,8 @@ import { updateRequest } from "../../manager/api/requests.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { holdsAddresses } from "../../shared/domain/tasks/task-networks.ts";
-import type { NetworkId } from "../../shared/util/ids.ts";
-import { expected, objectsIn, ordered } from "../lib/network-world.ts";
+import type { NetworkId, NodeId } from "../../shared/util/ids.ts";
+import { expected, objectsIn, ordered, ROUTES } from "../lib/network-world.ts";
 import { NetworkMachine } from "./agent-networks.ts";
 import { AddressChecker } from "./checkers/addresses.ts";
 import { RaftWitness } from "./checkers/raft.ts";
@@ -163,10 +163,13 @@ export class NetworkChurn {
     await leader?.store.update((tx) => {
       tx.create("network", networkFor(tx, "ingress", { Ingress: true }));
       tx.create("network", networkFor(tx, NET, { Driver: "overlay" }));
+      const edge = tx.get("node", this.#services.agents[0]?.name as NodeId);
+      if (edge) tx.update("node", { ...edge, spec: { Labels: { "skep.edge": "on" } } });
     });
     for (const [i, name] of SERVICES.entries()) {
       const spec: ServiceSpec = {
         Name: name,
+        Labels: i === 1 ? ROUTES : {},
         Mode: { Replicated: { Replicas: 1 } },
         TaskTemplate: {
           ContainerSpec: { Image: "fake/fast", StopGracePeriod: 1e9 },

@@ -281,7 +281,7 @@ describe("the nodes' view of a site", () => {
     view.sweep(29_999);
     expect(view.rowsOf("b").peer("a").edge).toBe(true);
     view.sweep(30_000);
-    expect(next().peers.map(({ nodeId, edge }) => [nodeId, edge])).toEqual([["a", undefined]]);
+    expect(next().removedPeers).toEqual(["a"]);
   });
 });
 
