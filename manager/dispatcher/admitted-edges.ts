@@ -10,7 +10,7 @@ export const FORMER_EDGE_MS = 30_000;
 
 export class AdmittedEdges {
   readonly #nodes = new Set<NodeId>();
-  /** When each former edge loses its admission. The next sweep sets a missing time. */
+  /** When each former edge loses its admission, and then its routes. A sweep sets a missing time. */
   readonly #former = new Map<NodeId, Instant | undefined>();
 
   has(id: NodeId): boolean {
@@ -27,7 +27,7 @@ export class AdmittedEdges {
    * was. Such a node is not admitted, but may finish its open requests.
    */
   inherit({ id, meta }: Node, now: Instant): void {
-    if (now - meta.updatedMs < FORMER_EDGE_MS) this.#former.set(id, undefined);
+    if (now - meta.updatedMs < 2 * FORMER_EDGE_MS) this.#former.set(id, undefined);
   }
 
   /** Returns true if the node is newly admitted. */
@@ -42,14 +42,17 @@ export class AdmittedEdges {
     return false;
   }
 
-  /** Returns the nodes that serve no longer. */
+  /** Returns the nodes whose time is up. After its admission, an edge has as long for open requests. */
   sweep(now: Instant): readonly { readonly id: NodeId; readonly wasAdmitted: boolean }[] {
-    const ended: NodeId[] = [];
+    const ended = [];
     for (const [id, endsAt = now + FORMER_EDGE_MS] of this.#former) {
       if (now < endsAt) this.#former.set(id, endsAt);
-      else ended.push(id);
+      else ended.push({ id, wasAdmitted: this.#nodes.delete(id) });
     }
-    for (const id of ended) this.#former.delete(id);
-    return ended.map((id) => ({ id, wasAdmitted: this.#nodes.delete(id) }));
+    for (const { id, wasAdmitted } of ended) {
+      if (wasAdmitted) this.#former.set(id, now + FORMER_EDGE_MS);
+      else this.#former.delete(id);
+    }
+    return ended;
   }
 }

@@ -126,9 +126,7 @@ export class OrchestratorLoop {
     const { dirty, services } = this.#view;
     if (dirty.size > MAX_COMPARED) return [];
     const views = [...dirty].flatMap((id) => (!busy.has(id) && services.get(id)) || []);
-    return smallest(views, ({ slots, backlog }) => Math.max(slots.size, backlog)).map(
-      ({ id }) => id,
-    );
+    return smallest(views, (one) => Math.max(one.slots.size, one.backlog)).map(({ id }) => id);
   }
 
   async #execute({ planned, groups }: Round, signal: AbortSignal): Promise<Instant | null> {

@@ -102,9 +102,8 @@ function stamp(object: { readonly meta: Meta }, index: number): void {
  * change only its state or its networks, and must not make them all look at the node again.
  */
 function keepUnchanged(node: Draft<Node>, before: Node | undefined): void {
-  if (before === undefined) return;
-  const { spec, description } = before;
-  if (isSame(spec, node.spec)) node.spec = spec;
+  const { spec, description } = before ?? {};
+  if (spec && isSame(spec, node.spec)) node.spec = spec;
   if (description && isSame(description, node.description)) node.description = description;
 }
 

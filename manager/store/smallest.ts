@@ -7,11 +7,7 @@ import { SMALL_WRITE } from "./types.ts";
  * all or not at all: many alike are a backlog themselves, which smaller ones still overtake.
  * @param cost of each item, if that is not its size
  */
-export function smallest<T>(
-  items: Iterable<T>,
-  sizeOf: (item: T) => number,
-  cost?: number,
-): readonly T[] {
+export function smallest<T>(items: Iterable<T>, sizeOf: (item: T) => number, cost?: number): T[] {
   const bySize = groupBy(items, (item) => Math.max(1, sizeOf(item)));
   const chosen: T[] = [];
   let room = SMALL_WRITE;

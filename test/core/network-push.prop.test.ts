@@ -241,9 +241,9 @@ class Cluster {
     return network === undefined || (network.closed === true && rows.member(id) === undefined);
   }
 
-  /** Former edges lose their admission meanwhile. */
+  /** Former edges lose their admission and their routes meanwhile. */
   rest(): void {
-    for (const now of [0, FORMER_EDGE_MS]) {
+    for (const now of [0, FORMER_EDGE_MS, 2 * FORMER_EDGE_MS]) {
       this.settle();
       this.view.sweep(now);
     }
@@ -461,7 +461,7 @@ describe("a host on the closed ingress network", () => {
     expect(known(cluster, "b1")).toBe("a1 a2 c1 s1 t1 t3");
   });
 
-  test("learns all as an edge, and forgets it when its admission ends", () => {
+  test("learns all as an edge, and forgets it a minute after it has ceased to be one", () => {
     const cluster = withSites();
     cluster.do({ ...up, id: "b1", edge: true });
     cluster.do({ ...up, id: "b1", edge: false });

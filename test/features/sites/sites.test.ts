@@ -281,7 +281,11 @@ describe("the nodes' view of a site", () => {
     view.sweep(29_999);
     expect(view.rowsOf("b").peer("a").edge).toBe(true);
     view.sweep(30_000);
-    expect(next().removedPeers).toEqual(["a"]);
+    expect(next().peers.map(({ nodeId, edge }) => [nodeId, edge])).toEqual([["a", undefined]]);
+    view.sweep(59_999);
+    expect(view.rowsOf("b").peer("a")).toBeDefined();
+    view.sweep(60_000);
+    expect(view.rowsOf("b").peer("a")).toBeUndefined();
   });
 });
 
