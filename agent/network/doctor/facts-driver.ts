@@ -60,6 +60,7 @@ export async function doctorFacts(options: DoctorOptions): Promise<DoctorFacts> 
   const asked = await askFromContainers(model, containers, answering, signal);
   const probesOf = (id: string): readonly ProbeFact[] => probes.filter((one) => one.nodeId === id);
   const serving = new Set([...model.members()].flatMap((one) => (one.ready ? one.nodeId : [])));
+  const hasSite = [...model.members()].some(({ routedPorts = [] }) => routedPorts.length > 0);
   const others = managers().filter((manager) => manager.nodeId !== nodeId);
   return {
     ...diagnosis,
@@ -74,7 +75,7 @@ export async function doctorFacts(options: DoctorOptions): Promise<DoctorFacts> 
       name: peer.nodeId,
       addr: peer.addr,
       probes: probesOf(peer.nodeId),
-      serves: serving.has(peer.nodeId),
+      serves: serving.has(peer.nodeId) || (hasSite && peer.edge === true),
     })),
     asked,
     encryption: encryption && (await encryptionFacts(encryption, model, signal)),

@@ -58,7 +58,7 @@ export interface DoctorFacts extends Required<Omit<NetworkDiagnosis, "encryption
     readonly name: string;
     readonly addr: string;
     readonly probes: readonly ProbeFact[];
-    /** False: it has no ready task on this node's networks, and may be down. */
+    /** False: it has no ready task on this node's networks, is no site's edge, and may be down. */
     readonly serves?: boolean;
   }[];
   readonly asked: readonly AskedFact[];
