@@ -89,10 +89,7 @@ export function planAllocations(view: AllocatorView, now: Instant, limit: number
   return { actions, wakeAt, decided: new Set(actions.map(({ before }) => before.id)) };
 }
 
-/**
- * Takes each of the three steps out of turn for the smallest services.
- * @param busy the objects of a plan under way, whose decisions must all be in the view still
- */
+/** Takes the three steps out of turn. The view must still have the decisions on all `busy` objects. */
 export function planSmallest(
   view: AllocatorView,
   now: Instant,

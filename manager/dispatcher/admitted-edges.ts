@@ -7,6 +7,7 @@ import type { NodeId } from "../../shared/util/ids.ts";
 
 /** A former edge serves on while load balancers take it out, so it stays admitted this long. */
 export const FORMER_EDGE_MS = 30_000;
+const MAX_INHERITED = 8;
 
 export class AdmittedEdges {
   readonly #nodes = new Set<NodeId>();
@@ -22,12 +23,11 @@ export class AdmittedEdges {
     return this.#nodes.has(id) || this.#former.has(id);
   }
 
-  /**
-   * A new leader can't tell whether a node that has just changed was an edge, as a demoted leader
-   * was. Such a node is not admitted, but may finish its open requests.
-   */
-  inherit({ id, meta }: Node, now: Instant): void {
-    if (now - meta.updatedMs < 2 * FORMER_EDGE_MS) this.#former.set(id, undefined);
+  /** A new leader lets the few nodes whose specs have just changed finish requests, unadmitted. */
+  inherit(nodes: Iterable<Node>, now: Instant): void {
+    const recent = [...nodes].filter(({ meta }) => now - meta.updatedMs < 2 * FORMER_EDGE_MS);
+    recent.sort((a, b) => (b.specSince ?? 0) - (a.specSince ?? 0));
+    for (const { id } of recent.slice(0, MAX_INHERITED)) this.#former.set(id, undefined);
   }
 
   /** Returns true if the node is newly admitted. */

@@ -87,7 +87,7 @@ export class NetworkView {
     this.#loading = true;
     for (const cluster of tx.all("cluster")) this.#putCluster(cluster);
     tx.each("network", (network) => this.#putNetwork(network.id, network));
-    tx.each("node", (node) => this.#edges.inherit(node, now));
+    this.#edges.inherit(tx.all("node"), now);
     tx.each("node", (node) => this.#putNode(node.id, node));
     tx.each("service", (service) => this.#putService(service.id, service));
     tx.each("specRevision", (revision) => this.#names.put(revision.id, revision));

@@ -476,10 +476,10 @@ describe("a host on the closed ingress network", () => {
   test("keeps what a former edge knows through a change of the leader, without admitting it", () => {
     const cluster = withSites();
     const demoted = node({ ...up, id: "a1" });
-    cluster.tables.put("node", { ...demoted, meta: { ...demoted.meta, updatedMs: 60_000 } });
+    cluster.tables.put("node", { ...demoted, meta: { ...demoted.meta, updatedMs: 600_000 } });
     cluster.do({ kind: "leader" });
     cluster.view = new NetworkView();
-    cluster.view.load(cluster.tables.tx, 61_000);
+    cluster.view.load(cluster.tables.tx, 601_000);
     cluster.settle();
     expect(known(cluster, "a1")).toBe("b1 c1 s1 s2 t1 t2");
     expect(known(cluster, "b1")).toBe("a1 a2 s1 t1");
