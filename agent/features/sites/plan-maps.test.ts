@@ -41,3 +41,24 @@ test("a protected path without a backend does not fall to the open route", () =>
   const entry = maps([OPEN, ADMIN], 1).routes.get("shop.test/admin/");
   expect([entry.split(":")[0], isProtected(entry)]).toEqual(["unknown", true]);
 });
+
+const TRUST = { networks: ["10.0.0.0/8"], header: "X-Real-IP" };
+
+test.each([
+  ["a protected site that shares it", ADMIN],
+  ["trusted proxies", { kind: "settings", trust: TRUST }],
+  ["the access log", { kind: "settings", accessLog: true }],
+])("a host is not plain at any step of a change that brings or removes %s", (_what, order) => {
+  const [plain, other] = [maps([OPEN]), maps([OPEN, order])];
+  const lines = (to, from) => planMaps(to, from).route.map(({ line }) => line);
+  const marks = (line: string) => line.endsWith(" plain");
+  expect(lines(other, plain)[0]).toBe("set map hosts.map shop.test on");
+  expect(lines(other, plain).filter(marks)).toEqual([]);
+  const back = lines(plain, other);
+  expect(back.slice(back.findIndex(marks))).toEqual(["set map hosts.map shop.test plain"]);
+});
+
+test("a host that goes stops being plain before trusted proxies come", () => {
+  const trusting = maps([{ kind: "settings", trust: TRUST }]);
+  expect(steps(trusting, maps([OPEN]))[0]).toBe("hosts.map shop.test");
+});

@@ -2,9 +2,8 @@
 import { FORWARDED_FOR } from "../../../shared/features/sites/trust.ts";
 import { addEntry, type Command, type MapName, removeEntry, setEntry } from "./haproxy/commands.ts";
 import { backendName, type Content } from "./haproxy/configuration.ts";
-import { SHARED } from "./haproxy/entry-rules.ts";
 import { isProtected, routeEntry } from "./haproxy/route-entry.ts";
-import { SETTING } from "./haproxy/terms.ts";
+import { HOSTED, SETTING } from "./haproxy/terms.ts";
 import { ruleMapsOf } from "./rule-maps.ts";
 import { type PoolKey, REDIRECT, UNKNOWN, type Wanted } from "./wanted.ts";
 
@@ -65,8 +64,9 @@ export function mapsOf(
   if (accessLog) settings.set(SETTING.accessLog, "on");
   if (isLeaving) settings.set(SETTING.leaving, "on");
   if (trust && trust.header !== FORWARDED_FOR) settings.set(SETTING.header, trust.header);
+  const unshared = trust || accessLog ? HOSTED.other : HOSTED.plain;
   const hosts = new Map(
-    [...wanted.hosts].map((host) => [host, sharedHosts.has(host) ? SHARED : "on"]),
+    [...wanted.hosts].map((host) => [host, sharedHosts.has(host) ? HOSTED.shared : unshared]),
   );
   const ofRules = ruleMapsOf([...wanted.sites.values()], sharedHosts, trust);
   return { backends: owners, routes, redirects, hosts, settings, ...ofRules };
@@ -92,7 +92,8 @@ const BEFORE_ROUTES = [
 
 /**
  * Entries come before others go. Protected routes come first and go last, so that their paths never
- * fall to an open route in between.
+ * fall to an open route in between. A plain host skips the other maps, so a host stops being plain
+ * before they change, and becomes plain after that.
  */
 export function planMaps(wanted: Maps, observed: Maps): MapsPlan {
   const put = (map: MapName, chosen = (_value: string) => true): readonly Command[] =>
@@ -106,19 +107,26 @@ export function planMaps(wanted: Maps, observed: Maps): MapsPlan {
       wanted[map].has(key) || !chosen(value) ? [] : removeEntry(map, key),
     );
   const isOpen = (entry: string): boolean => !isProtected(entry);
-  const isShared = (value: string): boolean => value === SHARED;
+  const is = (kind: string) => (value: string) => value === kind;
+  const unplain = [...observed.hosts].flatMap(([host, value]) =>
+    value === HOSTED.plain && wanted.hosts.get(host) !== value
+      ? setEntry("hosts", host, HOSTED.other)
+      : [],
+  );
   return {
     claim: put("backends"),
     route: [
+      ...unplain,
       ...BEFORE_ROUTES.flatMap((map) => put(map)),
-      ...put("hosts", isShared),
+      ...put("hosts", is(HOSTED.shared)),
       ...put("routes", isProtected),
       ...put("routes", isOpen),
       ...remove("routes", isOpen),
       ...remove("routes", isProtected),
-      ...put("hosts", (value) => !isShared(value)),
+      ...put("hosts", is(HOSTED.other)),
       ...remove("hosts"),
       ...BEFORE_ROUTES.toReversed().flatMap((map) => remove(map)),
+      ...put("hosts", is(HOSTED.plain)),
     ],
   };
 }

@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { NOTICE_MS } from "../../../agent/features/sites/leaving.ts";
 import { LOCAL_CHECK_ADDRESS } from "../../../shared/features/sites/route.ts";
+import { ADDRESS_HEADERS } from "../../../shared/features/sites/trust.ts";
 import { freePort } from "../../lib/free-port.ts";
 import { LONG, longIf, needing } from "../../lib/later.ts";
 import { eventually } from "../../lib/wait.ts";
@@ -40,6 +41,9 @@ function proxies(release): void {
       "::ffff:192.0.2.1": "192.0.2.1",
       "192.0.2.1:4711": "192.0.2.1",
       "": NEAR,
+      [`192.0.2.1, ${FAR}, ${FAR}, ${FAR}`]: "192.0.2.1",
+      [`192.0.2.1, 127.0.9.4, ${FAR}, ${FAR}, ${FAR}`]: "127.0.9.4",
+      [`192.0.2.1, unknown, ${FAR}`]: FAR,
       [`192.0.2.1, ${FAR}, unknown`]: NEAR,
     };
     const found = {};
@@ -62,6 +66,37 @@ function proxies(release): void {
     await edge.until("the header counts", async () => (await seenOf(NEAR))[0] === "192.0.2.7");
     expect(await seenOf("127.0.0.1")).toEqual(["127.0.0.1", undefined]);
     expect(await seenOf(NEAR, { "x-forwarded-for": "192.0.2.1" })).toEqual([NEAR, undefined]);
+  });
+
+  test("gives a plain site's open connections each new setting and rule", async () => {
+    const edge = await TestEdge.start(release);
+    await edge.serve("shop", "shop.test");
+    const [pids, near, stranger] = [edge.pids, keptConnection(), keptConnection()];
+    const claims = ADDRESS_HEADERS.map((name, at) => [name.toLowerCase(), `192.0.2.${at + 1}`]);
+    const headers = Object.fromEntries(claims);
+    const ask = (path = "") =>
+      visit(edge, `shop.test${path}`, { ...from(NEAR, headers), agent: near });
+    const becomes = (visitor: string) => {
+      edge.order();
+      const isSeen = async () => (await ask()).seen.headers["x-forwarded-for"] === visitor;
+      return edge.until(`the visitor is ${visitor}`, isSeen);
+    };
+    await becomes(NEAR);
+    for (const [at, header] of ADDRESS_HEADERS.entries()) {
+      const [name, address] = claims[at];
+      edge.sites.set("settings", { kind: "settings", trust: { ...TRUST, header } });
+      await becomes(address);
+      const { seen } = await visit(edge, "shop.test", { headers, agent: stranger });
+      expect(seen.headers["x-forwarded-for"]).toBe("127.0.0.1");
+      expect(seen.headers[name]).not.toBe(address);
+    }
+    edge.sites.set("settings", { kind: "settings" });
+    await becomes(NEAR);
+    expect((await ask("//admin")).status).toBe(200);
+    const rules = { allow: ["192.0.2.0/24"] };
+    await edge.serve("admin", "shop.test/admin", { kind: "protected", rules });
+    expect([(await ask("/admin")).status, (await ask("//admin")).status]).toEqual([403, 400]);
+    expect(edge.pids).toEqual(pids);
   });
 
   test("believes only a trusted proxy's scheme, on both ports", LONG, async () => {

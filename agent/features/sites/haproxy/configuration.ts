@@ -8,6 +8,7 @@ import { CERTIFICATE_LIST, lineOf, MAPS, type MapName } from "./commands.ts";
 import { BUCKETS_A_BACKEND, httpFrontend, httpsFrontend } from "./frontends.ts";
 import { DEFAULTS, globalSection } from "./global.ts";
 import { ownBackends } from "./own-backends.ts";
+import { SITE_BACKENDS } from "./site-backends.ts";
 import { USE_PINNED } from "./sticky.ts";
 
 export const CONFIGURATION_FILE = "haproxy.cfg";
@@ -114,7 +115,11 @@ function textOf(lines: readonly string[]): string {
 }
 
 function fixedPart(frame: Frame, description: string): string {
-  const sections = [globalSection(frame, description), DEFAULTS, httpsFrontend(frame)];
+  const sections = [
+    globalSection(frame, description),
+    `defaults\n  ${DEFAULTS}`,
+    httpsFrontend(frame),
+  ];
   if (frame.openPorts.includes(frame.ports.http)) sections.push(httpFrontend(frame));
-  return [...sections, ownBackends()].join("\n");
+  return [...sections, ownBackends(frame), SITE_BACKENDS].join("\n");
 }

@@ -3,25 +3,21 @@
  * backend: it wakes no service, and counts for no scaling. A lookup that fails refuses the request.
  */
 import { MAX_PERIOD_MS } from "../../../../shared/features/sites/rule-labels.ts";
-import { HAS_SETTINGS, ROUTE_BACKEND, readSetting } from "./route-entry.ts";
-import { answer, HOST, hasCookieOf, rules, WILDCARD } from "./terms.ts";
+import { HAS_EXCEPTIONS, HAS_SETTINGS, ROUTE_BACKEND, readSetting } from "./route-entry.ts";
+import { answer, HOST, HOSTED, hasCookieOf, rules, WILDCARD } from "./terms.ts";
 import { IS_PROXIED } from "./visitor.ts";
 
-/** In the map `hosts`, this value marks a host that a protected site shares with another. */
-export const SHARED = "shared";
 /** In the map `places`, this value stands for a site without rules. */
 export const OPEN = "-";
 
-const IS_SHARED = `{ var(txn.hosted) -m str ${SHARED} }`;
+const IS_SHARED = `{ var(txn.hosted) -m str ${HOSTED.shared} }`;
 const PLACE = "concat(,txn.plain,/),map_beg(places.map)";
 const UNCLEAR = answer(400, "Bad Request", "This path can be read in several ways.");
 
-/** Each rule costs time, so a site without settings skips the rest, unless it shares its host. */
-export const SKIP_IF_PLAIN: string = rules(
+const SKIP_IF_OPEN = rules(
   `http-request set-var(txn.hosted) ${HOST},map_str(hosts.map)`,
   `http-request set-var(txn.hosted) ${WILDCARD},map_str(hosts.map) unless { var(txn.hosted) -m found }`,
   `http-request allow unless ${HAS_SETTINGS} || ${IS_SHARED}`,
-  `http-response allow unless ${HAS_SETTINGS}`,
 );
 
 /**
@@ -67,8 +63,8 @@ const LEFT_MS = `sc1_get_gpt0,add(txn.period),sub(txn.start),and(${MASK})`;
 const RATE = rules(
   readSetting("rate", "rate"),
   "acl has-rate var(txn.rate) -m found",
-  "http-request set-var(txn.limit) var(txn.rate),field(2,/) if has-rate",
-  "http-request set-var(txn.period) var(txn.rate),field(3,/) if has-rate",
+  "http-request set-var(txn.limit) var(txn.rate),field(2,/)",
+  "http-request set-var(txn.period) var(txn.rate),field(3,/)",
   "http-request track-sc1 src,ipmask(32,64),concat(/,txn.rate),sha1,bytes(0,12) table visitors if has-rate",
   `http-request sc-set-gpt0(1) var(txn.start),and(${MASK}) if has-rate { ${LEFT_MS},sub(txn.period) gt 1000 } { sc1_clr_gpc0 ge 0 }`,
   `${answer(429, "Too Many Requests", "Try again later.")} hdr retry-after %[${LEFT_MS},div(1000),add(1)] if has-rate !{ sc1_inc_gpc0,sub(txn.limit) le 0 }`,
@@ -104,7 +100,6 @@ const COOKIE = rules(
   "acl has-salt var(txn.salt) -m found",
   `http-request set-var(txn.shown) var(txn.seen) if has-salt ${hasCookieOf("realm")}`,
   `http-request set-var-fmt(txn.earned) %[var(txn.realm)].%[var(txn.user),ub64enc].%[${LOGIN},hmac(sha256,txn.salt),hex] if has-salt entered`,
-  "http-request del-header authorization if entered",
   `http-request set-var(txn.user) var(txn.shown),field(2,.),ub64dec if has-salt !{ var(txn.claimed) -m found } { var(txn.shown),${IS_KNOWN} }`,
   `acl has-ours req.fhdr(cookie) -m sub ${COOKIE_PREFIX}`,
   `http-request set-var(txn.others) 'req.fhdr(cookie),regsub("(^|;) *${COOKIE_PREFIX}[^;]*","",g),ltrim("; ")' if has-salt has-ours || ${IS_SHARED} has-ours`,
@@ -129,6 +124,7 @@ const challenge = (scheme: string, sentence: string): string =>
 
 const AUTH = rules(
   PASSWORD,
+  `http-request allow unless has-users !entered || ${HAS_EXCEPTIONS} || ${IS_SHARED}`,
   COOKIE,
   PREFLIGHT,
   readSetting("except", "except"),
@@ -136,11 +132,17 @@ const AUTH = rules(
   "# A browser would ask for the password again and again, and send the page's own header instead.",
   `${challenge("Cookie", "Open this address in the browser, and give the password.")} if has-salt !entered !{ var(txn.claimed) -m found } { req.hdr(authorization) -m found } !excepted`,
   `${challenge("Basic", "This site needs a password.")} if has-users !entered !excepted`,
-  "http-request add-header x-forwarded-user %[var(txn.user)] if entered",
+);
+
+/** These rules run in the backend. A visitor who has entered by the cookie has claimed no name. */
+export const NAME_USER: string = rules(
+  "http-request del-header authorization if { var(txn.user) -m found } { var(txn.claimed) -m found }",
+  "http-request add-header x-forwarded-user %[var(txn.user)] if { var(txn.user) -m found }",
 );
 
 /** The rate comes before the password, so that it also limits guesses. */
 export const ENTRY_RULES: string = rules(
+  SKIP_IF_OPEN,
   ALLOW,
   RATE,
   AUTH,

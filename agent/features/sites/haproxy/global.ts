@@ -18,6 +18,11 @@ function uploadWindow(version: string): string {
   return `tune.h2.${release >= 2.8 ? "fe." : ""}initial-window-size ${4 << 20}`;
 }
 
+/** By default a thread keeps only ten of these large buffers, and asks the allocator for each further one. */
+function bufferCache(version: string): string {
+  return Number.parseFloat(version) >= 2.8 ? `tune.memory.hot-size ${4 << 20}` : "";
+}
+
 export function globalSection(
   { user, jail, adminSocket, threads, version }: Frame,
   description: string,
@@ -37,6 +42,7 @@ export function globalSection(
   tune.bufsize ${BUFFER_BYTES}
   tune.http.maxhdr ${MAX_HEADERS}
   ${uploadWindow(version)}
+  ${bufferCache(version)}
   max-spread-checks 100ms
   stats socket ${quoted(adminSocket)} mode 600 level admin expose-fd listeners
   stats timeout 24d
@@ -53,8 +59,7 @@ export const NOT_READY_PAGE =
 
 const BAD_ANSWER_PAGE = `502 Bad Gateway\nThe site's answer is missing or malformed, or its headers are too large: ${HEADER_LIMITS}.\n`;
 
-export const DEFAULTS: string = `defaults
-  mode http
+export const DEFAULTS: string = `mode http
   balance roundrobin
   # A failed connect goes to another task. A request that was sent is never sent again.
   retries 5

@@ -1,11 +1,12 @@
 /** Writes the backends that serve no site. */
 
 import { REDIRECT, UNKNOWN } from "../wanted.ts";
+import type { Frame } from "./configuration.ts";
 import { VISITORS_TABLE } from "./entry-rules.ts";
-import { HEALTH_TABLE } from "./health.ts";
+import { healthBackend } from "./health.ts";
 import { HANDOVER_SOCKET, HOST, NOT_FOUND, WILDCARD } from "./terms.ts";
 
-export function ownBackends(): string {
+export function ownBackends(frame: Frame): string {
   const target = (host: string): string =>
     `http-request set-var(txn.target) ${host},map_str(redirects.map)`;
   return `backend ${UNKNOWN}
@@ -23,5 +24,6 @@ backend responses
   stick-table type integer size 1m store conn_cnt
 
 ${VISITORS_TABLE}
-${HEALTH_TABLE}`;
+${healthBackend(frame)}
+`;
 }

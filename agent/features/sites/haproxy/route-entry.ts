@@ -29,9 +29,15 @@ const LOOKUP = "concat(,txn.path,/),map_beg(routes.map)";
 export const FIND_ROUTE: string = `http-request set-var(txn.route) ${HOST},${LOOKUP}
   http-request set-var(txn.route) ${WILDCARD},${LOOKUP} unless { var(txn.route) -m found }`;
 
+/** True if the host has a route without the help of a wildcard. This condition also sets the route. */
+export const HAS_OWN_ROUTE: string = `{ ${HOST},${LOOKUP},set-var(txn.route) -m found }`;
+
 export const ROUTE_BACKEND = "var(txn.route),field(1,:)";
 
 export const HAS_SETTINGS = "{ var(txn.route) -m sub : }";
+
+/** True if the route has `except`, `origins` or `salt`: an entry ends with its last setting. */
+export const HAS_EXCEPTIONS: string = `{ var(txn.route),field(${FIELDS.indexOf("except") + 2},:) -m found }`;
 
 /** Returns the rule that puts a setting into a variable, if the request's route has that setting. */
 export const readSetting = (name: Field, variable: string): string =>

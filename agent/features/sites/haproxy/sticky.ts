@@ -3,7 +3,7 @@
  * `SITE.VERSION.TASK`, and ../plan-pins.ts says what each backend's entries in the map `pins` are.
  * A cookie only chooses among those entries, so a forged one reaches no other task.
  */
-import { ROUTE_BACKEND, readSetting } from "./route-entry.ts";
+import { readSetting } from "./route-entry.ts";
 import { hasCookieOf } from "./terms.ts";
 
 const OF_BACKEND = "concat(/,txn.pinned)";
@@ -12,20 +12,21 @@ const has = (name: string): string => `{ var(txn.${name}) -m found }`;
 
 const OTHER_VERSION = `!{ var(txn.answer),field(2,.),${OF_BACKEND},strcmp(txn.version) -m int eq 0 }`;
 
-export const STICKY: string = `${readSetting("sticky", "site")}
-  http-request set-var(txn.pinned) ${ROUTE_BACKEND} if ${has("site")}
+export const FIND_PINNED: string = `${readSetting("sticky", "site")}
+  http-request set-var(txn.pinned) be_name if ${has("site")}
   http-request set-var(txn.cookie) var(txn.seen) if ${has("site")} ${hasCookieOf("site")}
-  http-request set-var(txn.version) var(txn.cookie),field(2,.),${OF_BACKEND}
-  http-request set-var(txn.count) var(txn.version),${PIN}
+  http-request set-var(txn.count) var(txn.cookie),field(2,.),${OF_BACKEND},set-var(txn.version),${PIN}
   http-request set-var(txn.server) rand,mod(txn.count),concat(/,txn.version),${PIN} if ${has("count")}
-  http-request set-var(txn.server) var(txn.cookie),field(3,.),${OF_BACKEND},${PIN}
-  http-response set-var(txn.answer) srv_name,${OF_BACKEND},${PIN} if ${has("site")}
-  http-response unset-var(txn.answer) if { var(txn.answer),strcmp(txn.cookie) -m int eq 0 }
+  http-request set-var(txn.server) var(txn.cookie),field(3,.),${OF_BACKEND},${PIN}`;
+
+/** These come last of the rules for responses. */
+export const SET_STICKY_COOKIE: string = `http-response set-var(txn.answer) srv_name,${OF_BACKEND},${PIN} if ${has("site")}
+  http-response allow if !${has("answer")} || { var(txn.answer),strcmp(txn.cookie) -m int eq 0 }
   # A failed connect may have sent this one request to the other version.
-  http-response unset-var(txn.answer) if ${has("count")} ${OTHER_VERSION}
-  http-response add-header set-cookie "skep-%[var(txn.site)]=%[var(txn.answer)]; Path=/; Secure; HttpOnly; SameSite=None" if ${has("answer")}
+  http-response allow if ${has("count")} ${OTHER_VERSION}
+  http-response add-header set-cookie "skep-%[var(txn.site)]=%[var(txn.answer)]; Path=/; Secure; HttpOnly; SameSite=None"
   # A shared cache would give all its visitors this cookie.
-  http-response add-header cache-control private if ${has("answer")}`;
+  http-response add-header cache-control private`;
 
 /** Each site's backend has this rule. HAProxy balances as usual if the server is down. */
 export const USE_PINNED: string = `use-server %[var(txn.server)] if ${has("server")}`;

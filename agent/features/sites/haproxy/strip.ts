@@ -9,5 +9,4 @@ const IS_STRIPPED = "{ var(txn.prefix) -m found }";
  */
 export const STRIP: string = `${readSetting("strip", "prefix")}
   http-request set-header x-forwarded-prefix %[var(txn.prefix)] if ${IS_STRIPPED}
-  http-request set-path %[var(txn.prefix)]=%[var(txn.path)] if ${IS_STRIPPED}
-  http-request replace-path '^([^=]*)=\\1/?(.*)' '/\\2' if ${IS_STRIPPED}`;
+  http-request set-path '%[var(txn.prefix),concat(=,txn.path),regsub("^([^=]*)=\\1/?",/)]' if ${IS_STRIPPED}`;

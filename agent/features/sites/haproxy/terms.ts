@@ -11,6 +11,15 @@ export const SETTING = {
   leaving: "leaving",
 } as const;
 
+/** The values of the map `hosts`. */
+export const HOSTED = {
+  /** A protected site shares the host with another site. */
+  shared: "shared",
+  /** The host is not shared, and the edge has no trusted proxies and no access log. */
+  plain: "plain",
+  other: "on",
+} as const;
+
 export const SET_HOST = "http-request set-var(txn.host) req.fhdr(host),field(1,:/),rtrim(.),lower";
 export const HOST = "var(txn.host)";
 export const WILDCARD: string = `${HOST},regsub(^[^.]+,*)`;
@@ -24,6 +33,10 @@ export function answer(status: number, reason: string, sentence: string): string
   return `http-request return status ${status} content-type text/plain string ${page} hdr cache-control no-store`;
 }
 
+/** Returns the rule that sends a request to one of the edge's own backends, past all further rules. */
+export const divert = (backend: string, condition: string): string =>
+  `http-request allow if ${condition} { str(${backend}),set-var(txn.route) -m found }`;
+
 export const NOT_FOUND: string = answer(404, "Not Found", "No site has this address.");
 
 export const setting = (key: string): string => `str(${key}),map_str(settings.map)`;
@@ -33,7 +46,7 @@ export const setting = (key: string): string => `str(${key}),map_str(settings.ma
  * that has the variable's text before its first dot, and leaves that value in `txn.seen`.
  */
 export const hasCookieOf = (variable: string): string =>
-  `{ req.cook(),set-var(txn.seen),regsub([.].*,),strcmp(txn.${variable}) -m int eq 0 }`;
+  `{ req.cook(),set-var(txn.seen),field(1,.),strcmp(txn.${variable}) -m int eq 0 }`;
 
 /** Quotes a path of the operator's choice. Nothing is special between single quotes. */
 export function quoted(path: string): string {
