@@ -22,6 +22,10 @@ export class KnownServices {
     this.#reader.putNetwork(network);
   }
 
+  removeNetwork(network: Network): void {
+    this.#reader.removeNetwork(network);
+  }
+
   forgetSpec(service: ServiceRecord, version: number): void {
     const known = service.specs.get(version);
     if (known === undefined) return;

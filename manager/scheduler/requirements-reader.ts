@@ -10,13 +10,22 @@ import { hostPortsOf, parseRequirements, type Requirements } from "./requirement
 /** No id or name looks like it. */
 const INGRESS = "*ingress*";
 
+function namesOf({ id, spec }: Network): readonly string[] {
+  return [id, spec.Name, spec.Ingress && INGRESS].flatMap((name) => name || []);
+}
+
 export class RequirementsReader {
   /** By id and by name. */
-  readonly #networks = new Map<string, NetworkSpec>();
+  readonly #networks = new Map<string, Network>();
 
   putNetwork(network: Network): void {
-    for (const name of [network.id, network.spec.Name, network.spec.Ingress && INGRESS]) {
-      if (name) this.#networks.set(name, network.spec);
+    for (const name of namesOf(network)) this.#networks.set(name, network);
+  }
+
+  /** Another network may already have the name. */
+  removeNetwork(network: Network): void {
+    for (const name of namesOf(network)) {
+      if (this.#networks.get(name)?.id === network.id) this.#networks.delete(name);
     }
   }
 
@@ -37,6 +46,6 @@ export class RequirementsReader {
   }
 
   #networkSpec(idOrName: string): NetworkSpec {
-    return this.#networks.get(idOrName) ?? {};
+    return this.#networks.get(idOrName)?.spec ?? {};
   }
 }

@@ -117,6 +117,7 @@ export class SchedulerView {
         break;
       case "network":
         if (change.after !== undefined) this.putNetwork(change.after);
+        else this.#services.removeNetwork(change.before);
         break;
       case "task":
         if (change.after !== undefined) this.putTask(change.after, now);

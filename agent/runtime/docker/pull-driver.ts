@@ -149,6 +149,9 @@ export class ImagePuller {
     } catch (error) {
       signal.throwIfAborted();
       if (await this.#isPresent(image, signal)) {
+        for (const old of this.#failedMs.keys()) {
+          if (!this.#failedLately(old)) this.#failedMs.delete(old);
+        }
         this.#failedMs.set(image, this.#now());
         return image;
       }

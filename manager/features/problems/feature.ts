@@ -38,6 +38,7 @@ import type { ClusterAction } from "../../api/action.ts";
 import { asking } from "../../api/ask-leader.ts";
 import type { ActingPorts, ManagerFeature } from "../../api/feature.ts";
 import { json } from "../../api/route.ts";
+import { onChange } from "../../store/on-change.ts";
 import type { Store } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { CLOSED_PORTS } from "./closed-ports.ts";
@@ -73,7 +74,7 @@ const listDisks: ClusterAction =
     return { answer: { nodes: Object.fromEntries(known) } satisfies DiskList };
   };
 
-/** A node's last report stands while it has no session. */
+/** A node's last report stands while it has no session, until the node is removed. */
 function followNodes(ports: ActingPorts, signal: AbortSignal): void {
   const { topics, views } = ports;
   const keeper = views.read(PROBLEMS_VIEW);
@@ -139,6 +140,14 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
     return disks && { shutsDown, disks: [...disks], isEngineSilent, startsNothing };
   };
   const examine = followSickness(ports, symptomsOf, signal);
+  const { disks, silentEngines } = keeper;
+  const byNode = [disks, silentEngines, engineFaults, silentMounts, closedPorts, shuttingDown];
+  const forgetRemoved = (): void =>
+    ports.store.view((tx) => {
+      for (const known of byNode)
+        for (const id of known.keys()) if (tx.get("node", id) === undefined) known.delete(id);
+    });
+  onChange(ports.store, ({ table, after }) => table === "node" && !after, forgetRemoved, signal);
   signal.addEventListener("abort", () => {
     keeper.disks.clear();
     keeper.silentEngines.clear();

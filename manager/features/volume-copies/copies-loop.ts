@@ -167,6 +167,7 @@ export class CopiesLoop implements CopiesView {
     if (table === "task") return this.#waiting.put((after ?? before).id, after);
     if (table === "volumeCopy" && before?.isInUse && !after?.isInUse)
       this.#measurements.forget(before.id);
+    if (table === "node" && after === undefined) this.#restsUntil.delete(before.id);
     if (table === "node") this.#changedNodes.add((after ?? before).id);
     else if (table === "volumeCopy") this.#dirtyVolumes.add((after ?? before).volume);
     else if (table === "volumeHome") this.#dirtyVolumes.add((after ?? before).id);

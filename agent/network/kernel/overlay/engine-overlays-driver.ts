@@ -98,6 +98,7 @@ export class EngineOverlays {
     for (const made of await engines.list(signal)) {
       if (wantedIds.has(made.overlayId) || !(await engines.remove(made, signal))) continue;
       this.#ensured.delete(made.overlayId);
+      this.#kept.delete(made.overlayId);
       onRemoved();
     }
   }
