@@ -174,6 +174,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "bench/task-memory/bench.ts",
       "measures what a task costs the leader in memory",
     ],
+    "deploy-memory": [
+      "bench/deploy-memory/bench.ts",
+      "shows what thousands of deploys leave in the memory of a manager and its skepd",
+    ],
     connections: [
       "bench/connections/bench.ts",
       "measures what an agent's connection costs a manager, beside Node.js alone",
