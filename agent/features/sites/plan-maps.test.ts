@@ -48,14 +48,15 @@ test.each([
   ["a protected site that shares it", ADMIN],
   ["trusted proxies", { kind: "settings", trust: TRUST }],
   ["the access log", { kind: "settings", accessLog: true }],
-])("a host is not plain at any step of a change that brings or removes %s", (_what, order) => {
+])("a host is not plain while the routes change for %s", (_what, order) => {
   const [plain, other] = [maps([OPEN]), maps([OPEN, order])];
   const lines = (to, from) => planMaps(to, from).route.map(({ line }) => line);
   const marks = (line: string) => line.endsWith(" plain");
   expect(lines(other, plain)[0]).toBe("set map hosts.map shop.test on");
   expect(lines(other, plain).filter(marks)).toEqual([]);
   const back = lines(plain, other);
-  expect(back.slice(back.findIndex(marks))).toEqual(["set map hosts.map shop.test plain"]);
+  const last = back.filter((line) => /hosts\.map|routes\.map/.test(line)).at(-1);
+  expect([back.filter(marks).length, last]).toEqual([1, "set map hosts.map shop.test plain"]);
 });
 
 test("a host that goes stops being plain before trusted proxies come", () => {

@@ -93,7 +93,7 @@ const BEFORE_ROUTES = [
 /**
  * Entries come before others go. Protected routes come first and go last, so that their paths never
  * fall to an open route in between. A plain host skips the other maps, so a host stops being plain
- * before they change, and becomes plain after that.
+ * before they change, and becomes plain only when the routes are final.
  */
 export function planMaps(wanted: Maps, observed: Maps): MapsPlan {
   const put = (map: MapName, chosen = (_value: string) => true): readonly Command[] =>
@@ -107,7 +107,7 @@ export function planMaps(wanted: Maps, observed: Maps): MapsPlan {
       wanted[map].has(key) || !chosen(value) ? [] : removeEntry(map, key),
     );
   const isOpen = (entry: string): boolean => !isProtected(entry);
-  const is = (kind: string) => (value: string) => value === kind;
+  const isShared = (value: string): boolean => value === HOSTED.shared;
   const unplain = [...observed.hosts].flatMap(([host, value]) =>
     value === HOSTED.plain && wanted.hosts.get(host) !== value
       ? setEntry("hosts", host, HOSTED.other)
@@ -118,15 +118,14 @@ export function planMaps(wanted: Maps, observed: Maps): MapsPlan {
     route: [
       ...unplain,
       ...BEFORE_ROUTES.flatMap((map) => put(map)),
-      ...put("hosts", is(HOSTED.shared)),
+      ...put("hosts", isShared),
       ...put("routes", isProtected),
       ...put("routes", isOpen),
       ...remove("routes", isOpen),
       ...remove("routes", isProtected),
-      ...put("hosts", is(HOSTED.other)),
+      ...put("hosts", (value) => !isShared(value)),
       ...remove("hosts"),
       ...BEFORE_ROUTES.toReversed().flatMap((map) => remove(map)),
-      ...put("hosts", is(HOSTED.plain)),
     ],
   };
 }

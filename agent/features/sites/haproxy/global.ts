@@ -18,11 +18,6 @@ function uploadWindow(version: string): string {
   return `tune.h2.${release >= 2.8 ? "fe." : ""}initial-window-size ${4 << 20}`;
 }
 
-/** By default a thread keeps only ten of these large buffers, and asks the allocator for each further one. */
-function bufferCache(version: string): string {
-  return Number.parseFloat(version) >= 2.8 ? `tune.memory.hot-size ${4 << 20}` : "";
-}
-
 export function globalSection(
   { user, jail, adminSocket, threads, version }: Frame,
   description: string,
@@ -42,7 +37,6 @@ export function globalSection(
   tune.bufsize ${BUFFER_BYTES}
   tune.http.maxhdr ${MAX_HEADERS}
   ${uploadWindow(version)}
-  ${bufferCache(version)}
   max-spread-checks 100ms
   stats socket ${quoted(adminSocket)} mode 600 level admin expose-fd listeners
   stats timeout 24d
