@@ -264,7 +264,7 @@ async function interruptThrice(run: Run, servers: Machines, statuses: string[]):
     const code = await reboot(run, servers, statuses, isDue);
     if (code !== 130) throw new Error(`the interrupted command exited with ${code}`);
   }
-  const unlock = `[ ! -e /run/before ] && echo "$0" | skep unlock`;
+  const unlock = `[ ! -e /run/before ] && skep unlock "$0"`;
   await eventually("it is unlocked", WAIT_MS, () => rebooted[1].runOk("sh", "-c", unlock, key));
   await eventually("its tasks have returned", WAIT_MS, async () => {
     const { stdout } = await laptop.run("skep", "status", "--json");
