@@ -164,7 +164,8 @@ export class NetworkChurn {
       tx.create("network", networkFor(tx, "ingress", { Ingress: true }));
       tx.create("network", networkFor(tx, NET, { Driver: "overlay" }));
       const edge = tx.get("node", this.#services.agents[0]?.name as NodeId);
-      if (edge) tx.update("node", { ...edge, spec: { Labels: { "skep.edge": "on" } } });
+      const Labels = { "skep.edge": "on" };
+      if (edge) tx.update("node", { ...edge, spec: { ...edge.spec, Labels } });
     });
     for (const [i, name] of SERVICES.entries()) {
       const spec: ServiceSpec = {
