@@ -9,10 +9,12 @@ import {
 } from "../../../shared/domain/api/docker-api.ts";
 import { eventFormatOf } from "../../../shared/domain/api/event-stream.ts";
 import { parseNodeLocalEngineName } from "../../../shared/domain/network/node-local.ts";
+import { filtersOf } from "../../../shared/node/docker-query.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import { endToEnd, forward } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import type { Upstream } from "../../http/upstream-driver.ts";
+import { withFilters, without } from "../engine-filters.ts";
 import {
   type LoweredCreate,
   lowerContainerCreate,
@@ -42,7 +44,13 @@ export async function mergeNetworks(parts: ProxyParts, exchange: Exchange): Prom
   if (parts.engineUpstream !== undefined) {
     const { engine, ping } = await engineOf(parts);
     announce(response, parts, ping);
-    local = await listOf(engine, engineTarget(exchange, ping), signal);
+    // Podman refuses the filter `scope`, so skepd applies it.
+    const filters = filtersOf(exchange.query, undefined);
+    const scopes = filters.get("scope");
+    const query = scopes && `?${withFilters(exchange.query, without(filters, "scope"))}`;
+    const target = { ...exchange.target, query: query ?? exchange.target.query };
+    const all = await listOf(engine, engineTarget({ ...exchange, target }, ping), signal);
+    local = all.filter((one) => scopes?.includes(Object(one).Scope) ?? true);
   }
   const known = new Set(swarm.map(idOf));
   // `docker stack rm` removes every network in the list, also the Docker Swarm's of that name.
