@@ -3,7 +3,11 @@
 import type { ApiInfo, ApiNode } from "../../shared/domain/api/api-types.ts";
 import type { CliContext } from "../context/context.ts";
 
-type Caller = Pick<CliContext, "api">;
+/** Only a call with `cancel` ends at Ctrl-C, since a command may have to undo its change then. */
+type Caller = Pick<CliContext, "api"> & { readonly cancel?: AbortSignal };
+
+const cancelOf = ({ cancel }: Caller): { signal?: AbortSignal } =>
+  cancel ? { signal: cancel } : {};
 
 export async function selfId(context: Caller): Promise<string> {
   const info = await context.api().call<ApiInfo>("/info");
@@ -13,7 +17,9 @@ export async function selfId(context: Caller): Promise<string> {
 /** @param prefix of the paths of a plan */
 export async function getNode(context: Caller, name: string, prefix = ""): Promise<ApiNode> {
   const id = name === "self" ? await selfId(context) : name;
-  return context.api().call<ApiNode>(`${prefix}/nodes/${encodeURIComponent(id)}`);
+  return context
+    .api()
+    .call<ApiNode>(`${prefix}/nodes/${encodeURIComponent(id)}`, cancelOf(context));
 }
 
 export async function updateNode(
@@ -27,5 +33,6 @@ export async function updateNode(
     method: "POST",
     query: { version: node.Version.Index },
     body: change(node.Spec),
+    ...cancelOf(context),
   });
 }

@@ -29,7 +29,7 @@ export class RebootManagers extends Managers {
     const drained = (spec: NodeSpec): NodeSpec => atStep(spec, { ...reboot, step: "leaving" });
     const { services } = await this.ask((api) =>
       inPlan(api, this.context.signal, (at) =>
-        updateNode({ api: () => api }, node.ID, drained, at),
+        updateNode({ api: () => api, cancel: this.context.signal }, node.ID, drained, at),
       ),
     );
     return forecastOf(facts, node, services);

@@ -160,10 +160,11 @@ async function isPulled(context: CliContext, image: EngineImage, path: string): 
 export function rehearse(context: CliContext, facts: ClusterFacts): Promise<Rehearsal> {
   // A node that is drained already gets its waiting tasks back first, so that the report has them.
   const wasDrained = facts.node.Spec.Availability === "drain";
+  const caller = { ...context, cancel: context.signal };
   return inPlan(context.api(), context.signal, async (prefix) => {
     const moved = await rehearseMoves(context, facts, prefix);
     for (const Availability of wasDrained ? ["active", "drain"] : ["drain"]) {
-      await updateNode(context, facts.node.ID, (spec) => ({ ...spec, Availability }), prefix);
+      await updateNode(caller, facts.node.ID, (spec) => ({ ...spec, Availability }), prefix);
     }
     return moved;
   });
