@@ -3,6 +3,7 @@
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import {
   atStep,
+  queuedRebootOf,
   type Reboot,
   rebootCommand,
   rebootOf,
@@ -69,10 +70,20 @@ export function withReboots(
     const isOfWaits = others.length < services.length && others.every(({ id }) => waitsToo(id));
     return OF_SERVICES.includes(kind) && isOfWaits;
   };
+  const named = reboots.length > 0 ? reboots : queuedNodes(tx, now).slice(0, 1);
   return [
-    ...reboots.map(({ node, reboot }) => findingOf(node, reboot, checked, now)),
+    ...named.map(({ node, reboot }) => findingOf(node, reboot, checked, now)),
     ...findings.filter((finding) => !isExpected(finding)),
   ];
+}
+
+/** Between two nodes' turns, and after Ctrl-C, one of these stands for the unfinished run. */
+function queuedNodes(tx: ReadTx, now: Instant): readonly { node: Node; reboot: Reboot }[] {
+  return [...tx.all("node")].flatMap((node) => {
+    const reboot = queuedRebootOf(node.spec);
+    const availability = node.spec.Availability ?? "active";
+    return reboot && now < reboot.untilMs ? { node, reboot: { ...reboot, availability } } : [];
+  });
 }
 
 function findingOf(
@@ -100,7 +111,7 @@ function findingOf(
     kind: "reboot",
     severity: short.some(({ isOut }) => isOut) ? "critical" : "warning",
     title: isExpected
-      ? `The node ${name} is being rebooted`
+      ? `The node ${name} ${step === "queued" ? "waits for its reboot" : "is being rebooted"}`
       : `The reboot of ${name} has not ended`,
     cause: `skep node reboot is at the step "${step}". ${time} ${formatMinute(untilMs)}.`,
     startedMs: now,

@@ -143,6 +143,18 @@ describe("the problems of a reboot", () => {
     expect(cluster.news).toEqual([`+ ${title}`, `- ${title}`]);
   });
 
+  test("name a run whose nodes are only queued, until it is too old to go on", async () => {
+    const cluster = await ProblemCluster.withManagers();
+    const queued = rebootAt("queued", { untilMs: cluster.clock.now() + 100_000 });
+    await update(cluster, (spec) => withReboot({ ...spec, Availability: "pause" }, queued), "d");
+    const [{ title, next }] = cluster.problems();
+    expect(title).toBe("The node host-d waits for its reboot");
+    expect(next.alternatives[1].command).toContain("--availability pause --label-rm skep.reboot");
+    expect(notified(cluster)).toEqual([]);
+    await cluster.run(100);
+    expect(cluster.problems()).toEqual([]);
+  });
+
   test("do not hide another service's crashes, or another node's loss", async () => {
     const cluster = await rebooting("d");
     cluster.crashEvery("a", 1_000);
