@@ -14,7 +14,6 @@ import { connectionErrorOf, type EngineClient, jsonLines } from "../../engine/cl
 import type { EngineEvent } from "../../engine/engine-types.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
 import type { RuntimeEvent } from "../runtime.ts";
-import { TASK_LABEL } from "./container-plan.ts";
 import { healthFrom, taskOfLabels } from "./observed.ts";
 
 const ACTIONS = ["start", "kill", "die", "oom", "health_status", "destroy", "pause", "unpause"];
@@ -92,7 +91,8 @@ async function readStream(
   signal: AbortSignal,
 ): Promise<boolean> {
   const { client, clock } = options;
-  const filters = { type: ["container"], event: ACTIONS, label: [TASK_LABEL] };
+  // No filter asks for the tasks' label: in Podman 5.4, a label without a value matches no event.
+  const filters = { type: ["container"], event: ACTIONS };
   const request = { query: { filters: JSON.stringify(filters) }, timeoutMs: 0 };
   const end = new AbortController();
   abortWith(end, [signal]);
