@@ -42,8 +42,11 @@ export function nodesNeedingReboot({ tx, views }: Scene): readonly Subject[] {
 
 /** True if these nodes are away for a reboot that is in time. */
 export function areRebooting(tx: ReadTx, nodes: readonly { id: string }[], now: Instant): boolean {
-  const endOf = (id: string): Instant => rebootOf(tx.get("node", id as NodeId)?.spec)?.untilMs ?? 0;
-  return nodes.length > 0 && nodes.every(({ id }) => now < endOf(id));
+  const isAway = ({ id }: { id: string }): boolean => {
+    const reboot = rebootOf(tx.get("node", id as NodeId)?.spec);
+    return reboot !== undefined && reboot.step !== "postponed" && now < reboot.untilMs;
+  };
+  return nodes.length > 0 && nodes.every(isAway);
 }
 
 /** @param open these problems stay, because a reboot has cured none of them */
@@ -65,7 +68,7 @@ export function withReboots(
     if (OF_THE_NODE.includes(kind)) return areRebooting(tx, nodes, now);
     // Neither a task's trouble on another node is expected, nor two tasks that serve at once.
     const { nodeId: id } = (evidence.task && tx.get("task", evidence.task as TaskId)) || {};
-    if (id ? !areRebooting(tx, [{ id }], now) : kind === "failing-check") return false;
+    if (id ? !reboots.some(({ node }) => node.id === id) : kind === "failing-check") return false;
     const others = services.filter(({ id }) => !waits.includes(id));
     const isOfWaits = others.length < services.length && others.every(({ id }) => waitsToo(id));
     return OF_SERVICES.includes(kind) && isOfWaits;

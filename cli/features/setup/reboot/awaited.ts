@@ -38,12 +38,32 @@ export function runningWork(facts: Facts, node: ApiNode): string | undefined {
   return facts.backsUp && node.ManagerStatus ? "a backup of the cluster runs" : undefined;
 }
 
-/** A service that is not well must keep the replicas that it has. Those of a crash loop come and go. */
-export function enoughIn({ verdicts, problems }: Facts): Reboot["enough"] {
-  const loops = problems.flatMap(({ kind, services }) => (kind === "crash-loop" ? services : []));
+/** A service in the middle of a start or an update has fewer replicas than it must keep. */
+export function toFinish(facts: Facts, node: ApiNode): string | undefined {
+  const here = servicesOn(facts, node).map(({ ID }) => ID);
+  const changing = facts.verdicts.find(
+    ({ id, state }) => here.includes(id) && (state === "starting" || state === "updating"),
+  );
+  return runningWork(facts, node) ?? (changing && describeVerdict(changing));
+}
+
+/**
+ * A service that is not well must keep the replicas that it has. In a crash loop, those are the ones
+ * that have run since before the loop.
+ */
+export function enoughIn({ verdicts, problems, tasks }: Facts): Reboot["enough"] {
+  const steady = (id: string, sinceMs: number): number =>
+    tasks.filter(
+      ({ ServiceID, DesiredState, Status: { State, Timestamp = "" } }) =>
+        ServiceID === id &&
+        [DesiredState, State].every((state) => state === "running") &&
+        Date.parse(Timestamp) < sinceMs,
+    ).length;
   return Object.fromEntries([
     ...verdicts.flatMap(({ id, state, ready }) => (state === "well" ? [] : [[id, ready]])),
-    ...loops.map(({ id }) => [id, 0]),
+    ...problems.flatMap(({ kind, services, startedMs }) =>
+      kind === "crash-loop" ? services.map(({ id }) => [id, steady(id, startedMs)]) : [],
+    ),
   ]);
 }
 
@@ -57,7 +77,9 @@ export function unwellServices(facts: Facts, { enough }: Reboot): readonly strin
       .map(describeVerdict),
     // A service in a crash loop looks well between two crashes.
     ...facts.problems.flatMap(({ kind, services, title }) =>
-      kind === "crash-loop" && lacks(services[0]?.id) ? title : [],
+      kind === "crash-loop" && !((services[0]?.id ?? "") in enough) && lacks(services[0]?.id)
+        ? title
+        : [],
     ),
   ];
 }

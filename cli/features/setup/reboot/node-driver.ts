@@ -28,6 +28,8 @@ interface Run {
   readonly apis: readonly ApiClient[];
   /** The cluster for which the plan was shown. */
   readonly agreed: Facts;
+  /** The ids of the services that end or leave their data, according to that plan. */
+  readonly losses: readonly string[];
   readonly queued: Reboot;
   readonly key: string;
   readonly timeoutMs: number;
@@ -58,6 +60,8 @@ export class NodeReboot implements Turn<Facts> {
   #managers: RebootManagers;
   #reboot: Reboot;
   #show: Show = () => {};
+  /** True once this run or an earlier one may have started apt. */
+  #hasBegunApt: boolean;
 
   constructor(context: CliContext, run: Run, node: ApiNode, machine: Machine) {
     this.#context = context;
@@ -66,6 +70,7 @@ export class NodeReboot implements Turn<Facts> {
     this.#machine = machine;
     this.#managers = this.#managersFor(context);
     this.#reboot = { ...(rebootOf(node.Spec) ?? run.queued), runMs: run.queued.runMs };
+    this.#hasBegunApt = this.#reboot.upgrade && this.#reboot.step === "stopping";
   }
 
   async take(show: Show): Promise<Taken<Facts>> {
@@ -75,7 +80,8 @@ export class NodeReboot implements Turn<Facts> {
       !ifNeeded || says(this.#machine, NEEDS_REBOOT);
     this.#show = (text) => show(text && escapedLine(text));
     if (!isAt("queued")) await this.#unlock();
-    if (isAt("postponed")) {
+    // The leader writes `returning` at any new session, also after a short loss of the network.
+    if (isAt("postponed") || (isAt("returning") && !(await says(this.#machine, HAS_REBOOTED)))) {
       await this.#wait(0, (facts, node) => awaited.toReturn(facts, node, this.#reboot));
       await this.#update(this.#run.queued);
       this.#reboot = this.#run.queued;
@@ -111,8 +117,15 @@ export class NodeReboot implements Turn<Facts> {
   }
 
   async #drain(): Promise<void> {
-    const facts = await this.#wait(0, awaited.runningWork);
-    const { waits, ends } = await this.#managers.forecast(facts, this.node, this.#reboot);
+    const facts = await this.#wait(0, awaited.toFinish);
+    const { waits, ends, losses } = await this.#managers.forecast(facts, this.node, this.#reboot);
+    const unasked = facts.services.find(
+      ({ ID }) => losses.includes(ID) && !this.#run.losses.includes(ID),
+    );
+    if (unasked !== undefined) {
+      const name = escapedLine(unasked.Spec.Name ?? unasked.ID);
+      throw new CliError(EXIT.failed, `${name} would end or leave its data, unlike in the plan`);
+    }
     const enough = { ...awaited.enoughIn(facts), ...Object.fromEntries(ends.map((id) => [id, 0])) };
     await this.#write({ step: "leaving", waits, keeps: waits, enough });
   }
@@ -124,6 +137,7 @@ export class NodeReboot implements Turn<Facts> {
     await this.#write({});
     signal.throwIfAborted();
     signal.addEventListener("abort", tell);
+    this.#hasBegunApt = true;
     await upgradeSystem(this.#machine, "install", { onLine, signal: IGNORES_CTRL_C });
     signal.removeEventListener("abort", tell);
     // A new Node.js or engine makes the node connect again, and a backup may have begun.
@@ -143,7 +157,9 @@ export class NodeReboot implements Turn<Facts> {
     await this.#onMachine(LOGIN_PAUSE_MS, async () => {
       await connect(this.#context, machine);
       if (await says(machine, HAS_REBOOTED)) return undefined;
-      await machine.run(REBOOT);
+      const [, node] = await this.#look();
+      // After that step, the node has its tasks again.
+      if (rebootOf(node.Spec)?.step === "rebooting") await machine.run(REBOOT);
       return "it has not shut down";
     });
     await this.#unlock();
@@ -215,7 +231,7 @@ export class NodeReboot implements Turn<Facts> {
   /** apt outlasts a broken connection. */
   async #mayInstall(signal: AbortSignal): Promise<boolean> {
     const asked =
-      this.#reboot.upgrade && (await orMachineError(this.#machine.run(APT_RUNS, { signal })));
+      this.#hasBegunApt && (await orMachineError(this.#machine.run(APT_RUNS, { signal })));
     return asked && (asked instanceof MachineError || asked.code === 0);
   }
 

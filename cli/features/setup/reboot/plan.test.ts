@@ -194,6 +194,7 @@ describe("the forecast", () => {
     expect(forecastOf(facts, a, drained)).toEqual({
       waits: ["db", "once", "nightly", "pg", "etcd"],
       ends: ["once"],
+      losses: ["once", "cache"],
       gaps: [
         "cache starts elsewhere, without its data",
         "db is down until the node is back",
@@ -301,6 +302,23 @@ describe("a node waits", () => {
     expect(why(on("a", 1), on("b", 2))).toBe("web does not run elsewhere yet");
     expect(why(on("a", 1), on("c", 2, "starting"))).toContain("1 of 3");
     expect(why(on("a", 1), on("c", 2))).toBeUndefined();
+  });
+
+  test("for a service that starts, before it counts its replicas", () => {
+    const facts = withTasks(task("db", "c"), task("web", "b", "starting"));
+    expect(awaited.toFinish(facts, b)).toContain("web is starting");
+    expect(awaited.toFinish(facts, c)).toBeUndefined();
+  });
+
+  test("for the replicas that have run since before their service's crash loop", () => {
+    const since = (node: string, ms: number) => ({
+      ...task("web", node),
+      Status: { State: "running", Timestamp: new Date(ms).toISOString() },
+    });
+    const loop = { kind: "crash-loop", startedMs: 500, services: [{ id: "web" }] };
+    const tasks = [since("a", 100), since("b", 200), since("c", 900)];
+    const facts = factsOf({ services: [replicated("web", 3)], tasks, problems: [loop] });
+    expect(awaited.enoughIn(facts)).toEqual({ web: 2 });
   });
 
   test("not for a service without a ready replica", () => {

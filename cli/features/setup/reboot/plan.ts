@@ -162,6 +162,8 @@ export interface Forecast {
   readonly waits: readonly string[];
   /** The ids of the services whose restart policy starts no other task. */
   readonly ends: readonly string[];
+  /** The ids of the services that end or leave their data. The operator must have agreed to that. */
+  readonly losses: readonly string[];
   readonly gaps: readonly string[];
 }
 
@@ -175,7 +177,7 @@ export function forecastOf(
   const users = facts.volumes.flatMap(({ NodeID, Services }) =>
     NodeID === node.ID ? Services : [],
   );
-  const [waits, ends, gaps]: [string[], string[], string[]] = [[], [], []];
+  const [waits, ends, left, gaps]: [string[], string[], string[], string[]] = [[], [], [], []];
   for (const service of facts.services) {
     const { ID, Spec } = service;
     const own = here.filter(({ ServiceID }) => ServiceID === ID).length;
@@ -189,15 +191,21 @@ export function forecastOf(
     if (Spec.TaskTemplate?.RestartPolicy?.Condition === "none") {
       ends.push(ID);
       tell("ends there, and its restart policy starts no other task");
-    } else if (leaves && (drained.Warnings?.length || writesFolder(service)))
+    } else if (leaves && (drained.Warnings?.length || writesFolder(service))) {
+      left.push(ID);
       tell("starts elsewhere, without its data");
-    else if (!leaves && ready <= own) tell("is down until the node is back");
+    } else if (!leaves && ready <= own) tell("is down until the node is back");
     else if (primaries.includes(service)) tell("is down until another of its tasks takes over");
     else if (!leaves) tell(`runs ${ready - own} of ${wanted} replicas`);
     else if (ready <= own && drained.UpdateRules.Order === "stop-first")
       tell("is down until it has started elsewhere");
   }
-  return { waits, ends, gaps: [...gaps.sort(), ...siteGaps(facts, node)] };
+  return {
+    waits,
+    ends,
+    losses: [...ends, ...left],
+    gaps: [...gaps.sort(), ...siteGaps(facts, node)],
+  };
 }
 
 /** The docker CLI's bind mounts have no home, so nothing keeps their task on its node. */

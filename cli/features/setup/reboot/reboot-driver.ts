@@ -82,8 +82,10 @@ async function carryOut(
   const turns = [];
   for (const node of nodes) {
     const step = rebootOf(node.Spec)?.step;
-    const { gaps } = step ? { gaps: [] } : await managers.forecast(cluster, node, queued);
-    turns.push({ node, address: machines.get(node.ID)?.address.text ?? "", gaps });
+    const hasTasks = step === undefined || step === "finishing" || step === "postponed";
+    const forecast = hasTasks ? await managers.forecast(cluster, node, queued) : undefined;
+    const { gaps = [], losses = [] } = forecast ?? {};
+    turns.push({ node, address: machines.get(node.ID)?.address.text ?? "", gaps, losses });
   }
   context.write(planText(cluster, turns, options, key !== ""));
   if (options.dryRun) return;
@@ -103,6 +105,7 @@ async function carryOut(
     ...options,
     apis: [...own, entry.api],
     agreed: cluster,
+    losses: turns.flatMap(({ losses }) => losses),
     queued,
     key,
     aheadMs,

@@ -155,6 +155,14 @@ describe("the problems of a reboot", () => {
     expect(cluster.problems()).toEqual([]);
   });
 
+  test("do not hide the loss of a node whose reboot is postponed", async () => {
+    const cluster = await ProblemCluster.withManagers();
+    await update(cluster, (spec) => withReboot(spec, rebootAt("postponed")), "d");
+    await cluster.setState("d", "down");
+    await cluster.run(90);
+    expect(cluster.problems().map(({ kind }) => kind)).toContain("lost-node");
+  });
+
   test("do not hide another service's crashes, or another node's loss", async () => {
     const cluster = await rebooting("d");
     cluster.crashEvery("a", 1_000);
