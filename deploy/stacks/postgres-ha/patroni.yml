@@ -13,7 +13,8 @@ bootstrap:
     ttl: 20
     loop_wait: 1
     retry_timeout: 6
-    # A commit waits for one of the standbys, also if there is none.
+    # A commit waits for one of the standbys, also if there is none. Keep this on: new members
+    # become healthy only with it.
     synchronous_mode: quorum
     synchronous_mode_strict: true
     # The standby that is ahead has every confirmed commit, so no lag forbids its promotion.

@@ -156,8 +156,9 @@ const twoLost: Step = async (db) => {
 
   await db.type("skep service scale pg_etcd=0");
   await db.type(`skep volume forget ${all.filter((one) => !own.includes(one)).join(" ")}`);
+  await db.type("skep service rm pg_etcd");
   await db.type(`skep volume rm ${own.find((one) => one.includes("etcd"))}`);
-  await db.type("skep service scale pg_etcd=3");
+  await db.type("skep up pg");
   await eventually("both new members follow", ELECTION_MS, () => db.whole().then(() => true));
   await db.has(confirmed);
   // The last member may lack the writes of the last moment.
