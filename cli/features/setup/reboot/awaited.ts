@@ -1,6 +1,6 @@
 /** Says what each step of a node's reboot still waits for. Undefined lets the next step begin. */
 
-import type { ApiNode, ApiService } from "../../../../shared/domain/api/api-types.ts";
+import type { ApiNode, ApiService, ApiTask } from "../../../../shared/domain/api/api-types.ts";
 import {
   atStep,
   queuedRebootOf,
@@ -38,33 +38,45 @@ export function runningWork(facts: Facts, node: ApiNode): string | undefined {
   return facts.backsUp && node.ManagerStatus ? "a backup of the cluster runs" : undefined;
 }
 
-/** A service in the middle of a start or an update has fewer replicas than it must keep. */
+/**
+ * A service in the middle of a start or an update has fewer replicas than it must keep. One that
+ * has a problem or a paused update may never get further.
+ */
 export function toFinish(facts: Facts, node: ApiNode): string | undefined {
-  const here = servicesOn(facts, node).map(({ ID }) => ID);
+  const troubled = facts.problems.flatMap(({ kind, services }) =>
+    kind === "reboot" ? [] : services.map(({ id }) => id),
+  );
+  const advancing = servicesOn(facts, node).flatMap(({ ID, UpdateStatus }) =>
+    troubled.includes(ID) || UpdateStatus?.State?.endsWith("paused") ? [] : ID,
+  );
   const changing = facts.verdicts.find(
-    ({ id, state }) => here.includes(id) && (state === "starting" || state === "updating"),
+    ({ id, state }) => advancing.includes(id) && (state === "starting" || state === "updating"),
   );
   return runningWork(facts, node) ?? (changing && describeVerdict(changing));
 }
 
-/**
- * A service that is not well must keep the replicas that it has. In a crash loop, those are the ones
- * that have run since before the loop.
- */
-export function enoughIn({ verdicts, problems, tasks }: Facts): Reboot["enough"] {
-  const steady = (id: string, sinceMs: number): number =>
-    tasks.filter(
-      ({ ServiceID, DesiredState, Status: { State, Timestamp = "" } }) =>
-        ServiceID === id &&
-        [DesiredState, State].every((state) => state === "running") &&
-        Date.parse(Timestamp) < sinceMs,
-    ).length;
-  return Object.fromEntries([
-    ...verdicts.flatMap(({ id, state, ready }) => (state === "well" ? [] : [[id, ready]])),
-    ...problems.flatMap(({ kind, services, startedMs }) =>
-      kind === "crash-loop" ? services.map(({ id }) => [id, steady(id, startedMs)]) : [],
-    ),
-  ]);
+/** Counts a service's running tasks whose slot has had no crash since this time. */
+function steadyReplicas({ tasks }: Facts, id: string, sinceMs: number): number {
+  const own = tasks.filter(({ ServiceID }) => ServiceID === id);
+  const slotOf = ({ Slot, NodeID }: ApiTask): unknown => Slot || NodeID;
+  const crashed = own
+    .filter(({ Status }) => Status.State === "failed" || Status.State === "complete")
+    .filter(({ Status }) => Date.parse(Status.Timestamp ?? "") >= sinceMs)
+    .map(slotOf);
+  const running = own.filter(({ Status }) => Status.State === "running").map(slotOf);
+  return new Set(running.filter((slot) => !crashed.includes(slot))).size;
+}
+
+/** A service that is not well must keep the replicas that it has, except those of a crash loop. */
+export function enoughIn(facts: Facts): Reboot["enough"] {
+  const loops = facts.problems.filter(({ kind }) => kind === "crash-loop");
+  return Object.fromEntries(
+    facts.verdicts.flatMap(({ id, state, ready }) => {
+      const loop = loops.find(({ services }) => services.some((one) => one.id === id));
+      if (loop) return [[id, Math.min(ready, steadyReplicas(facts, id, loop.startedMs))]];
+      return state === "well" ? [] : [[id, ready]];
+    }),
+  );
 }
 
 export function unwellServices(facts: Facts, { enough }: Reboot): readonly string[] {

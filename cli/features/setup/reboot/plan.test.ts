@@ -310,13 +310,24 @@ describe("a node waits", () => {
     expect(awaited.toFinish(facts, c)).toBeUndefined();
   });
 
-  test("for the replicas that have run since before their service's crash loop", () => {
-    const since = (node: string, ms: number) => ({
-      ...task("web", node),
-      Status: { State: "running", Timestamp: new Date(ms).toISOString() },
+  test("not for an update that is paused, or a start that is a problem", () => {
+    const facts = withTasks(task("db", "c"), task("web", "b", "starting"));
+    const problems = [{ kind: "failing-check", services: [{ id: "web" }] }];
+    const services = facts.services.map((one) => ({ ...one, UpdateStatus: { State: "paused" } }));
+    expect(awaited.toFinish({ ...facts, problems }, b)).toBeUndefined();
+    expect(awaited.toFinish({ ...facts, services }, b)).toBeUndefined();
+  });
+
+  test("for the replicas that a crash loop spares, also after they have moved", () => {
+    const inSlot = (Slot: number, State: string, ms: number) => ({
+      ...task("web", "abc"[Slot - 1], State),
+      ID: `${Slot} ${State}`,
+      Slot,
+      Status: { State, Timestamp: new Date(ms).toISOString() },
     });
     const loop = { kind: "crash-loop", startedMs: 500, services: [{ id: "web" }] };
-    const tasks = [since("a", 100), since("b", 200), since("c", 900)];
+    const running = [1, 2, 3].map((slot) => inSlot(slot, "running", 900));
+    const tasks = [...running, inSlot(1, "failed", 100), inSlot(3, "failed", 800)];
     const facts = factsOf({ services: [replicated("web", 3)], tasks, problems: [loop] });
     expect(awaited.enoughIn(facts)).toEqual({ web: 2 });
   });

@@ -19,7 +19,7 @@ import { oneAtATime, refusing } from "../upgrade/turns-driver.ts";
 import { RebootManagers } from "./cluster-driver.ts";
 import { LOGIN_PAUSE_MS, NodeReboot, says } from "./node-driver.ts";
 import { choose, hasFewManagers, inRebootOrder, planText, type RebootOptions } from "./plan.ts";
-import { NEEDS_REBOOT, PURPOSE } from "./scripts.ts";
+import { HAS_REBOOTED, NEEDS_REBOOT, PURPOSE } from "./scripts.ts";
 
 export const refuse: (obstacles: readonly string[]) => void = refusing("reboot");
 
@@ -82,10 +82,12 @@ async function carryOut(
   const turns = [];
   for (const node of nodes) {
     const step = rebootOf(node.Spec)?.step;
-    const hasTasks = step === undefined || step === "finishing" || step === "postponed";
+    const machine = machines.get(node.ID);
+    const isUnbooted = step === "returning" && machine && !(await says(machine, HAS_REBOOTED));
+    const hasTasks = !step || step === "finishing" || step === "postponed" || isUnbooted;
     const forecast = hasTasks ? await managers.forecast(cluster, node, queued) : undefined;
     const { gaps = [], losses = [] } = forecast ?? {};
-    turns.push({ node, address: machines.get(node.ID)?.address.text ?? "", gaps, losses });
+    turns.push({ node, address: machine?.address.text ?? "", gaps, losses });
   }
   context.write(planText(cluster, turns, options, key !== ""));
   if (options.dryRun) return;
