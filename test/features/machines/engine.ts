@@ -95,12 +95,15 @@ export async function breaksPodman(stage: Stage): Promise<void> {
   const web = { ...SERVER, ports: ["8083:80"] };
   await ok(stage.skepIn(stage.project("rules", { services: { web } }), "up"));
   const id = await worker.engine("ps", "-q", "-f", "name=rules_web");
+  // Podman's containers lack NET_RAW, so the machine's root pings from the task's network.
+  const pid = await worker.engine("inspect", "-f", "{{.State.Pid}}", id);
+  const ping = [`/proc/${pid}/root/bin/busybox`, "ping", "-c1", "-W3", ROUTER_ADDRESS];
   await worker.runOk("nft", "flush", "ruleset");
   const { next } = await problemOf(stage, /engine of b has lost its firewall rules/, SOON_MS);
   await worker.runOk("sh", "-c", next.command);
   await stage.well(SOON_MS);
   await eventually("the task has its networks", SOON_MS, async () => {
-    await worker.engine("exec", id, "ping", "-c1", "-W3", ROUTER_ADDRESS);
+    await worker.runOk("nsenter", "-t", pid, "-n", ...ping);
     await worker.engine("exec", id, "wget", "-q", "-T3", "-O-", "http://web/");
     for (const { station } of [manager, worker])
       await laptop.runOk("curl", "-fsS", "-m", "3", `http://${station.address}:8083/`);
