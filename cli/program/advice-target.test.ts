@@ -65,15 +65,14 @@ test("a migration's docker commands stay with the Swarm", () => {
   );
 });
 
-test("a login's context goes only on the commands that the login can run", async () => {
+test("a command that only root may run goes over ssh, and not through a login", async () => {
   const env = newEnv();
   const tls = { "ca.pem": "", "cert.pem": "", "key.pem": "" };
   await writeContext("skep", "tcp://a.example:2378", env, tls);
   const own = adviserFor({ context: "skep" }, env, false);
-  const gift = "An admin gives it with skep access update jane --stack a.";
   for (const [text, expected] of [
     ["skep access confirm", "skep -H ssh://root@a.example access confirm"],
-    [`${gift} Then run skep up`, `${gift} Then run skep --context skep up`],
+    ["Then run skep up", "Then run skep --context skep up"],
   ])
     expect([own(text), own(expected)]).toEqual([expected, expected]);
 });

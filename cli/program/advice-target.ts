@@ -20,8 +20,6 @@ const OF_SKEP = Object.values(HEADINGS).join(" ").split(" ");
 const FOR_A_MANAGER = /^`skep\s(?:join-token|unlock-key)/;
 /** A sentence sends the reader to another machine than the one that was asked. */
 const ELSEWHERE = /^[^`\n]*` there\b/;
-/** A sentence tells a login what somebody else must run. */
-const FOR_AN_ADMIN = /\ban admin\b(?!.*\. )/i;
 /** No login may run these. */
 const OF_ROOT = ["access confirm"];
 /** skep has these too, and needs neither a docker CLI nor the context's own manager. */
@@ -56,7 +54,6 @@ export function adviserFor(
       if (isOneOf(rest, UNTOUCHED) || FOR_A_MANAGER.test(text.slice(at - 1))) return found;
       const before = text.slice(text.lastIndexOf("\n", at) + 1, at);
       if (ELSEWHERE.test(rest) || ARGUMENT.test(before)) return found;
-      if (loginHost && FOR_AN_ADMIN.test(before)) return found;
       if (loginHost && isOneOf(rest, OF_ROOT))
         return `skep ${flagsText({ host: `ssh://root@${loginHost}` })}`;
       if (program === "skep" && isOneOf(rest, OF_SKEP)) return skep;
