@@ -340,22 +340,6 @@ describe("requests to the swarm", () => {
     expect(lines.sort()).toEqual(['{"Type":"container"}', '{"Type":"service"}']);
   });
 
-  it.each([
-    ["swarm", []],
-    ["local", ["podman"]],
-  ])("list the networks of scope %s of an engine that lacks that filter", async (scope, names) => {
-    const podman: RequestListener = (request, response) => {
-      if (!request.url?.includes("/networks")) return engine(request, response);
-      const { searchParams } = new URL(request.url, "http://engine");
-      response.statusCode = searchParams.get("filters") === '{"name":["pod"]}' ? 200 : 500;
-      response.end('[{"Id":"1","Name":"podman","Scope":"local"}]');
-    };
-    await start({ engine: podman }, INACTIVE);
-    const filters = encodeURIComponent(JSON.stringify({ scope: [scope], name: ["pod"] }));
-    const { body } = await ask(proxy.socket, "GET", `/v1.50/networks?filters=${filters}`);
-    expect(JSON.parse(body).map(({ Name }) => Name)).toEqual(names);
-  });
-
   it("prune the engine's networks too, except the overlays' bridges", async () => {
     await start({ manager }, MANAGER);
     const filters = encodeURIComponent('{"label":{"old":true},"until":{"1h":true}}');

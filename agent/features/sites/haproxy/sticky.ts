@@ -12,12 +12,14 @@ const has = (name: string): string => `{ var(txn.${name}) -m found }`;
 
 const OTHER_VERSION = `!{ var(txn.answer),field(2,.),${OF_BACKEND},strcmp(txn.version) -m int eq 0 }`;
 
+const cookieField = (field: number): string => `var(txn.cookie),field(${field},.),${OF_BACKEND}`;
+
 export const FIND_PINNED: string = `${readSetting("sticky", "site")}
   http-request set-var(txn.pinned) be_name if ${has("site")}
   http-request set-var(txn.cookie) var(txn.seen) if ${has("site")} ${hasCookieOf("site")}
-  http-request set-var(txn.count) var(txn.cookie),field(2,.),${OF_BACKEND},set-var(txn.version),${PIN}
+  http-request set-var(txn.count) ${cookieField(2)},set-var(txn.version),${PIN}
   http-request set-var(txn.server) rand,mod(txn.count),concat(/,txn.version),${PIN} if ${has("count")}
-  http-request set-var(txn.server) var(txn.cookie),field(3,.),${OF_BACKEND},${PIN}`;
+  http-request set-var(txn.server) ${cookieField(3)},${PIN}`;
 
 /** These come last of the rules for responses. */
 export const SET_STICKY_COOKIE: string = `http-response set-var(txn.answer) srv_name,${OF_BACKEND},${PIN} if ${has("site")}
