@@ -32,6 +32,11 @@ test.each([
   await expect(client.stream("GET", "/x", {}, never)).rejects.toThrow("no such thing");
 });
 
+test.each(["\n", "OK\n"])("takes Podman's answer %j for a success", async (answer) => {
+  const client = await engine((_, response) => response.end(answer));
+  expect(await client.call("POST", "/networks/n/connect", {}, never)).toBeUndefined();
+});
+
 test("gives up on a silent engine, and when the signal aborts", async () => {
   const client = await engine(() => {});
   const late = client.call("GET", "/x", { timeoutMs: 50 }, never);

@@ -116,8 +116,8 @@ export class EngineClient {
     const status = statusOf(response);
     if (request.expected?.includes(status)) return undefined as T;
     if (status >= 400) throw refusal(status, answer);
-    // Podman answers some calls with an empty line.
-    return (answer.trim() === "" ? undefined : JSON.parse(answer)) as T;
+    // Podman answers some calls with an empty line, or with a bare OK.
+    return (["", "OK"].includes(answer.trim()) ? undefined : JSON.parse(answer)) as T;
   }
 
   /** Returns the answer as a stream on its own connection. Aborting the signal ends the stream. */
