@@ -97,7 +97,7 @@ const emptyEtcd: Step = async (db) => {
 const failover: Step = async (db) => {
   const host = await db.primaryAwayFromClient();
   await db.type("skep service scale pg_db=1");
-  const [primary] = await db.members();
+  const primary = (await db.members()).find((one) => one.host === host);
   // While etcd names a standby that has all commits, that one takes over without a command.
   await eventually("etcd names no standby", SETTLE_MS, async () =>
     (await logOf(primary))
