@@ -10,7 +10,7 @@ import {
 } from "../../../../shared/domain/nodes/node-reboot.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
 import { awaitedBy } from "../../../../shared/domain/verdict/facts.ts";
-import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
+import { describeVerdict, PROBLEMS_OF_TASKS } from "../../../../shared/domain/verdict/verdict.ts";
 import { edgesWith } from "../../../../shared/features/sites/floating/address-report.ts";
 import { isJob } from "../../../api/api-verdict.ts";
 import { stopOrder } from "../../stop/order.ts";
@@ -40,11 +40,11 @@ export function runningWork(facts: Facts, node: ApiNode): string | undefined {
 
 /**
  * A service in the middle of a start or an update has fewer replicas than it must keep. One that
- * has a problem or a paused update may never get further.
+ * has failing tasks or a paused update may never get further.
  */
 export function toFinish(facts: Facts, node: ApiNode): string | undefined {
   const troubled = facts.problems.flatMap(({ kind, services }) =>
-    kind === "reboot" ? [] : services.map(({ id }) => id),
+    PROBLEMS_OF_TASKS.includes(kind) ? services.map(({ id }) => id) : [],
   );
   const advancing = servicesOn(facts, node).flatMap(({ ID, UpdateStatus }) =>
     troubled.includes(ID) || UpdateStatus?.State?.endsWith("paused") ? [] : ID,

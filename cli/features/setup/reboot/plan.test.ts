@@ -316,6 +316,8 @@ describe("a node waits", () => {
     const services = facts.services.map((one) => ({ ...one, UpdateStatus: { State: "paused" } }));
     expect(awaited.toFinish({ ...facts, problems }, b)).toBeUndefined();
     expect(awaited.toFinish({ ...facts, services }, b)).toBeUndefined();
+    const unrelated = [{ ...problems[0], kind: "left-data" }];
+    expect(awaited.toFinish({ ...facts, problems: unrelated }, b)).toContain("web is starting");
   });
 
   test("for the replicas that a crash loop spares, also after they have moved", () => {
