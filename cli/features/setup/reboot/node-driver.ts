@@ -119,11 +119,11 @@ export class NodeReboot implements Turn<Facts> {
   async #drain(): Promise<void> {
     const facts = await this.#wait(0, awaited.toFinish);
     const { waits, ends, losses } = await this.#managers.forecast(facts, this.node, this.#reboot);
-    const unasked = facts.services.find(
+    const unplanned = facts.services.find(
       ({ ID }) => losses.includes(ID) && !this.#run.losses.includes(ID),
     );
-    if (unasked !== undefined) {
-      const name = escapedLine(unasked.Spec.Name ?? unasked.ID);
+    if (unplanned !== undefined) {
+      const name = escapedLine(unplanned.Spec.Name ?? unplanned.ID);
       throw new CliError(EXIT.failed, `${name} would end or leave its data, unlike in the plan`);
     }
     const enough = { ...awaited.enoughIn(facts), ...Object.fromEntries(ends.map((id) => [id, 0])) };
