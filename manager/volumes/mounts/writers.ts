@@ -52,10 +52,11 @@ export function otherWriterOf(
     const isAlike =
       programOf(imageOf(spec), spec.Name) === programOf(imageOf(other.spec), other.spec.Name);
     const isSameCommand = isSame(commandOf(spec), commandOf(other.spec));
-    if ((origin === "same" && isNew) || (origin !== "other" && isAlike && isSameCommand))
+    const isSimilar = isAlike || theirs.target === storage.target;
+    const isReplaced = origin === "same" && isNew;
+    if ((isReplaced && isSimilar) || (origin !== "other" && isAlike && isSameCommand))
       return { other, sign: "renamed" };
-    if (origin !== "other" && isNew && (isAlike || theirs.target === storage.target))
-      return { other, sign: "orphan" };
+    if (isReplaced || (origin !== "other" && isNew && isSimilar)) return { other, sign: "orphan" };
     const isTwin = imageAndCommandOf(spec) === imageAndCommandOf(other.spec);
     return isTwin && writesAlone(other.spec, theirs) ? { other, sign: "twin" } : [];
   });

@@ -24,6 +24,15 @@ describe("a rename", () => {
     expect([shop.cluster.nodeOf("shop_pg"), shop.problems()]).toEqual([where, []]);
   });
 
+  test("is only a doubt if another program has the volume at another path", async () => {
+    const shop = await openShop();
+    await shop.up([app("upload", ["files:/in"])]);
+    const next = [app("scan", ["files:/scan"], { Image: "other:2" })];
+    expect((await shop.up(next, { guard: "refuse" })).refused).toMatch(/shop_upload.*--prune/);
+    const { refused, warned } = await shop.up(next);
+    expect([refused, warned]).toEqual(["", expect.stringMatching(/shop_upload.*--prune/)]);
+  });
+
   test("of a global service waits too", async () => {
     const shop = await openShop();
     const global = (name) => [{ ...app(name, ["data:/db"]), Mode: { Global: {} } }];
