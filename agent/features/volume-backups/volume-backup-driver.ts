@@ -17,7 +17,7 @@ import {
 import type { MeasuredSnapshot } from "../../../shared/features/volume-backups/size-drop.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { reach, realPathOf } from "../../paths/look-driver.ts";
+import { findMountInside, reach, realPathOf } from "../../paths/look-driver.ts";
 import type { Runtime } from "../../runtime/runtime.ts";
 import { folderIdOf } from "../../volumes/folder-driver.ts";
 import { refusal, VolumeStore } from "../../volumes/volume-store-driver.ts";
@@ -88,6 +88,12 @@ export class VolumeBackup {
     if (volume.hasBackup && backup.#parent === undefined) {
       backup.warnings.push(
         `the repository has no earlier backup of ${titleOf(volume.name)}, although there was one. If it is a folder, check that its disk is mounted`,
+      );
+    }
+    const point = await findMountInside(path);
+    if (point !== undefined) {
+      backup.warnings.push(
+        `the backup of ${titleOf(volume.name)} leaves out the file system at ${point}. Give that a mount of its own in the service`,
       );
     }
     return backup;

@@ -21,7 +21,7 @@ import { parseAccess } from "../../../shared/features/volume-backups/repository.
 import { systemClock } from "../../../shared/node/clock.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import { condaProgram, lacksConda } from "../../lib/hosts/conda.ts";
-import { unavailable } from "../../lib/machine.ts";
+import { isRoot, unavailable } from "../../lib/machine.ts";
 import { describeTree, shell } from "./node-pair.ts";
 
 const PASSWORD = "open sesame \n\n";
@@ -90,6 +90,16 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
     shell(volume, "find . -mindepth 1 -delete");
     await backUpData({ hasBackup: true });
     expect(describeTree(await restore(snapshots[0]))).toEqual(before);
+  });
+
+  test.runIf(isRoot())("warns of a file system inside the volume", async () => {
+    shell(volume, "mkdir wal; mount -t tmpfs wal wal");
+    try {
+      const { message } = await backUpData();
+      expect(message).toContain(`leaves out the file system at ${volume}/wal`);
+    } finally {
+      shell(volume, "umount wal");
+    }
   });
 
   test("says how it was taken, and gives single files and folders back", async () => {

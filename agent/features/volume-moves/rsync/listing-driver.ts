@@ -1,11 +1,8 @@
 /** Lists a volume from inside a sandbox, where a task's links can't lead the walk astray. */
 import { createHash } from "node:crypto";
-import { readFile } from "node:fs/promises";
 import { createInterface } from "node:readline";
-import { mountInside } from "../../../../shared/domain/volumes/mount-table.ts";
-import { hostRoot } from "../../../../shared/node/host-root.ts";
 import { show } from "../../../../shared/util/document.ts";
-import { realPathOf } from "../../../paths/look-driver.ts";
+import { findMountInside } from "../../../paths/look-driver.ts";
 import { refusal, type VolumeFolder } from "../../../volumes/volume-store-driver.ts";
 import { type ChangeFinder, LIST_COMMAND } from "./changes.ts";
 import { RecordReader } from "./record-stream-driver.ts";
@@ -55,15 +52,8 @@ export async function listVolume(listing: Listing, signal: AbortSignal): Promise
 }
 
 /** Refuses a volume that has another file system inside. Its tasks see those files, and rsync does not. */
-export async function requireNoMount({
-  sandbox,
-  volume,
-}: Pick<Listing, "sandbox" | "volume">): Promise<void> {
-  // In a container, the path has no links, and leads through the host's first process.
-  const [pid, folder] = sandbox.host.isInContainer
-    ? ["1", volume.path.slice(hostRoot().length)]
-    : ["self", await realPathOf(volume.path)];
-  const point = mountInside(await readFile(`/proc/${pid}/mountinfo`, "utf8"), folder);
+export async function requireNoMount({ volume }: Pick<Listing, "volume">): Promise<void> {
+  const point = await findMountInside(volume.path);
   if (point === undefined) return;
   throw refusal(
     `a file system is mounted at ${point}, inside volume ${volume.name}, and would stay behind. Copy its files into the volume, and unmount it`,
