@@ -73,7 +73,7 @@ export function hindering(problems: readonly Problem[], services: readonly Await
   const late = new Set(services.filter(({ hasArrived }) => !hasArrived).map(({ id }) => id));
   return problems.filter(
     ({ kind, services: named }) =>
-      [...PROBLEMS_OF_TASKS, "lost-node", "reboot", "engine"].includes(kind) &&
+      [...PROBLEMS_OF_TASKS, "lost-node", "reboot"].includes(kind) &&
       named.some(({ id }) => late.has(id)),
   );
 }

@@ -23,8 +23,8 @@ export function registerUpgrade(program: Command, context: CliContext): void {
     .command("upgrade")
     .summary("Upgrade Skep on all nodes, one at a time")
     .description(
-      "Back up the cluster, and install this version of Skep over ssh: on the followers, the " +
-        "leader, and then the workers. Containers keep running. It stops at the first node that " +
+      "Install this version of Skep over ssh: on the followers, the leader, and then the " +
+        "workers. Containers keep running. It stops at the first node that " +
         "is not well, and rolls back a package that does not start. Run it again to go on.",
     )
     .argument("[machine...]", "[USER@]HOST[:PORT] of nodes whose address Skep can't guess")
