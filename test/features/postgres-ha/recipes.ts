@@ -131,9 +131,11 @@ const failover: Step = async (db) => {
   return "without the last primary, the standby that is ahead is promoted by hand";
 };
 
-const twoLost: Step = async (db) => {
+async function twoLost(db: Database, last: "the primary" | "a standby"): Promise<string> {
   const { stage } = db;
   const [left, ...lost] = stage.hosts.nodes;
+  if (last === "a standby") await db.primaryAwayFromClient();
+  else await db.switchTo((await db.members()).find(({ host }) => host === left));
   const own = (await left.engine("volume", "ls", "-q")).match(/^pg_(db|etcd)\d$/gm);
   const all = ["db1", "db2", "db3", "etcd1", "etcd2", "etcd3"].map((one) => `pg_${one}`);
   const confirmed = await db.confirmed();
@@ -164,13 +166,14 @@ const twoLost: Step = async (db) => {
   // The last member may lack the writes of the last moment.
   await db.inApp("truncate", "--size", "0", "/data/confirmed");
   await db.nextWrite();
-  return "after the loss of two machines, the database goes on with the third one's data";
-};
+  return `after the loss of two machines, the database goes on with the data of ${last}`;
+}
 
 export const RECIPES: Readonly<Record<string, Step>> = {
   reinit,
   passwords,
   "empty-etcd": emptyEtcd,
   failover,
-  "two-lost": twoLost,
+  "two-lost": (db) => twoLost(db, "a standby"),
+  "standbys-lost": (db) => twoLost(db, "the primary"),
 };
