@@ -52,7 +52,8 @@ export function otherWriterOf(
     const isAlike =
       programOf(imageOf(spec), spec.Name) === programOf(imageOf(other.spec), other.spec.Name);
     const isSameCommand = isSame(commandOf(spec), commandOf(other.spec));
-    const isSimilar = isAlike || theirs.target === storage.target;
+    const isSimilar =
+      isAlike || theirs.target === storage.target || imageNameOf(spec) === imageNameOf(other.spec);
     const isReplaced = origin === "same" && isNew;
     if ((isReplaced && isSimilar) || (origin !== "other" && isAlike && isSameCommand))
       return { other, sign: "renamed" };
@@ -162,6 +163,11 @@ function commandOf({ TaskTemplate }: ServiceSpec): readonly string[] {
 
 function repositoryOf(image: string): string {
   return image.replace(/(:[^/@]*)?(@.*)?$/, "");
+}
+
+/** Leaves out the publisher too, so `bitnami/redis` is `redis`. */
+function imageNameOf(spec: ServiceSpec): string {
+  return baseName(repositoryOf(imageOf(spec)));
 }
 
 /** Compose names a built image after its service, so a rename changes that too. */

@@ -33,6 +33,13 @@ describe("a rename", () => {
     expect([refused, warned]).toEqual(["", expect.stringMatching(/shop_upload.*--prune/)]);
   });
 
+  test("is refused with another publisher's image and path", async () => {
+    const shop = await openShop();
+    await shop.up([app("redis", ["data:/bitnami/redis/data"], { Image: "bitnami/redis:7" })]);
+    const { refused } = await shop.up([app("cache", ["data:/data"], { Image: "redis:8" })]);
+    expect(refused).toMatch(/shop_redis.*--prune/);
+  });
+
   test("of a global service waits too", async () => {
     const shop = await openShop();
     const global = (name) => [{ ...app(name, ["data:/db"]), Mode: { Global: {} } }];
