@@ -1,7 +1,7 @@
 /** Looks at a user's path, and waits for one that does not answer. */
 import { readFile, realpath } from "node:fs/promises";
 import { silentPathText } from "../../shared/domain/nodes/silent-path.ts";
-import { mountInside } from "../../shared/domain/volumes/mount-table.ts";
+import { type InnerMount, mountsInside } from "../../shared/domain/volumes/mount-table.ts";
 import { followLinks, hostRoot } from "../../shared/node/host-root.ts";
 import { type SeenPath, seePath } from "../../shared/node/look-at-path.ts";
 import type { Clock } from "../../shared/util/clock.ts";
@@ -28,15 +28,18 @@ export const realPathOf: PathJob<string, string> = pathJob("real path", (path: s
   realpath(path),
 );
 
-/** Finds a file system that the host has mounted below the folder, which is as skepd reaches it. */
-export async function findMountInside(path: string): Promise<string | undefined> {
+/** Finds what the host has mounted below the folder, which is as skepd reaches it. */
+export async function findMountsInside(
+  path: string,
+  signal?: AbortSignal,
+): Promise<readonly InnerMount[]> {
   const root = hostRoot();
   // In a container, the path has no links, and leads through the host's first process.
   const [pid, folder] =
     root !== "" && path.startsWith(root)
       ? ["1", path.slice(root.length)]
-      : ["self", await realPathOf(path)];
-  return mountInside(await readFile(`/proc/${pid}/mountinfo`, "utf8"), folder);
+      : ["self", await realPathOf(path, signal)];
+  return mountsInside(await readFile(`/proc/${pid}/mountinfo`, "utf8"), folder);
 }
 
 /** A disk that spins up, or an automount, takes a moment. */

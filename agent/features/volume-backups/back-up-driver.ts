@@ -39,6 +39,7 @@ export async function backUp(job: BackupJob, signal: AbortSignal): Promise<Backu
   onProgress({ state: "opening" });
   const backups: VolumeBackup[] = [];
   for (const volume of order.volumes) backups.push(await VolumeBackup.open(host, volume, signal));
+  for (const backup of backups) await backup.warnOfMounts(backups, signal);
   const commandMs = host.clock.now();
   const warnings = await runCommand(job, signal);
   if (order.command) for (const backup of backups) await backup.findDumps(commandMs, signal);

@@ -17,7 +17,7 @@ import {
 import type { MeasuredSnapshot } from "../../../shared/features/volume-backups/size-drop.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { findMountInside, reach, realPathOf } from "../../paths/look-driver.ts";
+import { findMountsInside, reach, realPathOf } from "../../paths/look-driver.ts";
 import type { Runtime } from "../../runtime/runtime.ts";
 import { folderIdOf } from "../../volumes/folder-driver.ts";
 import { refusal, VolumeStore } from "../../volumes/volume-store-driver.ts";
@@ -90,13 +90,23 @@ export class VolumeBackup {
         `the repository has no earlier backup of ${titleOf(volume.name)}, although there was one. If it is a folder, check that its disk is mounted`,
       );
     }
-    const point = await findMountInside(path);
-    if (point !== undefined) {
-      backup.warnings.push(
-        `the backup of ${titleOf(volume.name)} leaves out the file system at ${point}. Give that a mount of its own in the service`,
-      );
-    }
     return backup;
+  }
+
+  /** restic stays on one file system. Another one is safe only as one of the `backups`. */
+  async warnOfMounts(backups: readonly VolumeBackup[], signal: AbortSignal): Promise<void> {
+    const root = this.#host.runtime.volumes?.root ?? "";
+    const points = (await findMountsInside(this.path, signal))
+      .filter(
+        ({ point, isOtherDevice }) =>
+          isOtherDevice && !backups.some(({ path }) => path === root + point),
+      )
+      .map(({ point }) => point);
+    if (points.length === 0) return;
+    const more = points.length > 1 ? ` and ${points.length - 1} more` : "";
+    this.warnings.push(
+      `the backup of ${titleOf(this.#volume.name)} leaves out the file system at ${points[0]}${more}. Each needs a mount and a backup of its own`,
+    );
   }
 
   /** Call this right after the command, which began at that time. */

@@ -52,14 +52,18 @@ export function pointOf(mountInfo: string, device: string, path: string): string
   return (all.find(({ point }) => isAtOrIn(path, point)) ?? all[0])?.point;
 }
 
-/**
- * Returns a mount point below the folder, if there is one.
- *
- * @param folder without symbolic links
- */
-export function mountInside(mountInfo: string, folder: string): string | undefined {
-  const points = mountInfo.split("\n").map((line) => decode(line.split(" ")[4] ?? ""));
-  return points.find((point) => point.startsWith(`${folder}/`));
+export interface InnerMount {
+  readonly point: string;
+  /** False for a bind mount of the file system that has the folder. */
+  readonly isOtherDevice: boolean;
+}
+
+/** @param folder without symbolic links */
+export function mountsInside(mountInfo: string, folder: string): readonly InnerMount[] {
+  const outer = mountAround(mountInfo, folder).device;
+  return entriesOf(mountInfo)
+    .filter(({ point }) => point.startsWith(`${folder}/`))
+    .map(({ point, device }) => ({ point, isOtherDevice: device !== outer }));
 }
 
 /** The kernel writes a space as `\040`. */

@@ -93,12 +93,13 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
   });
 
   test.runIf(isRoot())("warns of a file system inside the volume", async () => {
-    shell(volume, "mkdir wal; mount -t tmpfs wal wal");
+    shell(volume, "mkdir bound wal; mount --bind bound bound");
+    shell(volume, "mount -t tmpfs wal wal");
     try {
       const { message } = await backUpData();
-      expect(message).toContain(`leaves out the file system at ${volume}/wal`);
+      expect(message).toContain(`leaves out the file system at ${volume}/wal. `);
     } finally {
-      shell(volume, "umount wal");
+      shell(volume, "umount bound wal");
     }
   });
 

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { createInterface } from "node:readline";
 import { show } from "../../../../shared/util/document.ts";
-import { findMountInside } from "../../../paths/look-driver.ts";
+import { findMountsInside } from "../../../paths/look-driver.ts";
 import { refusal, type VolumeFolder } from "../../../volumes/volume-store-driver.ts";
 import { type ChangeFinder, LIST_COMMAND } from "./changes.ts";
 import { RecordReader } from "./record-stream-driver.ts";
@@ -53,10 +53,10 @@ export async function listVolume(listing: Listing, signal: AbortSignal): Promise
 
 /** Refuses a volume that has another file system inside. Its tasks see those files, and rsync does not. */
 export async function requireNoMount({ volume }: Pick<Listing, "volume">): Promise<void> {
-  const point = await findMountInside(volume.path);
-  if (point === undefined) return;
+  const [mount] = await findMountsInside(volume.path);
+  if (mount === undefined) return;
   throw refusal(
-    `a file system is mounted at ${point}, inside volume ${volume.name}, and would stay behind. Copy its files into the volume, and unmount it`,
+    `a file system is mounted at ${mount.point}, inside volume ${volume.name}, and would stay behind. Copy its files into the volume, and unmount it`,
   );
 }
 
