@@ -16,13 +16,19 @@ import { cpSync, linkSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync }
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runCommand } from "../../lib/cluster.ts";
-import { BUILD_TIMEOUT_MS, debianRoot } from "../../lib/hosts/debian.ts";
+import { BUILD_TIMEOUT_MS, type DebianRelease, debianRoot } from "../../lib/hosts/debian.ts";
 import { outputOf } from "../../lib/hosts/lan.ts";
 
 const PROJECT = fileURLToPath(new URL("../../../deploy/stacks/postgres-ha", import.meta.url));
 const DOCKERFILE = readFileSync(join(PROJECT, "Dockerfile"), "utf8");
 const [, FROM = ""] = /^FROM (\S+)/.exec(DOCKERFILE) ?? [];
 const [, PACKAGES = ""] = /--no-install-recommends \\\n +(.*) \\\n/.exec(DOCKERFILE) ?? [];
+
+export const BASE_SYSTEM: DebianRelease = {
+  suite: "trixie",
+  packages: PACKAGES.split(" "),
+  works: "etcd --version",
+};
 
 export const SECRETS = {
   admin_password: `admin's "own": $pass\\word`,
@@ -68,8 +74,7 @@ interface WithEngine {
  * the built image, `NAME-postgres`, from Skep. The first call on a machine takes minutes.
  */
 export async function loadBaseImage(hosts: readonly WithEngine[]): Promise<void> {
-  const packages = PACKAGES.split(" ");
-  const root = await debianRoot({ suite: "trixie", packages, works: "etcd --version" });
+  const root = await debianRoot(BASE_SYSTEM);
   const cache = `${root}-image-${createHash("sha256").update(PACK).digest("hex").slice(0, 12)}`;
   const pack = [`${cache}.lock`, "sh", "-euc", PACK, "sh", root, cache];
   const packed = await runCommand("flock", pack, { timeoutMs: BUILD_TIMEOUT_MS });

@@ -3,15 +3,17 @@ import { chownSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from
 import { join } from "node:path";
 import { runCommand } from "../cluster.ts";
 import { layOutBusybox } from "../engine.ts";
-import { debianRoot } from "./debian.ts";
+import { type DebianRelease, debianRoot } from "./debian.ts";
 import { SERVERS } from "./engines.ts";
 import type { Host } from "./host.ts";
 import { outputOf } from "./lan.ts";
 
 export interface DebianImage {
-  /** Paths in `SERVERS` of programs and their plugins. The image also gets their libraries. */
+  /** `SERVERS` by default. */
+  readonly system?: DebianRelease;
+  /** Paths in that system of programs and their plugins. The image also gets their libraries. */
   readonly programs: readonly string[];
-  /** Other files and folders of `SERVERS`. */
+  /** Other files and folders of that system. */
   readonly files?: readonly string[];
   /** Scripts for /bin, by name. */
   readonly scripts?: Readonly<Record<string, string>>;
@@ -26,11 +28,11 @@ export type WithEngine = Pick<Host, "folder" | "file" | "engine">;
 export async function loadDebianImage(
   hosts: readonly WithEngine[],
   name: string,
-  { programs, files = [], scripts = {}, folders = {}, changes }: DebianImage,
+  { system = SERVERS, programs, files = [], scripts = {}, folders = {}, changes }: DebianImage,
 ): Promise<void> {
   const [first] = hosts;
   if (first === undefined) return;
-  const debian = await debianRoot(SERVERS);
+  const debian = await debianRoot(system);
   const folder = mkdtempSync(join(first.folder, "image-"));
   const root = layOutBusybox(folder, first.file("/bin/busybox"));
   const linked = await mustRun("chroot", debian, "ldd", ...programs);

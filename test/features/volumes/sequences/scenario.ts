@@ -5,6 +5,7 @@ import { DEPLOYS } from "./deploys.ts";
 import { EDITS } from "./edits.ts";
 import { IMAGE_VOLUMES } from "./image-volumes.ts";
 import { MIGRATION } from "./migration.ts";
+import { RECIPES } from "./recipes.ts";
 import { sequenceProgram } from "./runner.ts";
 import { UPDATES } from "./updates.ts";
 
@@ -17,4 +18,5 @@ export const program = sequenceProgram({
   migration: MIGRATION,
   edits: EDITS,
   deploys: DEPLOYS,
+  recipes: RECIPES,
 });
