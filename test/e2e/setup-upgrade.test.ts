@@ -15,6 +15,7 @@ import {
   RELEASE,
   releasedPackage,
 } from "../features/setup/released-cluster.ts";
+import { Tenants } from "../features/setup/tenants.ts";
 import type { Laptop } from "../lib/hosts/laptop.ts";
 import { type Machine, type Machines, PASSWORD } from "../lib/hosts/machines.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
@@ -47,6 +48,7 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
   let hanging: string;
   let visitor: Visitor;
   let loads: Load[];
+  let tenants: Tenants;
 
   beforeAll(async () => {
     servers = await startServers({
@@ -66,6 +68,7 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
     await a.runOk("skep", "init", "--autolock", "--advertise-addr", a.station.address);
     for (const manager of [b, c]) await joinByHand(manager, a, "manager");
     visitor = new Visitor(laptop.station);
+    tenants = new Tenants(servers);
   }, 1_500_000);
   afterAll(() => {
     visitor?.stop();
@@ -96,12 +99,12 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
     expect(await installations()).toEqual(before);
   }
 
-  /** No container restarts, and no request fails, through an edge or a published port. */
+  /** No container restarts, and no request or write fails, through an edge or a published port. */
   async function underLoad(change: () => Promise<unknown>): Promise<void> {
     const containers = () => Promise.all(servers.machines.map(containersOn));
     const before = await containers();
     expect(before.join("\n").match(/\/shop\./g)).toHaveLength(4);
-    const { answers, failures } = await visitor.during(loads, change);
+    const { answers, failures } = await tenants.writeDuring(() => visitor.during(loads, change));
     console.log(`${answers} requests were answered, and ${failures.length} failed`);
     expect(failures).toEqual([]);
     expect(answers).toBeGreaterThan(loads.length);
@@ -181,6 +184,9 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
     }
   });
 
+  test("the release runs a database with backups, and a team's stack", () =>
+    tenants.deploy(d, released));
+
   test("rolls a package that does not start back, and touches no other node", async () => {
     const own = servers.laptop.variables["SKEP_PACKAGE"];
     const broken = await alteredPackage(own, SKEP_VERSION, 'throw new Error("a broken build");');
@@ -248,6 +254,13 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
     });
     expect(await state()).toEqual(before);
   });
+
+  test("deploys of the release's files change no container", () =>
+    underLoad(() => tenants.deployAgain()));
+
+  test("the team has its rights and its history", () => tenants.expectTeam());
+
+  test("the backups go on, and one of the release restores", () => tenants.expectBackups());
 
   test("the manager that a context leads to is retired through another one", async () => {
     const { laptop } = servers;
