@@ -1,6 +1,6 @@
 /** Cuts the power of one machine after another, and compares the engines with what was predicted. */
 import { expect } from "vitest";
-import { indispensableIn, tiedTasks } from "../../manager/features/plan/indispensable.ts";
+import { indispensableIn, tiesIn } from "../../manager/features/plan/indispensable.ts";
 import { PlannedCluster } from "../../manager/features/plan/planned-cluster-driver.ts";
 import { FEATURES } from "../../manager/process/features.ts";
 import { SKEPD } from "../../shared/domain/api/api-caller.ts";
@@ -57,7 +57,7 @@ async function loseOne(stage: Stage, serviceOf: ReadonlyMap<string, string>) {
   );
   const origin = { now, index: image.index, raftId, nodeId: "m1", members, hostNetworks: [] };
   const chunks = [...image.chunks()];
-  const notice = store.view((tx) => indispensableIn([tx, ""], tiedTasks(tx, now), members));
+  const notice = store.view((tx) => indispensableIn([tx, ""], tiesIn(tx, now), members));
   const before = count(agents);
   lost.crash(OFF_MS);
   simulation.managers.hosts.find(({ name }) => name === lost.name)?.crash(OFF_MS);

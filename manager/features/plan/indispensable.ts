@@ -13,12 +13,22 @@ import type { RaftMember } from "../../raft/consensus.ts";
 import { Placer } from "../../scheduler/placer.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { VolumeView } from "../../volumes/volume-view.ts";
 import { countOf } from "../problems/quorum.ts";
 import { namesOf } from "../problems/wording.ts";
 import * as stakes from "./stakes.ts";
 
+export function tiesIn(tx: ReadTx, now: number): readonly stakes.Tie[] {
+  const running = tiedTasks(tx, now).map(({ id, nodeId, serviceId }) => ({
+    nodeId,
+    serviceId,
+    taskId: id,
+  }));
+  return [...running, ...stakes.idleTies(tx, VolumeView.of(tx))];
+}
+
 /** Returns the tasks without whose node their service would run nowhere, or without its data. */
-export function tiedTasks(tx: ReadTx, now: number): readonly Task[] {
+function tiedTasks(tx: ReadTx, now: number): readonly Task[] {
   const replicas = [...tx.all("service")].flatMap((service) => {
     const tasks = stakes.runningTasks(tx, service);
     const isAlone = tasks.every(({ nodeId }) => nodeId === tasks[0]?.nodeId);
@@ -73,7 +83,7 @@ function placeStandIn(view: SchedulerView, placer: Placer, task: Task, now: numb
 
 export function indispensableIn(
   [tx, who]: stakes.Sight,
-  tied: readonly Task[],
+  ties: readonly stakes.Tie[],
   members: readonly RaftMember[],
 ): Indispensable {
   const named = new Map<NodeId, string>();
@@ -89,9 +99,13 @@ export function indispensableIn(
   if (up <= needed) add(voters, all === 1 ? "the only manager" : "one more loss ends the quorum");
   const [edge, second] = stakes.liveEdges(tx);
   if (edge !== undefined && second === undefined) add([edge.id], "the only edge");
-  const tasks = tied.filter(({ id, nodeId }) => !named.has(nodeId) && tx.get("task", id));
-  const hosts = tasks.map(({ nodeId }) => nodeId);
-  add(hosts, `needed by ${namesOf([...new Set(tasks.map(({ serviceName }) => serviceName))])}`);
+  const needs = ties.flatMap(({ nodeId, serviceId, taskId }) => {
+    const name = tx.get("service", serviceId)?.spec.Name;
+    const isPast = taskId !== undefined && tx.get("task", taskId) === undefined;
+    return name === undefined || isPast || named.has(nodeId) ? [] : { nodeId, name };
+  });
+  const hosts = needs.map(({ nodeId }) => nodeId);
+  add(hosts, `needed by ${namesOf([...new Set(needs.map(({ name }) => name))])}`);
   const verdict = named.size > 0 ? `can't lose ${clauses.join(", nor ")}` : "can lose any one node";
   return { nodes: [...named.values()].sort(), text: `${who} ${verdict}` };
 }

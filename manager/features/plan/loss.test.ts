@@ -78,6 +78,23 @@ test.each([
   expect([...cluster.store.image().chunks()]).toEqual(before);
 });
 
+test.each([
+  ["drained", (cluster) => cluster.setAvailability("a", "drain")],
+  ["scaled to 0", (cluster) => cluster.scale("db", 0)],
+])("a database that is %s still needs the node with its data", async (_name, stop) => {
+  const { cluster, without, notice } = await clusterWith({
+    db: mounting(["data"]),
+    cache: mounting(["pages"], { Labels: { "skep.volume": "anywhere" } }),
+  });
+  await cluster.scale("cache", 0);
+  await stop(cluster);
+  await cluster.run(20);
+  expect(cluster.nodesOf("db")).toEqual([]);
+  expect(notice().text).toBe("the cluster can't lose host-a (needed by db)");
+  expect((await without("a")).headline).toBe("the cluster can't lose host-a");
+  expect((await without("b")).isIndispensable).toBe(false);
+});
+
 test("counts the room that the node's other tasks take first", async () => {
   const { cluster, without, notice } = await clusterWith({
     single: app(1, reserving(2)),

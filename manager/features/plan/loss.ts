@@ -48,12 +48,14 @@ export function expectLoss(
   const text = `${up} of ${all} would be left, and the quorum needs ${needed}${stop}`;
   const certain = [...siteCosts(tx, node, asked), ...volumeCosts(tx, view, node, now)];
   const guests = [...tx.all("service")].flatMap((one) => guestOf(tx, view, one, node) ?? []);
+  const losesData =
+    guests.some((one) => one.losesData) ||
+    stakes.idleTies(tx, view).some(({ nodeId }) => nodeId === node.id);
   const report: Loss["report"] = (later, jobs) => {
     const [after] = stakes.sightOf(later, asked.caller, now);
     const services = guests.map((guest) => guest.cost(after, up >= needed));
     const costs: Cost[] = [{ kind: "managers", left: up, text }, ...jobs, ...certain, ...services];
-    const isIndispensable =
-      up < needed || costs.some(({ left }) => left === 0) || guests.some((one) => one.losesData);
+    const isIndispensable = up < needed || costs.some(({ left }) => left === 0) || losesData;
     const fewer = services.some(({ kind }) => kind === "degraded") ? ", with fewer replicas" : "";
     const name = hostnameOf(node);
     const verdict = isIndispensable ? `can't lose ${name}` : `can lose ${name}${fewer}`;

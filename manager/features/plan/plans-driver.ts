@@ -5,7 +5,6 @@
 
 import { Worker } from "node:worker_threads";
 import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
-import type { Task } from "../../../shared/domain/objects.ts";
 import type { Indispensable } from "../../../shared/features/plan/loss.ts";
 import { hostNetworks } from "../../../shared/node/host-networks.ts";
 import { IS_BUILT, packageFile } from "../../../shared/node/package-file.ts";
@@ -24,8 +23,9 @@ import type { Consensus, StateImage } from "../../raft/consensus.ts";
 import type { Store } from "../../store/types.ts";
 import type { MemoryOption } from "../../task-limit/limit.ts";
 import type { CopiedLists } from "../../volumes/mounts/lists.ts";
-import { indispensableIn, tiedTasks } from "./indispensable.ts";
+import { indispensableIn, tiesIn } from "./indispensable.ts";
 import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";
+import type { Tie } from "./stakes.ts";
 import { sightOf } from "./stakes.ts";
 
 export interface PlansOptions extends MemoryOption {
@@ -77,7 +77,7 @@ interface Entry {
 export class PlanThreads implements Plans {
   readonly #options: PlansOptions;
   readonly #open = new Map<string, Entry>();
-  #tied = { tasks: [] as readonly Task[], index: -1, atMs: 0, pauseMs: 0 };
+  #tied = { ties: [] as readonly Tie[], index: -1, atMs: 0, pauseMs: 0 };
 
   constructor(options: PlansOptions) {
     this.#options = options;
@@ -139,11 +139,11 @@ export class PlanThreads implements Plans {
     const [atMs, { members }] = [clock.now(), consensus.status()];
     return store.view((tx) => {
       if (this.#tied.index !== tx.index && Math.abs(atMs - this.#tied.atMs) >= this.#tied.pauseMs) {
-        const tasks = tiedTasks(tx, atMs);
+        const ties = tiesIn(tx, atMs);
         const pauseMs = Math.min(Math.max(0, clock.now() - atMs - FREE_WORK_MS) ** 2, MAX_PAUSE_MS);
-        this.#tied = { tasks, index: tx.index, atMs, pauseMs };
+        this.#tied = { ties, index: tx.index, atMs, pauseMs };
       }
-      return indispensableIn(sightOf(tx, caller, atMs), this.#tied.tasks, members);
+      return indispensableIn(sightOf(tx, caller, atMs), this.#tied.ties, members);
     });
   }
 

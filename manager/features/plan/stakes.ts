@@ -5,12 +5,14 @@ import { failsCheck, serveOf } from "../../../shared/domain/labels/check-labels.
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import type { Node, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
+import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import { neverFailsOver } from "../../orchestrator/failover.ts";
 import { isJob, isPerNode, modeOf, restartRulesOf } from "../../orchestrator/policy.ts";
 import { hasArrived } from "../../orchestrator/turns.ts";
 import { edgesIn, sitesIn } from "../../store/sites.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { type Need, needsOf } from "../../volumes/claim.ts";
+import { currentHome } from "../../volumes/current-home.ts";
 import { binds, isOnEveryNode, isReachable } from "../../volumes/home.ts";
 import { VOLUME_LABEL } from "../../volumes/labels.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
@@ -66,4 +68,25 @@ export function dataOf(view: VolumeView, task: Task): readonly Need[] {
 /** With `skep.volume=anywhere`, the user has said that the service can do without its data. */
 export function missesData(view: VolumeView, { spec }: Service, task: Task): boolean {
   return labelOf(spec, VOLUME_LABEL) !== "anywhere" && dataOf(view, task).length > 0;
+}
+
+/** Says that a service needs a node, for a task that runs there or for its data. */
+export interface Tie {
+  readonly nodeId: NodeId;
+  readonly serviceId: ServiceId;
+  readonly taskId?: TaskId;
+}
+
+/** A service that is stopped, drained or crashing still needs the nodes that alone have its data. */
+export function idleTies(tx: ReadTx, view: VolumeView): readonly Tie[] {
+  const isIdle = (service: Service): boolean =>
+    !isJob(modeOf(service.spec)) &&
+    labelOf(service.spec, VOLUME_LABEL) !== "anywhere" &&
+    runningTasks(tx, service).length === 0;
+  return [...view.names()].flatMap((name) => {
+    const home = currentHome(view, name);
+    if (!isOnlyAtHome(home) || !isReachable(tx.get("node", home.nodeId))) return [];
+    const idle = view.isReplicated(name) ? [] : view.servicesOf(name).filter(isIdle);
+    return idle.map(({ id }) => ({ nodeId: home.nodeId, serviceId: id }));
+  });
 }
