@@ -116,7 +116,9 @@ export function knock(
   isServer: () => Promise<boolean>,
 ): Promise<"accepted" | "refused" | "unreachable"> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host, port, signal, timeout: CONNECT_TIMEOUT_MS });
+    // Browsers and curl resolve such a name themselves, and many systems' resolvers don't know it.
+    const name = host.endsWith(".localhost") ? "localhost" : host;
+    const socket = connect({ host: name, port, signal, timeout: CONNECT_TIMEOUT_MS });
     const end = (answer: Parameters<typeof resolve>[0]): void => {
       socket.destroy();
       resolve(answer);

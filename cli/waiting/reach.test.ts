@@ -53,6 +53,14 @@ test.each([
   ).toBe(answer);
 });
 
+test("a name below localhost is this machine, as in a browser", async () => {
+  const server = createServer((socket) => socket.on("error", () => socket.destroy()).end("hello"));
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, "localhost"), "listening");
+  const endpoint = { host: "shop.localhost", port: server.address().port };
+  expect(await knock(endpoint, new AbortController().signal, async () => true)).toBe("accepted");
+});
+
 test.each([
   ["10.0.1.7", 2],
   ["127.0.0.1", 30],
