@@ -2,11 +2,12 @@
 import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import type { ApiFile } from "../../shared/domain/api/api-types.ts";
+import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type OutputOptions, renderRows } from "../base/output.ts";
 import { reasonOf } from "../base/system-errors.ts";
 import { formatAgo, parsePairs } from "../base/units.ts";
-import { type CliContext, gather, withOutput } from "../context/context.ts";
+import { type CliContext, gather, warn, withOutput } from "../context/context.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 
 interface FileVersion {
@@ -78,6 +79,7 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
       const api = context.api();
       const at = `${path}/${encodeURIComponent(name)}`;
       const found = await api.find<ApiFile>(at);
+      if (found === undefined) await warnOfStacks(context, kind, name);
       const body = { ...found?.Spec, Name: name, Data: readSource(source).toString("base64") };
       const query = { version: found?.Version.Index };
       await api.call(found === undefined ? `${path}/create` : `/skep/v1${at}/update`, {
@@ -106,6 +108,21 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
   addRemove(file, context, path)
     .description(`Remove ${kind}s that no service uses`)
     .argument("<name...>");
+}
+
+/** A Compose file's name for it lacks the stack's prefix, so its service would keep the old data. */
+async function warnOfStacks(
+  context: CliContext,
+  kind: keyof typeof KINDS,
+  name: string,
+): Promise<void> {
+  const all = await context.api().call<readonly ApiFile[]>(KINDS[kind].path);
+  const meant = all.find(({ Spec }) => Spec.Name === `${Spec.Labels?.[STACK_LABEL]}_${name}`);
+  if (meant === undefined) return;
+  warn(
+    context,
+    `this creates a new ${kind} ${name}. That of the stack is called ${meant.Spec.Name}`,
+  );
 }
 
 function readSource(source: string): Buffer {
