@@ -159,7 +159,8 @@ export const RECIPES: Sequences = {
       const again = await upgrade();
       await type("Clean up");
       await serves(17, again.later);
-      assert.doesNotMatch(await ok(stage.skep("volume", "ls")), /^shop_data /m);
+      for (const host of stage.hosts.nodes)
+        assert.doesNotMatch(await host.engine("volume", "ls", "--quiet"), /^shop_data$/m);
     },
   },
 };
