@@ -102,7 +102,7 @@ export class Disks {
     for (const running of this.running) {
       const { taskId, host, spec } = running;
       const task = this.#tasks.get(taskId);
-      this.runCode(running, authorOf(spec), task.sinceMs === undefined);
+      this.#runCode(running, authorOf(spec), task.sinceMs === undefined);
       task.sinceMs ??= now;
       if (containerOf(spec).Env?.includes("FAILS=1")) host.machine.end(taskId, 1);
       else if (spec.Mode?.ReplicatedJob && now >= task.sinceMs + RUN_MS)
@@ -110,8 +110,14 @@ export class Disks {
     }
   }
 
+  /** Somebody runs a program in the task. What Skep has done to the folders is judged before that writes. */
+  enter(running: Running, author: string): void {
+    this.#judgeCopies();
+    this.#runCode(running, author, true);
+  }
+
   /** Somebody's program reads all volumes of the task, and may write to those that are writable. */
-  runCode(running: Running, author: string, isWriting = true): void {
+  #runCode(running: Running, author: string, isWriting: boolean): void {
     const { host, service, spec, volumes } = running;
     const { stack } = service;
     const who = `${spec.Name} of the stack ${stack.name} on ${host.name}`;

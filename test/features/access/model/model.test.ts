@@ -1,6 +1,6 @@
 /** The model's short form. `npm run scenario -- teams-model` plays more seeds. */
 import { expect, test } from "vitest";
-import { draw, formatFailure, play } from "./play.ts";
+import { draw, formatFailure, parseSteps, play } from "./play.ts";
 
 /** The pattern shows that the seed still comes to that situation. */
 test.each([
@@ -21,6 +21,28 @@ test.each([
   ],
 ])("%s (seed %i)", async (_title, seed, situation) => {
   const played = await play(draw(seed));
+  expect(formatFailure(played)).toBeUndefined();
+  expect(played.world.transcript.join("\n")).toMatch(situation);
+});
+
+test.each([
+  [
+    "a login deploys a sealed service unchanged during an admin's update",
+    "root seal 469 8, root seal 8798 1.5, root site 3126 0.5, max edit 4564 3",
+    /^max\$ skep up -p store_eu .*\/srv\/ops.*\)$/m,
+  ],
+  [
+    "a login writes to the volume of a task that has just started",
+    "root seal 5930 1.5, joan edit 7162 0.5, joan exec 2348 8",
+    /^joan\$ skep exec store_web +# on host-.$/m,
+  ],
+  [
+    "nocopy is a change of a mount that only a colleague was granted",
+    "root grant 6932 0.5, kim share 8170 0.5, joan mount 3085 8",
+    /^joan\$ .*ops_data:\/shared:ro:nocopy.* # exit 1/m,
+  ],
+])("%s", async (_title, steps, situation) => {
+  const played = await play(parseSteps(steps));
   expect(formatFailure(played)).toBeUndefined();
   expect(played.world.transcript.join("\n")).toMatch(situation);
 });

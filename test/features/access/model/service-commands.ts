@@ -125,7 +125,7 @@ export const SERVICE_ACTIONS = {
     const asked = request("GET", `${TASKS_PATH}/${task.taskId}?use=${use}`);
     const line = `skep ${use} ${task.spec.Name}   # on ${task.host.name}`;
     if (await turn.type(line, (all) => all.ofEntry(task.service), asked))
-      disks.runCode(task, turn.who);
+      disks.enter(task, turn.who);
   },
 
   /** `skep stop` names a task's anonymous volumes so. This client names any on a node. */

@@ -97,7 +97,12 @@ export function settingsOf(spec: ServiceSpec): string {
   const { Image, Env, Labels } = containerOf(spec);
   const mounts = mountsIn(spec)
     .filter((mount) => !keepsImageVolume(spec, mount))
-    .map(({ Source, Target, ReadOnly = false }) => [Source, Target, ReadOnly])
+    .map(({ Source, Target, ReadOnly = false, VolumeOptions }) => [
+      Source,
+      Target,
+      ReadOnly,
+      VolumeOptions?.NoCopy ?? false,
+    ])
     .sort();
   const labels = [spec.Labels, Labels].map((all) => Object.entries(all ?? {}).sort());
   const ports = spec.EndpointSpec?.Ports?.map(({ PublishedPort }) => PublishedPort) ?? [];
