@@ -24,7 +24,7 @@ import { argumentsOf, checkRequest } from "./actions.ts";
 import { judgeFileUsers } from "./files.ts";
 import { checkRelabelling, type Guard, ownerOfNew } from "./guard.ts";
 import { isHiddenFrom } from "./hide-others.ts";
-import { isAdoptedVersion, judgeService, originOf, withoutStoredLogin } from "./services.ts";
+import { judgeService, originOf, withoutStoredLogin } from "./services.ts";
 import {
   carriedWarnings,
   checkNewVersion,
@@ -91,12 +91,7 @@ function admitService(tx: WriteTx, guard: Guard | undefined, given: Service): Se
     return withConfined(tx, undefined, service);
   }
   const original = guard.originals.get(given.id);
-  // `checkFirst` makes no such exception, so a deploy cannot end with that version.
-  const isAdopted = original !== undefined && isAdoptedVersion(guard, spec, original);
-  const service = withOwner(
-    given,
-    isAdopted ? original.owner : judgeService(guard, spec, original),
-  );
+  const service = withOwner(given, judgeService(guard, spec, original));
   for (const name of claimVolumes(tx, service, true)) guard.claimed.add(name);
   return withConfined(
     tx,

@@ -81,9 +81,7 @@ describe("an anonymous volume of a service that the caller may not change", () =
     await ok(admin.deploy({ Services: [spec] }));
     await startTask(store, named("service", "shop_web"));
     return {
-      admin,
       jane,
-      named,
       keep: () => jane.post("/skep/v1/services/shop_web/keep-volumes", container),
       owner: () => store.view((tx) => ownerOfVolume(tx, ANONYMOUS)),
     };
@@ -113,41 +111,6 @@ describe("an anonymous volume of a service that the caller may not change", () =
     const SeenVolumes = { shop_web: { Paths: ["/var/lib/db"], Container: container } };
     await ok(jane.deploy({ Services: [spec] }, { AnonymousVolumes: "keep", SeenVolumes }));
     expect(owner()).toBe("owner1");
-  });
-
-  describe("while an admin's update has yet to replace the task", () => {
-    const web = (Mounts, Image) => app("web", { Mounts, Image });
-
-    async function updating(from, to) {
-      const { admin, jane, named, owner } = await running(from);
-      await ok(admin.deploy({ Services: [to] }));
-      const SeenVolumes = { shop_web: { Paths: ["/var/lib/db"], Container: container } };
-      return {
-        up: (spec) => jane.deploy({ Services: [spec] }, { AnonymousVolumes: "keep", SeenVolumes }),
-        stored: () => named("service", "shop_web").spec,
-        owner,
-      };
-    }
-
-    test("is kept by an unchanged deploy, which can't undo the update", async () => {
-      const [from, to] = [web([SOCKET], "app:1"), web([SOCKET], "app:2")];
-      const { up, stored, owner } = await updating(from, to);
-      expect(await denied(up(from))).toContain("--socket full");
-      expect(owner()).toBeUndefined();
-      await ok(up(to));
-      expect(stored().TaskTemplate.ContainerSpec.Image).toBe("app:2");
-      expect(mountsOf(stored()).map(firstNameOf)).toContain(ANONYMOUS);
-    });
-
-    test.for([
-      ["seals", [], [SOCKET]],
-      ["unseals", [SOCKET], []],
-    ])("is not kept by the caller if the update %s the service", async ([, before, after]) => {
-      const to = web(after, "app:2");
-      const { up, owner } = await updating(web(before, "app:1"), to);
-      expect(await denied(up(to))).toContain("--socket full");
-      expect(owner()).toBeUndefined();
-    });
   });
 });
 

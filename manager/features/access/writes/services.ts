@@ -8,13 +8,9 @@ import type { Service } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isSameSpec } from "../../../../shared/domain/specs/same-spec.ts";
 import { asUpdateOf, imageOf, withReplicasOf } from "../../../../shared/domain/specs/spec-parts.ts";
-import {
-  isEngineName,
-  originOf as volumeOriginOf,
-} from "../../../../shared/domain/volumes/image-volumes.ts";
+import { originOf as volumeOriginOf } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf, targetOf, withMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { show } from "../../../../shared/util/document.ts";
-import { isSame } from "../../../../shared/util/is-same.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { recordOfVolume } from "../../../store/volume-patterns.ts";
 import { mountAt, withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
@@ -59,30 +55,6 @@ export function judgeService(
 /** A scaling, a restart and a deploy of the same file are all that a sealed service allows. */
 function keepsSeal(before: ServiceSpec, after: ServiceSpec): boolean {
   return isSameSpec(before, withReplicasOf(before, asUpdateOf(before, after)));
-}
-
-/**
- * True for the version that an adoption stores during an update: the old task's spec with that task's
- * volumes. The deploy then replaces it with a spec that is judged. The volumes must not pass from
- * one set of powers to another, since whoever may write them under one could plant code for the other.
- */
-export function isAdoptedVersion(guard: Guard, spec: ServiceSpec, original: Service): boolean {
-  const { tx, rights } = guard;
-  if (spec === original.spec || !owns(rights, original.owner)) return false;
-  const asked = withoutKept(guard, original, spec);
-  const adopts = volumesOf(spec).some(
-    ({ name, mount }) => isEngineName(name) && !mountsOf(asked).includes(mount),
-  );
-  const powersOf = (one: ServiceSpec): readonly string[] =>
-    lackedFor(tx, rights, one, original.owner)
-      .filter(isPower)
-      .map(({ grant, field, value }) => grant ?? `${field}: ${value}`)
-      .sort();
-  return (
-    adopts &&
-    isSame(powersOf(asked), powersOf(original.spec)) &&
-    specsInEffect(tx, original).some((earlier) => keepsSeal(earlier, asked))
-  );
 }
 
 /** A check assumes that a name still means the same image. The deploy is judged with the real one. */

@@ -27,9 +27,9 @@ test.each([
 
 test.each([
   [
-    "a login deploys a sealed service unchanged during an admin's update",
+    "a login's deploy does not bring back the spec from before an admin's update",
     "root seal 469 8, root seal 8798 1.5, root site 3126 0.5, max edit 4564 3",
-    /^max\$ skep up -p store_eu .*\/srv\/ops.*\)$/m,
+    /^max\$ skep up -p store_eu .*\/srv\/ops.* # exit 1/m,
   ],
   [
     "a login writes to the volume of a task that has just started",

@@ -86,6 +86,11 @@ export function routesIn({ Labels = {} }: ServiceSpec): readonly string[] {
 export const hostOf = (route: string): string => route.replace(/\/.*/, "");
 export const isAnonymous = (volume: string): boolean => /^[0-9a-f]{64}$/.test(volume);
 
+export function hasAnonymousVolume(spec: ServiceSpec): boolean {
+  const isMounted = mountsIn(spec).some(({ Target }) => Target === IMAGE_VOLUME);
+  return containerOf(spec).Image === "db:1" && !isMounted;
+}
+
 /** True for a mount like the one by which Skep keeps the image's `VOLUME`. */
 export function keepsImageVolume(spec: ServiceSpec, { Target, VolumeOptions }: Mount): boolean {
   const isLasting = VolumeOptions?.Labels?.["skep.lasting"] === "image";

@@ -7,6 +7,7 @@ import {
   filesIn,
   foldersIn,
   HOST_FOLDER,
+  hasAnonymousVolume,
   hostOf,
   isAnonymous,
   keepsImageVolume,
@@ -156,7 +157,12 @@ export class Verdicts {
     before: ServiceSpec | undefined,
   ): Verdict {
     if (service !== undefined && service.stack !== this.#login.stack) return "never";
-    if (before !== undefined && settingsOf(before) === settingsOf(spec)) return "may";
+    if (before !== undefined && settingsOf(before) === settingsOf(spec)) {
+      // To keep an old task's anonymous volume, a deploy would first store that task's spec.
+      const isInTheWay = (one: ServiceSpec) =>
+        hasAnonymousVolume(one) && this.#lacks(one).length > 0;
+      return unless(!service?.earlier.some(isInTheWay), "open");
+    }
     const isOwnLabel = spec.Labels?.[STACK_LABEL] === this.#login.stack.name;
     const earlier = [before ?? [], service?.earlier ?? []].flat();
     return worst(
