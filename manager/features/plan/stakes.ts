@@ -83,10 +83,12 @@ export function idleTies(tx: ReadTx, view: VolumeView): readonly Tie[] {
     !isJob(modeOf(service.spec)) &&
     labelOf(service.spec, VOLUME_LABEL) !== "anywhere" &&
     runningTasks(tx, service).length === 0;
+  const idle = new Set([...view.services()].filter(isIdle).map(({ id }) => id));
+  if (idle.size === 0) return [];
   return [...view.names()].flatMap((name) => {
     const home = currentHome(view, name);
     if (!isOnlyAtHome(home) || !isReachable(tx.get("node", home.nodeId))) return [];
-    const idle = view.isReplicated(name) ? [] : view.servicesOf(name).filter(isIdle);
-    return idle.map(({ id }) => ({ nodeId: home.nodeId, serviceId: id }));
+    const users = view.servicesOf(name).filter(({ id }) => idle.has(id));
+    return users.map(({ id }) => ({ nodeId: home.nodeId, serviceId: id }));
   });
 }
