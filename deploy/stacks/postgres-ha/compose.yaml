@@ -44,6 +44,8 @@ services:
     <<: *member
     command: [member, etcd]
     hostname: "etcd{{.Task.Slot}}"
+    # A new etcd needs a new id. Otherwise a running Patroni takes it for a stale one, for ever.
+    environment: { ETCD_INITIAL_CLUSTER_TOKEN: "{{.Service.ID}}" }
     networks: [members]
     volumes: ["etcd:/data"]
     deploy:

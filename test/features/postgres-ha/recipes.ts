@@ -131,11 +131,22 @@ const failover: Step = async (db) => {
   return "without the last primary, the standby that is ahead is promoted by hand";
 };
 
+/** Takes etcd to a term that a new one does not have, as any etcd gets to in time. */
+async function electInEtcd(db: Database): Promise<void> {
+  const [member] = await db.members();
+  const etcdctl = ["etcdctl", "--endpoints=etcd1:2379,etcd2:2379,etcd3:2379"];
+  const members = await inside(member, ...etcdctl, "member", "list");
+  const ids = members.split("\n").map((line) => line.split(",")[0]);
+  for (const id of [...ids, ...ids]) await inside(member, ...etcdctl, "move-leader", id);
+  await db.whole();
+}
+
 async function twoLost(db: Database, last: "the primary" | "a standby"): Promise<string> {
   const { stage } = db;
   const [left, ...lost] = stage.hosts.nodes;
   if (last === "a standby") await db.primaryAwayFromClient();
   else await db.switchTo((await db.members()).find(({ host }) => host === left));
+  await electInEtcd(db);
   const own = (await left.engine("volume", "ls", "-q")).match(/^pg_(db|etcd)\d$/gm);
   const all = ["db1", "db2", "db3", "etcd1", "etcd2", "etcd3"].map((one) => `pg_${one}`);
   const confirmed = await db.confirmed();
