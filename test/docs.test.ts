@@ -87,12 +87,12 @@ test("the manual's examples use only commands and flags that skep has", () => {
   const pages = projectFiles(root).filter((file) =>
     /^(README|docs\/(start|guides)\/.*)\.md$/.test(file),
   );
-  const lines = pages.flatMap(
-    (page) =>
-      blocksOf(page)
-        .join("")
-        .match(/(?<=^ *(?:\$ )?)skep .*/gm) ?? [],
-  );
+  const lines = pages.flatMap((page) => [
+    ...(blocksOf(page)
+      .join("")
+      .match(/(?<=^ *(?:\$ )?)skep .*/gm) ?? []),
+    ...(proseOf(page).match(/(?<=`)skep [^`\n]*(?=`)/g) ?? []),
+  ]);
   expect(lines.length).toBeGreaterThan(50);
   expect(lines.filter((line) => unknownWord(line) !== undefined)).toEqual([]);
 });
