@@ -94,14 +94,13 @@ export async function withFreshLists<R>(
   const want = (): never => {
     throw new ListsWanted();
   };
-  const stale: VolumeLists = { has: want, copy: want };
-  const read: ViewReader["read"] = (key) =>
-    (key as object) === VOLUME_LISTS ? (stale as never) : views.read(key);
+  const showing = (shown: VolumeLists): ViewReader => ({
+    read: (key) => ((key as object) === VOLUME_LISTS ? (shown as never) : views.read(key)),
+  });
   try {
-    return await write({ read });
+    return await write(showing({ has: want, copy: want }));
   } catch (error) {
     if (!(error instanceof ListsWanted)) throw error;
   }
-  await lists.renew(signal);
-  return write(views);
+  return write(showing(await lists.renew(signal)));
 }

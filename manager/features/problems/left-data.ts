@@ -1,7 +1,6 @@
 /** Finds the services that run on new data, while their earlier data are elsewhere. */
 import type { Service } from "../../../shared/domain/objects.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
-import { NO_LISTS, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { storesMounts } from "../../volumes/mounts/records.ts";
 import { leftDataOf, splitsOf } from "../../volumes/mounts/separated.ts";
 import {
@@ -28,8 +27,8 @@ export function leftDataFindings(scene: Scene): readonly Finding[] {
   return findings;
 }
 
-function findingOf({ tx, views, now }: Scene, service: Service): Finding | undefined {
-  const left = leftDataOf(tx, views.read(VOLUME_LISTS) ?? NO_LISTS, service);
+function findingOf({ tx, now }: Scene, service: Service): Finding | undefined {
+  const left = leftDataOf(tx, service);
   const splits = splitsOf(tx, service).filter(({ tasks }) => tasks.length > 0);
   const [[record], [split]] = [left, splits];
   if (record === undefined && split === undefined) return undefined;

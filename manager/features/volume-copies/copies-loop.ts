@@ -79,6 +79,7 @@ export class CopiesLoop implements CopiesView {
   readonly #dirtyVolumes = new Set<string>();
   /** A client waits for these nodes' lists. */
   readonly #awaited = new Set<NodeId>();
+  readonly #listAnswers = new Map<NodeId, CopyAnswer>();
   readonly #restsUntil = new Map<NodeId, Instant>();
   readonly #withUnknownTasks = new Set<NodeId>();
   readonly #failures = new Map<string, string>();
@@ -104,9 +105,10 @@ export class CopiesLoop implements CopiesView {
       clock,
       holdings: this.holdings,
       awaited: this.#awaited,
+      answers: this.#listAnswers,
       isWhole: (nodeId) => this.#topic.reportsOf(nodeId)?.has(WHOLE_LIST) === true,
       ask: (nodeIds) => {
-        for (const nodeId of nodeIds) this.#awaited.add(nodeId);
+        for (const nodeId of nodeIds) this.#awaitList(nodeId);
         this.#wake();
       },
     });
@@ -145,9 +147,9 @@ export class CopiesLoop implements CopiesView {
       // A person who names the volume is about to delete something.
       if (volume !== undefined) this.#measurements.forget(target.key);
       this.#measurements.begin(target, now);
-      this.#awaited.add(target.nodeId);
+      this.#awaitList(target.nodeId);
     }
-    if (volume !== undefined) for (const nodeId of this.holdings.keys()) this.#awaited.add(nodeId);
+    if (volume !== undefined) for (const nodeId of this.holdings.keys()) this.#awaitList(nodeId);
     this.#wake();
   }
 
@@ -163,17 +165,24 @@ export class CopiesLoop implements CopiesView {
     return this.#failures.get(id);
   }
 
+  /** A question that stands for another reason may have an old answer. */
+  #awaitList(nodeId: NodeId): void {
+    if (!this.#awaited.has(nodeId)) this.#questions.drop(nodeId, { action: "list" });
+    this.#awaited.add(nodeId);
+  }
+
   #apply({ table, before, after }: Change): boolean {
     if (table === "task") return this.#waiting.put((after ?? before).id, after);
     if (table === "volumeCopy" && before?.isInUse && !after?.isInUse)
       this.#measurements.forget(before.id);
-    if (table === "node" && after === undefined) this.#restsUntil.delete(before.id);
+    if (table === "node" && after === undefined)
+      for (const byNode of [this.#restsUntil, this.#listAnswers]) byNode.delete(before.id);
     if (table === "node") this.#changedNodes.add((after ?? before).id);
     else if (table === "volumeCopy") this.#dirtyVolumes.add((after ?? before).volume);
     else if (table === "volumeHome") this.#dirtyVolumes.add((after ?? before).id);
     else if (table === "volumeMove")
       for (const { name } of (after ?? before).volumes) this.#dirtyVolumes.add(name);
-    else return false;
+    else return table === "mountRecord";
     return true;
   }
 
@@ -206,8 +215,12 @@ export class CopiesLoop implements CopiesView {
     const nodes = new Set([...this.#dirtyNodes, ...this.#awaited]);
     for (const nodeId of this.#withUnknownTasks) this.#release(tx, nodeId, now);
     const lists = this.#ports.views.read(VOLUME_LISTS) ?? NO_LISTS;
+    const isFresh = (nodeId: NodeId): boolean => {
+      const answer = this.#askForList(nodeId, basisOf(tx, nodeId), now);
+      return answer !== undefined && answer.error === undefined;
+    };
     return [
-      ...[listedChange(tx, lists) ?? []].flat(),
+      ...[listedChange(tx, lists, isFresh) ?? []].flat(),
       ...this.#waiting.check(tx, this.#questions, now),
       ...[...nodes].flatMap((nodeId) => this.#planNode(tx, nodeId, now) ?? []),
       ...copies.flatMap((copy) => {
@@ -234,19 +247,21 @@ export class CopiesLoop implements CopiesView {
       return undefined;
     }
     const basis = basisOf(tx, nodeId);
-    const answer = this.#questions.ask(nodeId, { action: "list" }, now, {
-      basis,
-      everyMs: RETRY_MS,
-    });
+    const answer = this.#askForList(nodeId, basis, now);
     if (answer === undefined) return undefined;
     if (answer.error !== undefined || !differs) this.#awaited.delete(nodeId);
     if (answer.error !== undefined) return undefined;
+    this.#listAnswers.set(nodeId, answer);
     this.#questions.drop(nodeId, { action: "list" });
     if (!differs) return undefined;
     this.#restsUntil.set(nodeId, now + LIST_REST_MS);
     return (next) => {
       if (isSameBasis(basisOf(next, nodeId), basis)) this.#writeList(next, nodeId, holdings);
     };
+  }
+
+  #askForList(nodeId: NodeId, basis: readonly unknown[], now: Instant): CopyAnswer | undefined {
+    return this.#questions.ask(nodeId, { action: "list" }, now, { basis, everyMs: RETRY_MS });
   }
 
   #writeList(tx: WriteTx, nodeId: NodeId, holdings: Holdings): void {

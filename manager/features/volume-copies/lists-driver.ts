@@ -12,6 +12,8 @@ export interface ListSource {
   readonly holdings: ReadonlyMap<NodeId, Holdings>;
   /** The nodes that have yet to answer a request for their list. */
   readonly awaited: ReadonlySet<NodeId>;
+  /** For each node, the last answer that has brought its list. */
+  readonly answers: ReadonlyMap<NodeId, object>;
   isWhole(nodeId: NodeId): boolean;
   ask(nodeIds: readonly NodeId[]): void;
 }
@@ -54,17 +56,36 @@ export class NodeLists implements VolumeLists {
     return Object.fromEntries(lists);
   }
 
-  async renew(signal: AbortSignal): Promise<void> {
-    const { clock, holdings, awaited } = this.#source;
+  async renew(signal: AbortSignal): Promise<VolumeLists> {
+    const { clock, holdings, awaited, answers } = this.#source;
+    const before = new Map(answers);
     let asked = [...holdings.keys()].filter((nodeId) => !this.#isLate(nodeId));
     for (const nodeId of asked) this.#late.delete(nodeId);
     this.#source.ask(asked);
     for (let ms = 0; asked.length > 0 && ms < WAIT_MS; ms += LOOK_AGAIN_MS) {
       await sleep(clock, LOOK_AGAIN_MS, signal);
-      if (signal.aborted) return;
+      if (signal.aborted) return this.#since(before);
       asked = asked.filter((nodeId) => awaited.has(nodeId));
     }
     for (const nodeId of asked) this.#late.add(nodeId);
+    return this.#since(before);
+  }
+
+  /** A list without a later answer may be older than a volume, so it can't say that one is absent. */
+  #since(before: ReadonlyMap<NodeId, object>): VolumeLists {
+    const source = this.#source;
+    const isOld = (id: NodeId): boolean => source.answers.get(id) === before.get(id);
+    return {
+      has: (id, name) => (isOld(id) ? this.has(id, name) || undefined : this.has(id, name)),
+      isExpected: (id) => this.isExpected(id) || (isOld(id) && source.isWhole(id)),
+      copy: () =>
+        Object.fromEntries(
+          Object.entries(this.copy()).map(([id, list]) => [
+            id,
+            { ...list, isWhole: list.isWhole && !isOld(id as NodeId) },
+          ]),
+        ),
+    };
   }
 
   #isLate(nodeId: NodeId): boolean {

@@ -5,12 +5,12 @@ import type { DutyView } from "../../topics/duty-views.ts";
 export interface VolumeLists {
   /** Undefined if the node's list does not tell. */
   has(nodeId: NodeId, name: string): boolean | undefined;
-  /** True for a node that has yet to reach a new leader. */
+  /** True for a node whose list is still to come, as after an election. */
   isExpected?(nodeId: NodeId): boolean;
   /** For a plan, which has no nodes to ask. */
   copy(): CopiedLists;
-  /** Resolves when the nodes have listed again, or after a short time. */
-  renew?(signal: AbortSignal): Promise<void>;
+  /** Resolves with what the nodes have listed again within a short time. */
+  renew?(signal: AbortSignal): Promise<VolumeLists>;
 }
 
 /** By the node's id. */

@@ -174,7 +174,7 @@ export function nodesFor(tx: ReadTx, spec: ServiceSpec): readonly Node[] {
 }
 
 /** False once the data are deleted, also by the engine's own commands. */
-export function exists(tx: ReadTx, lists: VolumeLists, record: MountRecord): boolean {
+export function exists(tx: ReadTx, lists: Pick<VolumeLists, "has">, record: MountRecord): boolean {
   const { name, nodeIds } = record;
   // A machine keeps its volumes when its node is removed.
   const mayHave = (id: NodeId): boolean =>

@@ -13,7 +13,7 @@ import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { hasRun, isAt, isReachable } from "../home.ts";
 import { givesUp } from "./check.ts";
-import type { VolumeLists } from "./lists.ts";
+import { NO_LISTS, type VolumeLists } from "./lists.ts";
 import {
   exists,
   finds,
@@ -43,11 +43,8 @@ function runningTasks(tx: ReadTx, { id }: Service): readonly Task[] {
   return tx.by("task", "service", id).filter((task) => isOnNode(task) && hasRun(task));
 }
 
-export function leftDataOf(
-  tx: ReadTx,
-  lists: VolumeLists,
-  service: Service,
-): readonly MountRecord[] {
+/** It reads no node's list, which may be old. The record of deleted data ends by a fresh one. */
+export function leftDataOf(tx: ReadTx, service: Service): readonly MountRecord[] {
   const records = recordsIn(tx, service, "left");
   if (records.length === 0) return [];
   const tasks = runningTasks(tx, service);
@@ -57,24 +54,39 @@ export function leftDataOf(
     const places = [...tasks, usedHomeOf(tx, record) ?? []].flat();
     return !finds(service, record) || places.some(({ nodeId }) => !nodeIds.includes(nodeId));
   };
-  return records.filter((one) => !givesUp(service, one) && isMissed(one) && exists(tx, lists, one));
+  return records.filter(
+    (one) => !givesUp(service, one) && isMissed(one) && exists(tx, NO_LISTS, one),
+  );
 }
 
-/** The records of data that are gone, or that the service has got back on their node. */
-export function settledRecords(tx: ReadTx, lists: VolumeLists): readonly MountRecord[] {
-  return [...tx.all("mountRecord")].filter((record) => {
-    const { state, nodeIds } = record;
-    if (state !== "left" && state !== "unseen") return false;
-    if (!exists(tx, lists, record)) return true;
-    const home = nodeIds && usedHomeOf(tx, record);
-    // The task may have made the volume at its home, while another of these nodes has the data.
-    if (home && state === "unseen") {
-      const others = nodeIds.filter((id) => id !== home.nodeId);
-      return !exists(tx, lists, { ...record, nodeIds: others });
-    }
-    const tasks = tx.by("service", "name", record.service).flatMap((one) => runningTasks(tx, one));
-    return !!home && [home, ...tasks].every(({ nodeId }) => nodeIds.includes(nodeId));
-  });
+/** Asks the node for its list, and is true once that has come. */
+type IsFresh = (nodeId: NodeId) => boolean;
+
+/** The list that a node brings to a new leader may be older than a volume, so it ends no record. */
+export function settledRecords(
+  tx: ReadTx,
+  lists: VolumeLists,
+  isFresh: IsFresh,
+): readonly MountRecord[] {
+  const has: VolumeLists["has"] = (id, name) => (isFresh(id) ? lists.has(id, name) : undefined);
+  return [...tx.all("mountRecord")].filter(
+    (one) => isSettled(tx, lists, one) && isSettled(tx, { has }, one),
+  );
+}
+
+/** True if the record's data are gone, or the service has got them back on their node. */
+function isSettled(tx: ReadTx, lists: Pick<VolumeLists, "has">, record: MountRecord): boolean {
+  const { state, nodeIds } = record;
+  if (state !== "left" && state !== "unseen") return false;
+  if (!exists(tx, lists, record)) return true;
+  const home = nodeIds && usedHomeOf(tx, record);
+  // The task may have made the volume at its home, while another of these nodes has the data.
+  if (home && state === "unseen") {
+    const others = nodeIds.filter((id) => id !== home.nodeId);
+    return !exists(tx, lists, { ...record, nodeIds: others });
+  }
+  const tasks = tx.by("service", "name", record.service).flatMap((one) => runningTasks(tx, one));
+  return !!home && [home, ...tasks].every(({ nodeId }) => nodeIds.includes(nodeId));
 }
 
 /** Finds the data on a node that was down, or on a machine that has joined again as a new node. */
@@ -100,13 +112,14 @@ function holdersOf(tx: ReadTx, lists: VolumeLists, record: MountRecord): readonl
 export function listedChange(
   tx: ReadTx,
   lists: VolumeLists,
+  isFresh: IsFresh,
 ): ((next: WriteTx) => void) | undefined {
   const found = [...tx.all("mountRecord")].flatMap((record) => {
     const nodeIds = holdersOf(tx, lists, record);
     return nodeIds.length === 0 ? [] : { record, nodeIds };
   });
   const shown = found.map(({ record, nodeIds }) => withId({ ...record, state: "left", nodeIds }));
-  const outdated = [...found.map(({ record }) => record), ...settledRecords(tx, lists)];
+  const outdated = [...found.map(({ record }) => record), ...settledRecords(tx, lists, isFresh)];
   if (outdated.length === 0) return undefined;
   return (next) => {
     if (outdated.every((one) => next.get("mountRecord", one.id) === one))

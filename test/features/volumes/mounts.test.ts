@@ -85,7 +85,10 @@ describe("the problem", () => {
     ["accept-data", (shop) => shop.accept("shop_db")],
     ["volume forget", (shop) => shop.cluster.forget("data")],
     ["a rollback", (shop) => shop.rollBack("refuse")],
-    ["docker volume rm", (shop, home) => shop.cluster.machine(home).volumes.delete("data")],
+    [
+      "docker volume rm",
+      (shop, home) => shop.cluster.machine(home).volumes.delete("data") && shop.followLists(),
+    ],
   ])("ends with %s", async (_name, end) => {
     const { shop, home } = await leftShop();
     await end(shop, home);

@@ -105,8 +105,8 @@ export async function openShop(policy?) {
         tx.update("node", { ...node, status: { ...node.status, state } });
       }),
     /** As the leader's loop does when nodes have listed their volumes. */
-    followLists: () => cluster.store.update((tx) => listedChange(tx, live)?.(tx)),
-    settled: () => cluster.store.view((tx) => settledRecords(tx, live).length),
+    followLists: () => cluster.store.update((tx) => listedChange(tx, live, () => true)?.(tx)),
+    settled: () => cluster.store.view((tx) => settledRecords(tx, live, () => true).length),
     records: () => cluster.store.view((tx) => tx.count("mountRecord")),
     index: () => services().map(({ meta }) => meta.versionIndex),
   };

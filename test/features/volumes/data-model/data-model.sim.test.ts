@@ -63,6 +63,7 @@ test.each([
   ["up-volume: careful, target", []],
   ["up-volume: yes, target", []],
   ["up-volume: source home 1", ["left-data"]],
+  ["up-volume: source home 1, down, up", ["left-data"]],
   // An image with its VOLUME elsewhere, and a mount that leaves that path with two replicas.
   ["up-volume: image a 1", ["left-data"]],
   ["up-folder: replicas, target b 11", ["left-data"]],
@@ -78,6 +79,7 @@ test.each([
   // Compose's host is off during the first deploy.
   ["up-after-compose: off home, up, on c", ["left-data"]],
   ["up-after-compose: election c 0 0.5, up", ["left-data"]],
+  ["up-laptop: election away 3 0, source home 2 8", ["left-data"]],
   ["up-after-compose: up, rejoin home 0, node-rm", ["left-data"]],
   // An earlier image's VOLUME, and a rename beside a run.
   ["up-folder: image home 2, image home 7, rename-source, accept-data, image a 6", ["left-data"]],
@@ -103,6 +105,16 @@ test.each([
   const failure = await play(parseSequence(text), { onEnd });
   expect(failure && formatFailure(failure)).toBeUndefined();
   expect(kinds).toEqual(expected);
+});
+
+test("the problem of left data ends when a person deletes them, also under a new leader", async () => {
+  let problems: unknown;
+  const onEnd = ({ cluster }: Operator): void => {
+    ({ problems } = cluster.problems.list());
+  };
+  const text = "up-volume: source home 1, down, up, election, prune b 0 70";
+  await play(parseSequence(text), { onEnd, invariants: ["status"] });
+  expect(problems).toEqual([]);
 });
 
 test.each(Array.from({ length: 16 }, (_, at) => at + 1))(
