@@ -1,7 +1,9 @@
 /** Plays a few seeds of the model, and the sequences that once broke an invariant. */
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import type { Operator } from "./operator.ts";
 import { formatFailure, parseSequence, play, playSeed, shrink } from "./play.ts";
+import { Developer } from "./project/developer.ts";
+import { take } from "./steps.ts";
 
 test.each([
   "plain: move away, destroy, jump",
@@ -108,13 +110,16 @@ test.each([
 });
 
 test("the problem of left data ends when a person deletes them, also under a new leader", async () => {
-  let problems: unknown;
-  const onEnd = ({ cluster }: Operator): void => {
-    ({ problems } = cluster.problems.list());
-  };
   const text = "up-volume: source home 1, down, up, election, prune b 0 70";
-  await play(parseSequence(text), { onEnd, invariants: ["status"] });
-  expect(problems).toEqual([]);
+  const { setup, steps } = parseSequence(text);
+  const operator = await Developer.start(setup);
+  onTestFinished(() => operator.close());
+  const counts: number[] = [];
+  for (const step of steps) {
+    await take({ operator }, step);
+    counts.push(operator.cluster.problems.list().problems.length);
+  }
+  expect(counts.slice(-2)).toEqual([1, 0]);
 });
 
 test.each(Array.from({ length: 16 }, (_, at) => at + 1))(
