@@ -266,7 +266,9 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
     const { laptop } = servers;
     const host = "host=ssh://root@a/run/skep/skep.sock";
     await laptop.runOk("docker", "context", "create", "prod", "--docker", host);
-    const shown = await laptop.terminal("skep --context prod node retire a", YES).succeeds();
+    // Skep can't know that all machines share the folder of the cluster's backups.
+    const retire = "skep --context prod node retire a --abandon-data";
+    const shown = await laptop.terminal(retire, YES).succeeds();
     expect(shown).toContain('The context "prod" will lead to root@');
     const names = await laptop.runOk(
       "skep",

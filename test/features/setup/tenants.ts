@@ -155,8 +155,6 @@ export class Tenants {
     await eventually("a scheduled backup is made", WAIT_MS, async () => (await count()) > before);
     await admin("backup now");
     expect(await admin("backup schedule")).toContain("@hourly");
-    // A manager can't be retired while the schedule names a folder that may be its own.
-    await admin("backup schedule --remove");
     await admin("service update --detach --label-add skep.backup=manual store_db");
     await admin(`volume restore store_data --snapshot ${this.#snapshot} --yes`);
     expect(await this.#rows()).toEqual(["first"]);
