@@ -12,6 +12,7 @@ import { projectFiles } from "./lib/project-files.ts";
 const FOREIGN: readonly RegExp[] = [
   /^(Test[A-Z]\w+|DockerSwarmSuite|integration-cli|QueryRegistry|AppliedAt)$/, // Docker's source
   /^CADDY_/, // caddy-docker-proxy's variables
+  /^POSTGRES_USER$/, // a variable of PostgreSQL's official image
   /^ControlPath$/, // an option of ssh
   /^(CONFIG_|NET_RAW$)/, // the kernel's options and capabilities
 ];

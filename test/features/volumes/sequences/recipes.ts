@@ -153,7 +153,7 @@ export const RECIPES: Sequences = {
 
       await type("Go back");
       await serves(15, copied);
-      assert.deepEqual((await ids("shop_db-next")).slice(0, later.length), later);
+      assert.deepEqual((await ids("shop_db17")).slice(0, later.length), later);
 
       stage.project("shop", both);
       const again = await upgrade();
