@@ -261,6 +261,9 @@ describe.skipIf(unavailable(...HOSTS_NEED))("teams:", () => {
       });
       await jane.ok(DEPLOYS["docker stack deploy"]("shop"));
       await says(jane, "shop_extra", "plums");
+      await eventually("a node has sampled the new task", WAIT_MS, async () =>
+        (await root.ok("skep top")).includes("shop_extra"),
+      );
       const tls = "D=$(docker context inspect -f '{{.Storage.TLSPath}}')/docker";
       const get = (path) =>
         `${tls}; curl -sSf --cacert $D/ca.pem --cert $D/cert.pem --key $D/key.pem "https://${far().address}:2378/skep/v1/${path}"`;
