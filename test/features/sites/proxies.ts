@@ -34,7 +34,9 @@ export function proxies(use: () => World): void {
     writeFileSync(pem, `${certificatePem}\n${keyPem}`);
     // Without retries, the stand-in hides no failure of an edge.
     const defaults = "retries 0\n timeout connect 5s\n timeout client 1m\n timeout server 1m";
-    writeFileSync(config, `global\n maxconn 200\ndefaults\n ${defaults}\n${sections(pem)}\n`);
+    // An edge gives notice only to a balancer that has checked it, so it checks at once.
+    const settings = "maxconn 200\n max-spread-checks 1";
+    writeFileSync(config, `global\n ${settings}\ndefaults\n ${defaults}\n${sections(pem)}\n`);
     await worker.runOk("haproxy", "-D", "-f", config, "-p", pid);
     pidFile = pid;
   }
