@@ -66,7 +66,9 @@ async function logsAreLimited(): Promise<void> {
   expect(await skep("log-limit")).toBe("5 files of 20m");
   await onAll(async (host) => {
     const name = `loud-${host.name}`;
-    await create(name, host, `yes ${LINE} | head -n 220000; echo done; sleep 1d`);
+    // After such a flood, Docker 28's own `docker logs` may lack the last lines of its file.
+    const end = "while :; do echo done; sleep 0.1; done";
+    await create(name, host, `yes ${LINE} | head -n 220000; ${end}`);
     await eventually(`${name} has printed more than its disk takes`, WAIT_MS, async () => {
       expect(await skep("logs", "--tail", "1", name)).toMatch(/done$/);
       return true;
