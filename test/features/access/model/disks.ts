@@ -110,7 +110,7 @@ export class Disks {
     }
   }
 
-  /** Somebody runs a program in the task. What Skep has done to the folders is judged before that writes. */
+  /** Runs somebody's program in the task. It judges the folders first, so no write counts as Skep's. */
   enter(running: Running, author: string): void {
     this.#judgeCopies();
     this.#runCode(running, author, true);
