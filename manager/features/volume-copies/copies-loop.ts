@@ -108,7 +108,11 @@ export class CopiesLoop implements CopiesView {
       answers: this.#listAnswers,
       isWhole: (nodeId) => this.#topic.reportsOf(nodeId)?.has(WHOLE_LIST) === true,
       ask: (nodeIds) => {
-        for (const nodeId of nodeIds) this.#awaitList(nodeId);
+        for (const nodeId of nodeIds) {
+          // A listing that is under way may have passed a volume that is there by now.
+          this.#questions.drop(nodeId, { action: "list" });
+          this.#awaited.add(nodeId);
+        }
         this.#wake();
       },
     });

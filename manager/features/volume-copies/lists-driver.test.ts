@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { systemClock } from "../../../shared/node/clock.ts";
+import { HandClock } from "../../../test/lib/hand-clock.ts";
 import { NodeLists } from "./lists-driver.ts";
 
 test("after a renewal, only a node that has answered can say that it lacks a volume", async () => {
@@ -19,4 +20,22 @@ test("after a renewal, only a node that has answered can say that it lacks a vol
   expect(each((id) => fresh.has(id, "new"))).toEqual([false, undefined, undefined]);
   expect(each((id) => fresh.isExpected(id))).toEqual([false, true, true]);
   expect(each((id) => fresh.copy()[id].isWhole)).toEqual([true, false, false]);
+});
+
+test("a late answer to one renewal is no answer to the next", async () => {
+  const clock = new HandClock();
+  const [answers, awaited] = [new Map(), new Set()];
+  const ask = (ids) => ids.map((id) => awaited.add(id));
+  const holdings = new Map([["slow", new Map()]]);
+  const lists = new NodeLists({ clock, holdings, answers, awaited, ask, isWhole: () => true });
+  const renew = () => lists.renew(new AbortController().signal);
+  const answer = () => answers.set("slow", {}) && awaited.delete("slow");
+  await Promise.all([renew(), clock.advance(3_000)]);
+  const second = await renew();
+  answer();
+  expect(second.has("slow", "new")).toBe(undefined);
+  const third = renew();
+  answer();
+  await clock.advance(100);
+  expect((await third).has("slow", "new")).toBe(false);
 });

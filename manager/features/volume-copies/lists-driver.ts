@@ -59,22 +59,23 @@ export class NodeLists implements VolumeLists {
   async renew(signal: AbortSignal): Promise<VolumeLists> {
     const { clock, holdings, awaited, answers } = this.#source;
     const before = new Map(answers);
-    let asked = [...holdings.keys()].filter((nodeId) => !this.#isLate(nodeId));
+    const late = new Set([...this.#late].filter((nodeId) => this.#isLate(nodeId)));
+    const since = this.#since((id) => late.has(id) || answers.get(id) === before.get(id));
+    let asked = [...holdings.keys()].filter((nodeId) => !late.has(nodeId));
     for (const nodeId of asked) this.#late.delete(nodeId);
     this.#source.ask(asked);
     for (let ms = 0; asked.length > 0 && ms < WAIT_MS; ms += LOOK_AGAIN_MS) {
       await sleep(clock, LOOK_AGAIN_MS, signal);
-      if (signal.aborted) return this.#since(before);
+      if (signal.aborted) return since;
       asked = asked.filter((nodeId) => awaited.has(nodeId));
     }
     for (const nodeId of asked) this.#late.add(nodeId);
-    return this.#since(before);
+    return since;
   }
 
-  /** A list without a later answer may be older than a volume, so it can't say that one is absent. */
-  #since(before: ReadonlyMap<NodeId, object>): VolumeLists {
+  /** An old list may be older than a volume, so it cannot say that one is absent. */
+  #since(isOld: (id: NodeId) => boolean): VolumeLists {
     const source = this.#source;
-    const isOld = (id: NodeId): boolean => source.answers.get(id) === before.get(id);
     return {
       has: (id, name) => (isOld(id) ? this.has(id, name) || undefined : this.has(id, name)),
       isExpected: (id) => this.isExpected(id) || (isOld(id) && source.isWhole(id)),
