@@ -39,3 +39,16 @@ test("a late answer to one renewal is no answer to the next", async () => {
   await clock.advance(100);
   expect((await third).has("slow", "new")).toBe(false);
 });
+
+test("a node without a session or a first list may have any volume, however old the term", async () => {
+  const clock = new HandClock();
+  const holdings = new Map([["fails", new Map()]]);
+  const source = { clock, holdings, answers: new Map(), awaited: new Set(), ask: () => {} };
+  const lists = new NodeLists({ ...source, isWhole: () => false });
+  await clock.advance(3_600_000);
+  const [fresh] = await Promise.all([
+    lists.renew(new AbortController().signal),
+    clock.advance(100),
+  ]);
+  expect(["restarts", "fails"].map((id) => fresh.isExpected(id))).toEqual([true, true]);
+});

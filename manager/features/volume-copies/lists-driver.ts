@@ -2,7 +2,7 @@
 
 import { isEngineName } from "../../../shared/domain/volumes/image-volumes.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
-import type { Clock, Instant } from "../../../shared/util/clock.ts";
+import type { Clock } from "../../../shared/util/clock.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { CopiedLists, VolumeLists } from "../../volumes/mounts/lists.ts";
 import type { Holdings } from "./reconcile.ts";
@@ -19,24 +19,19 @@ export interface ListSource {
 }
 
 const WAIT_MS = 2_000;
-/** After an election, a node reports within this time, or is down. */
-const RECONNECT_MS = 30_000;
 const LOOK_AGAIN_MS = 20;
 
 export class NodeLists implements VolumeLists {
   readonly #source: ListSource;
-  readonly #sinceMs: Instant;
   /** A node with a hung engine delays one write, and not each. */
   readonly #late = new Set<NodeId>();
 
   constructor(source: ListSource) {
     this.#source = source;
-    this.#sinceMs = source.clock.now();
   }
 
   isExpected(nodeId: NodeId): boolean {
-    const { clock, holdings } = this.#source;
-    return !holdings.has(nodeId) && Math.abs(clock.now() - this.#sinceMs) < RECONNECT_MS;
+    return !this.#source.holdings.has(nodeId);
   }
 
   has(nodeId: NodeId, name: string): boolean | undefined {
@@ -58,27 +53,26 @@ export class NodeLists implements VolumeLists {
 
   async renew(signal: AbortSignal): Promise<VolumeLists> {
     const { clock, holdings, awaited, answers } = this.#source;
-    const before = new Map(answers);
-    const late = new Set([...this.#late].filter((nodeId) => this.#isLate(nodeId)));
-    const since = this.#since((id) => late.has(id) || answers.get(id) === before.get(id));
-    let asked = [...holdings.keys()].filter((nodeId) => !late.has(nodeId));
+    const asked = [...holdings.keys()].filter((nodeId) => !this.#isLate(nodeId));
+    const before = new Map(asked.map((id) => [id, answers.get(id)]));
+    const since = this.#since((id) => !before.has(id) || answers.get(id) === before.get(id));
     for (const nodeId of asked) this.#late.delete(nodeId);
     this.#source.ask(asked);
-    for (let ms = 0; asked.length > 0 && ms < WAIT_MS; ms += LOOK_AGAIN_MS) {
+    let open = asked;
+    for (let ms = 0; open.length > 0 && ms < WAIT_MS; ms += LOOK_AGAIN_MS) {
       await sleep(clock, LOOK_AGAIN_MS, signal);
       if (signal.aborted) return since;
-      asked = asked.filter((nodeId) => awaited.has(nodeId));
+      open = open.filter((nodeId) => awaited.has(nodeId));
     }
-    for (const nodeId of asked) this.#late.add(nodeId);
+    for (const nodeId of open) this.#late.add(nodeId);
     return since;
   }
 
   /** An old list may be older than a volume, so it cannot say that one is absent. */
   #since(isOld: (id: NodeId) => boolean): VolumeLists {
-    const source = this.#source;
     return {
       has: (id, name) => (isOld(id) ? this.has(id, name) || undefined : this.has(id, name)),
-      isExpected: (id) => this.isExpected(id) || (isOld(id) && source.isWhole(id)),
+      isExpected: (id) => this.isExpected(id) || isOld(id),
       copy: () =>
         Object.fromEntries(
           Object.entries(this.copy()).map(([id, list]) => [

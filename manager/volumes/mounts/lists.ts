@@ -5,7 +5,7 @@ import type { DutyView } from "../../topics/duty-views.ts";
 export interface VolumeLists {
   /** Undefined if the node's list does not tell. */
   has(nodeId: NodeId, name: string): boolean | undefined;
-  /** True for a node whose list is still to come, as after an election. */
+  /** True for a node whose list is still to come, as after an election or a restart. */
   isExpected?(nodeId: NodeId): boolean;
   /** For a plan, which has no nodes to ask. */
   copy(): CopiedLists;
