@@ -222,8 +222,12 @@ function exceptions(release): void {
     // The visitor gives the password in each dialog.
     const dialogs: string[] = [];
     const debug = await page.context().newCDPSession(page);
+    // The browser drops a request of its own, such as the icon's, when it leaves the page.
+    const unlessDropped = (error: Error) => {
+      if (!/Invalid InterceptionId|has been closed/.test(error.message)) throw error;
+    };
     debug.on("Fetch.requestPaused", ({ requestId }) =>
-      debug.send("Fetch.continueRequest", { requestId }),
+      debug.send("Fetch.continueRequest", { requestId }).catch(unlessDropped),
     );
     debug.on("Fetch.authRequired", ({ requestId, authChallenge }) => {
       dialogs.push(authChallenge.realm);
