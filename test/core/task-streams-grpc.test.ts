@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { TaskStreamClient } from "../../agent/session/task-streams.ts";
 import { accessRules } from "../../manager/ca/authorization.ts";
@@ -46,7 +47,7 @@ const PROXIES = {
 async function startProxy(port: number, habit: string) {
   const sockets: Socket[] = [];
   const proxy = { habit, addr: "" };
-  const server = createServer((near) => {
+  const server = createServer({ allowHalfOpen: true }, (near) => {
     sockets.push(near.on("error", () => {}));
     near.once("data", (first) => {
       const pass = () => {
@@ -213,6 +214,15 @@ describe("behind a proxy that passes only TLS", () => {
     expect(await reach(cluster)).not.toBeInstanceOf(NodeConnection);
     await expect.poll(() => cluster.logged).toEqual([SLOWER, "streams connect directly again"]);
     expect(await isEchoed(await cluster.toTask("a"))).toBe(true);
+  });
+
+  test("a direct stream is whole for a reader that is slower than its node", async () => {
+    const cluster = await start({ proxies: { a: "passes" } });
+    const data = DATA.subarray(0, 100_000);
+    const stream = (await cluster.toTask("a")).end(data);
+    await expect.poll(() => cluster.served[0]?.closed).toBe(true);
+    await sleep(200);
+    expect((await buffer(stream)).equals(data)).toBe(true);
   });
 
   test("a follower still refuses a move", async () => {
