@@ -133,6 +133,29 @@ export const EDITS: Sequences = {
     },
   },
 
+  "unlisted-volume": {
+    title: "a volume on a node whose skepd restarts during the deploy is named afterwards",
+    async play(stage) {
+      const worker = stage.host(3);
+      const node = (state: string) =>
+        ok(stage.skep("node", "update", "--availability", state, "host-3"));
+      await node("pause");
+      await worker.stop();
+      await worker.engine("run", "--rm", "-v", "unlisted:/d", BUSYBOX_IMAGE, "touch", "/d/row");
+      const create = ["service", "create", "-d", "--no-resolve-image", "--name", "unlisted"];
+      const task = ["--stop-signal", "SIGKILL", "--mount", "source=unlisted,target=/data"];
+      await stage.manager.dockerOk(...create, ...task, BUSYBOX_IMAGE, "sleep", "1d");
+      assert.equal(await stage.exec("unlisted", "ls /data"), "");
+      await worker.start();
+      await isRed(stage, /skep volume use unlisted host-3/);
+      await node("active");
+      await ok(stage.skep("volume", "use", "unlisted", "host-3"));
+      await stage.container("unlisted", worker);
+      assert.equal(await stage.exec("unlisted", "ls /data"), "row");
+      await isGreen(stage);
+    },
+  },
+
   E5: {
     title: "a mount that moves off an image's VOLUME, or gets another source, is guarded",
     async play(stage) {
