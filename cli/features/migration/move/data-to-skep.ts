@@ -6,6 +6,7 @@ import { isPerNode } from "../../../../shared/domain/specs/service-mode.ts";
 import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import { isKept, mountsOf, withKeptMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import type { FoundHome } from "../../../../shared/features/migration/api.ts";
+import { groupBy } from "../../../../shared/util/group-by.ts";
 import { type Facts, type Member, type NodeFacts, nodeOf } from "./facts.ts";
 import { faultOfHome, holdersOf, homeOf, hostnamesOf, lastNodeOf, storesOf } from "./homes.ts";
 import { withoutKeptVolumes } from "./kept-volumes.ts";
@@ -16,6 +17,13 @@ import { firstOf } from "./steps.ts";
 export interface Mover {
   readonly member: Member;
   readonly plan: Migration;
+}
+
+interface VolumePlaces {
+  readonly name: string;
+  readonly nodes: readonly NodeFacts[];
+  /** Like `db on b, other on c`. */
+  readonly where: string;
 }
 
 interface Use {
@@ -68,32 +76,38 @@ function usesOf(facts: Facts, movers: readonly Mover[]): readonly Use[] {
   return [...running, ...idle.filter(({ name }) => !running.some((use) => use.name === name))];
 }
 
-/** Says why Skep's tasks would get other data than the Swarm's have, now or at their next start. */
-export function whyNotTakeData(
-  facts: Facts,
-  movers: readonly Mover[],
-  isForced: boolean,
-): string | undefined {
-  const uses = usesOf(facts, movers);
-  return firstOf([...new Set(uses.map(({ name }) => name))], (name) => {
-    const own = uses.filter((use) => use.name === name);
-    const nodes = [...new Set(own.flatMap((use) => use.nodes))];
+/** For each volume, the nodes on which the Swarm uses it. */
+function placesOf(facts: Facts, movers: readonly Mover[]): readonly VolumePlaces[] {
+  return [...groupBy(usesOf(facts, movers), ({ name }) => name)].map(([name, own]) => {
     const places = own.map((use) => `${use.member.name} on ${hostnamesOf(use.nodes)}`);
-    const where = [...new Set(places)].join(", ");
+    const nodes = [...new Set(own.flatMap((use) => use.nodes))];
+    return { name, nodes, where: [...new Set(places)].join(", ") };
+  });
+}
+
+/** Says why Skep's tasks would get other data than the Swarm's have, now or at their next start. */
+export function whyNotTakeData(facts: Facts, movers: readonly Mover[]): string | undefined {
+  return firstOf(placesOf(facts, movers), ({ name, nodes, where }) => {
     const home = homeOf(facts, name);
-    if (home !== undefined && !nodes.some(({ id }) => id === home.NodeID)) {
-      return (
-        `the Swarm has ${titleOf(name)} for ${where}, but Skep last had its data on ${home.Node}. ` +
-        `If those are the right data, give the service a constraint for ${home.Node} in the Swarm, and import again. ` +
-        `To go on with the Swarm's: \`skep volume forget ${shownName(name)}\``
-      );
-    }
-    if (nodes.length === 1 || isForced) return faultOfHome(facts, name);
+    if (home === undefined || nodes.some(({ id }) => id === home.NodeID))
+      return faultOfHome(facts, name);
     return (
-      `several nodes have a ${titleOf(name)} (${where}), and Skep keeps only one as its home. ` +
-      "Run its services on the node with the right data, or give their volumes different names. To move anyway, add --force"
+      `the Swarm has ${titleOf(name)} for ${where}, but Skep last had its data on ${home.Node}. ` +
+      `If those are the right data, give the service a constraint for ${home.Node} in the Swarm, and import again. ` +
+      `To go on with the Swarm's: \`skep volume forget ${shownName(name)}\``
     );
   });
+}
+
+/** Names each volume of which a forced move keeps only one node's data. */
+export function splitVolumes(facts: Facts, movers: readonly Mover[]): readonly string[] {
+  return placesOf(facts, movers)
+    .filter(({ nodes }) => nodes.length !== 1)
+    .map(
+      ({ name, where }) =>
+        `several nodes have a ${titleOf(name)} (${where}), and Skep keeps only one as its home. ` +
+        "Run its services on the node with the right data, or give their volumes different names. To move anyway, add --force",
+    );
 }
 
 /** No placement gives these volumes a home, so their first task in Skep might start on any node. */

@@ -354,6 +354,15 @@ describe("a move", () => {
     expect(refusalOfMove(facts, true)).toBeUndefined();
   });
 
+  test("names all that --force would give up", () => {
+    const Mounts = [volume("cache"), volume("data")];
+    const world = inSwarm(spec("db", { replicas: 0, Mounts }));
+    scaled(world.member("db").skep, 1);
+    const facts = factsOf(world, [], { a: ["cache", "data"], c: ["cache", "data"] });
+    expect(refusalOfMove(facts)).toMatch(/db has another spec.*volume cache.*volume data/);
+    expect(refusalOfMove(facts, true)).toBeUndefined();
+  });
+
   test("finds the volumes of a service without tasks, unless several nodes have one", () => {
     const world = inSwarm(spec("db", { replicas: 0, Mounts: [volume("s{{.Task.Slot}}")] }));
     expect(homesFor(factsOf(world, [], { a: ["s2"], c: ["s1"] }), world.member("db"))).toEqual([

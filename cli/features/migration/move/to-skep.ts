@@ -1,7 +1,13 @@
 /** Decides the next step of a group's move to Skep. README.md lists the steps. */
 import type { Migration } from "../../../../shared/domain/objects.ts";
 import type { FoundHome } from "../../../../shared/features/migration/api.ts";
-import { foundHomes, type Mover, specToMove, whyNotTakeData } from "./data-to-skep.ts";
+import {
+  foundHomes,
+  type Mover,
+  specToMove,
+  splitVolumes,
+  whyNotTakeData,
+} from "./data-to-skep.ts";
 import { digestAtMove, pinOf, specDifferences, withImageOf } from "./differences.ts";
 import { type Facts, type Member, namesOf, wantedTasks, wayOf } from "./facts.ts";
 import { seenHomes, unsettledVolume } from "./homes.ts";
@@ -89,9 +95,15 @@ export function refusalOfMove(facts: Facts, isForced = false): string | undefine
     firstOf(facts.members, whyOutOfStep) ??
     firstOf(facts.members, (member) => unsettledVolume(facts, member)) ??
     firstOf(movers, ({ member }) => whyNotMove(facts, forgetPlaces(member))) ??
-    firstOf(isForced ? [] : facts.members, (member) => otherSpecInSkep(facts, member)) ??
-    whyNotTakeData(facts, movers, isForced)
+    whyNotTakeData(facts, movers) ??
+    (isForced ? undefined : doubtsOf(facts, movers))
   );
+}
+
+/** `--force` overrules all doubts at once, so the refusal names them all. */
+function doubtsOf(facts: Facts, movers: readonly Mover[]): string | undefined {
+  const specs = facts.members.flatMap((member) => otherSpecInSkep(facts, member) ?? []);
+  return [...specs, ...splitVolumes(facts, movers)].join(". Also, ") || undefined;
 }
 
 function moversOf(facts: Facts): readonly Mover[] {

@@ -90,13 +90,16 @@ async function announce(
   { to, asks, isForced }: Travel,
 ): Promise<void> {
   const lines: string[] = [];
+  // `--force` holds for all groups, so each must say what it would give up.
+  const refusals: string[] = [];
   for (const group of groups) {
     const facts = await look(clusters, group);
     const refusal = to === "skep" ? refusalOfMove(facts, isForced) : refusalOfBack(facts, isForced);
-    if (refusal !== undefined) throw refused(group, refusal);
     const title = `${group.name} ${to === "skep" ? "moves" : "goes back"} to ${TITLES[to]}:`;
-    lines.push(title, ...planLines(facts, to));
+    if (refusal === undefined) lines.push(title, ...planLines(facts, to));
+    else refusals.push(refused(group, refusal).message);
   }
+  if (refusals.length > 0) throw new CliError(EXIT.failed, refusals.join("\n"));
   context.write(joinLines(lines));
   if (asks && groups.length > 0) await confirm(context, "Go on?");
 }

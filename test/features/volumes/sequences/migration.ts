@@ -93,6 +93,27 @@ export const MIGRATION: Sequences = {
       await write(1);
     },
   },
+  "two-doubts": {
+    title: "the refusal of a move names what --force would overrule in each group",
+    hosts: SWARM,
+    async play(stage) {
+      const { manager } = stage;
+      const names = ["one", "two"];
+      for (const name of names) {
+        const create = ["service", "create", "-d", "--no-resolve-image", "--init", "--name", name];
+        await manager.engine(...create, WEB_IMAGE, ...RESTS.command);
+        await stage.container(name);
+      }
+      await ok(stage.skep("migrate", "import"));
+      for (const name of names)
+        await manager.dockerOk("service", "update", "-d", "--env-add", "A=1", name);
+      const said = await refused(migrate(stage, "move"));
+      for (const name of names)
+        assert.match(said, new RegExp(`${name} stays where it is: ${name} has another spec`));
+      await ok(migrate(stage, "move", "--force"));
+      for (const name of names) assert.equal(await stage.exec(name, "echo $A"), "1");
+    },
+  },
   D13: {
     title: "a deploy of the unchanged file keeps the homes, and the way back needs no --force",
     hosts: SWARM,
