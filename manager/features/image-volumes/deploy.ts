@@ -151,9 +151,10 @@ function checkSeen(tx: ReadTx, stored: Service, paths: readonly string[], seen: 
   const path = paths.find((one) => !covers(specOfTask(tx, task) ?? {}, one)) ?? unread;
   const node = tx.get("node", task.nodeId);
   if (path === undefined || node === undefined) return;
+  // `--renew-anon-volumes` is no way out, because it takes the data of all services.
   const [which, how] = hasUncheckedVolumes
     ? ["last", `run \`skep start --discard-anon-volumes ${spec.Name}\``]
-    : ["running", `add --renew-anon-volumes or the label ${IMAGE_VOLUMES_LABEL.name}=discard`];
+    : ["running", `give the service the label ${IMAGE_VOLUMES_LABEL.name}=discard`];
   refuse(
     "",
     `${hostnameOf(node)} has not said which volume the ${which} task has at ${path}, so its data ` +

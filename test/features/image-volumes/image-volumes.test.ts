@@ -308,7 +308,11 @@ describe("a service that runs with an anonymous volume", () => {
   });
 
   test.each([
-    ["its node does not answer", null, /has not said which volume .* \/data/],
+    [
+      "its node does not answer",
+      null,
+      /has not said which volume .* \/data.* data, give the service/,
+    ],
     ["its node names another service's volume", { "/data": "payroll" }, /expected an anonymous/],
   ])("is not deployed if %s", async (_, Volumes, refusal) => {
     const { ids, up, volumes } = await oldShop();
