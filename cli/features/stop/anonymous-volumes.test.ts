@@ -1,6 +1,7 @@
 /** The anonymous volumes of a service whose node did not answer at its stop. */
 import { Command } from "commander";
-import { expect, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
+import { NOT_RUN_AGAIN } from "../../../shared/domain/labels/start-condition.ts";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
 import { findUnkept, keepBeforeStart } from "./anonymous-volumes.ts";
 import { registerStop } from "./command.ts";
@@ -30,8 +31,8 @@ function task(number: number, NodeID: string, State: string) {
 function clusterWith({ node = "up", services = [db()], image = WITH_VOLUME, ...more } = {}) {
   const { tasks = [task(1, node, "running")], refusal, FeatureLevel = 5 } = more;
   const [kept, notes, requests] = [[], [], []];
-  const call = async (path, { body } = {}) => {
-    if (path === "/services") return services;
+  const call = async (path, { body, query } = {}) => {
+    if (path === "/services") return query?.filters ? [] : services;
     if (path === "/services/db") return services[0];
     if (/v1\/(stop|start)$/.test(path)) return { Services: [], length: requests.push(body) };
     if (path === "/tasks") return tasks;
@@ -78,14 +79,16 @@ function clusterWith({ node = "up", services = [db()], image = WITH_VOLUME, ...m
 const NOTHING = { unkept: [], unchecked: [] };
 const RUNNING = [db({ isStopped: false })];
 
-async function stop(given, ...flags) {
-  const { context, requests, notes } = clusterWith({ services: RUNNING, ...given });
+function type(context, ...words) {
   const program = new Command();
   registerStop(program, context);
   vi.stubEnv("PATH", "");
-  await program
-    .parseAsync(["stop", "-d", ...flags, "db"], { from: "user" })
-    .finally(vi.unstubAllEnvs);
+  return program.parseAsync(words, { from: "user" }).finally(vi.unstubAllEnvs);
+}
+
+async function stop(given, ...flags) {
+  const { context, requests, notes } = clusterWith({ services: RUNNING, ...given });
+  await type(context, "stop", "-d", ...flags, "db");
   return [requests[0].Unchecked, ...notes];
 }
 
@@ -123,12 +126,17 @@ test("a restore goes on without the node that is off, and starts what it has sto
   expect(requests.at(-1)).toEqual({ Services: ["db"], OnlyResume: true });
 });
 
-test("a run and a restore name a command that has the flag", async () => {
-  const run = clusterWith({ node: "down" }).start("db", "run");
-  await expect(run).rejects.toThrow("`skep start --discard-anon-volumes db`");
-  const several = [db({ isStopped: false, Replicas: 2 })];
-  const restore = findUnkept(clusterWith().context, several, "restore");
-  await expect(restore).rejects.toThrow("`skep stop --discard-anon-volumes db`");
+test.for([
+  ["stop", "stop"],
+  ["down", "stop"],
+  ["restore", "stop"],
+  ["start", "start"],
+  ["run", "start"],
+  ["restart", "restart"],
+])("a refused %s names the %s that gives up the data of one service", async ([verb, alone]) => {
+  const { context } = clusterWith({ tasks: [task(1, "up", "failed")] });
+  const refusal = findUnkept(context, [db({ isStopped: false, Replicas: 2 })], verb);
+  await expect(refusal).rejects.toThrow(`\`skep ${alone} --discard-anon-volumes db\``);
 });
 
 test("the stop of several replicas is refused, because no start can keep their volumes", async () => {
@@ -144,11 +152,58 @@ test.for(["running", "shutdown"])("a start keeps the volume of a %s task", async
   expect(kept).toEqual(KEPT);
 });
 
-test("a start keeps the volume of a service that it starts too", async () => {
+test.for([[[]], [["--discard-anon-volumes"]]])(
+  "a start with %j keeps the volume of a service that it starts too, or is refused",
+  async ([flags]) => {
+    const web = { ID: "web", Spec: { Name: "web", Labels: { "skep.after": "db:started" } } };
+    const [up, down] = ["up", "down"].map((node) => clusterWith({ node, services: [web, db()] }));
+    const start = ({ context }) => type(context, "start", "-d", ...flags, "web");
+    await start(up);
+    expect(up.kept).toEqual(KEPT);
+    await expect(start(down)).rejects.toThrow("`skep start --discard-anon-volumes db`");
+    expect(down.requests).toEqual([]);
+  },
+);
+
+test.for(["up", "down"])(
+  "a start gives up what it is told to, on a node that is %s",
+  async (node) => {
+    const { context, kept, requests } = clusterWith({ node });
+    await type(context, "start", "-d", "--discard-anon-volumes", "db");
+    expect([kept, requests]).toMatchObject([[], [{ Services: ["db"] }]]);
+  },
+);
+
+describe.for(["start", "run"])("a %s of a service whose dependency is not stopped", (verb) => {
   const web = { ID: "web", Spec: { Name: "web", Labels: { "skep.after": "db:started" } } };
-  const { start, kept } = clusterWith({ services: [web, db()] });
-  await start("web");
-  expect(kept).toEqual(KEPT);
+  const failedOn = (node) => ({ ...task(1, node, "failed"), DesiredState: "shutdown" });
+  async function keptWith(tasks, more = {}) {
+    const { start, kept } = clusterWith({ services: [web, ...RUNNING], tasks, ...more });
+    await start("web", verb);
+    return kept;
+  }
+
+  test("keeps its volume if it has failed for good", async () => {
+    expect(await keptWith([failedOn("up")])).toEqual(KEPT);
+    await expect(keptWith([failedOn("down")])).rejects.toThrow("whether db has data");
+    expect(await keptWith([failedOn("down")], { image: {} })).toEqual([]);
+  });
+
+  test("leaves alone a step that a rollback has skipped, and a global one without a node", async () => {
+    const [one] = RUNNING;
+    const skipped = { ...one, UpdateStatus: { Message: NOT_RUN_AGAIN } };
+    expect(await keptWith([failedOn("up")], { services: [web, skipped] })).toEqual([]);
+    const services = [web, { ...one, Spec: { ...one.Spec, Mode: { Global: {} } } }];
+    const drained = { ...task(1, "up", "shutdown"), DesiredState: "shutdown" };
+    expect(await keptWith([drained], { services })).toEqual([]);
+    await expect(keptWith([failedOn("up")], { services })).rejects.toThrow("db would lose");
+  });
+
+  test("leaves it alone if it runs, or has a task to come", async () => {
+    const next = (State) => ({ ...task(2, "up", State), DesiredState: State });
+    for (const State of ["running", "ready"])
+      expect(await keptWith([failedOn("up"), next(State)])).toEqual([]);
+  });
 });
 
 test("a start asks the last task, and not one that it had replaced", async () => {

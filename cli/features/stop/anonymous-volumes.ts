@@ -7,7 +7,9 @@ import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/ap
 import type { SeenContainer } from "../../../shared/domain/api/stack.ts";
 import { isHostImage } from "../../../shared/domain/images/host-image.ts";
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
+import { NOT_RUN_AGAIN } from "../../../shared/domain/labels/start-condition.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { KILLED } from "../../../shared/domain/tasks/interrupted.ts";
 import {
@@ -92,6 +94,7 @@ export async function findUnkept(
   const canAnswer = ({ NodeID = "" }: ApiTask): boolean =>
     (nodeOf(NodeID)?.state ?? "down") !== "down";
   const doubts: CliError[] = [];
+  const starts = verb === "start" || verb === "run";
   const found = await Promise.all(
     services.map(async (service): Promise<Unkept | undefined> => {
       const { ID, Spec, SkepStoppedAt } = service;
@@ -100,7 +103,7 @@ export async function findUnkept(
       const task = witnessOf(others) ?? witnessOf(own, SkepStoppedAt !== undefined);
       const node = nodeOf(task?.NodeID ?? "");
       if (task === undefined || node === undefined) return undefined;
-      if (verb === "start" && !SkepStoppedAt && task.Status.State === "running") return undefined;
+      if (starts && !SkepStoppedAt && task.Status.State === "running") return undefined;
       if (verb === "restore" && !canAnswer(task)) return undefined;
       const question = { service, verb };
       const answer = canAnswer(task)
@@ -108,7 +111,7 @@ export async function findUnkept(
         : new CliError(EXIT.unavailable, `${escapedLine(node.name)} is down`);
       if (!(answer instanceof CliError)) return answer;
       const isAway = answer.exitCode === EXIT.unavailable;
-      const asksImage = SkepStoppedAt || (isAway && (verb === "stop" || verb === "start"));
+      const asksImage = SkepStoppedAt || (isAway && (verb === "stop" || starts));
       const hasOne = asksImage ? await getsAnonymousVolume(context, Spec) : true;
       if (hasOne === false) return undefined;
       const canWait = verb === "stop" && isAway && isSingleReplica(Spec);
@@ -130,12 +133,15 @@ export async function findUnkept(
   return { unkept, unchecked };
 }
 
-/** Keeps the volumes of these services, and of the stopped ones that their start starts too. */
+/**
+ * Keeps the volumes of these services, and of the dependencies that their start starts too.
+ * `--discard-anon-volumes` gives up only those of `ids`.
+ */
 export async function keepBeforeStart(
   context: CliContext,
   ids: readonly string[],
   verb: "start" | "run",
-  guards: GuardOptions = {},
+  options: GuardOptions & DiscardOption = {},
 ): Promise<void> {
   const all = await context.api().call<readonly ApiService[]>("/services");
   const reached = new Set(all.filter(({ ID }) => ids.includes(ID)));
@@ -143,8 +149,22 @@ export async function keepBeforeStart(
     const names = dependenciesOf(Spec).map(({ service }) => service.toLowerCase());
     for (const one of all) if (names.includes(one.Spec.Name?.toLowerCase() ?? "")) reached.add(one);
   }
-  const started = [...reached].filter(({ ID, SkepStoppedAt }) => SkepStoppedAt || ids.includes(ID));
-  await keepVolumes(context, (await findUnkept(context, started, verb, guards)).unkept);
+  const query = { filters: filtersQuery([...reached].map(({ ID }) => `service=${ID}`)) };
+  const tasks = await context.api().call<readonly ApiTask[]>("/tasks", { query });
+  const asked = [...reached].filter((one) =>
+    ids.includes(one.ID)
+      ? options.discardAnonVolumes !== true
+      : one.SkepStoppedAt || isRevived(one, tasks),
+  );
+  await keepVolumes(context, (await findUnkept(context, asked, verb, options)).unkept);
+}
+
+/** A start gives a new task to a service that has none to come, unless it is meant to have none. */
+function isRevived({ ID, Spec, UpdateStatus }: ApiService, tasks: readonly ApiTask[]): boolean {
+  const own = tasks.filter(({ ServiceID }) => ServiceID === ID);
+  const hasNoNode = isPerNode(Spec) && witnessOf(own)?.Status.State === "shutdown";
+  if (hasNoNode || UpdateStatus?.Message === NOT_RUN_AGAIN) return false;
+  return own.every(({ DesiredState }) => DesiredState === "shutdown" || DesiredState === "remove");
 }
 
 /** Goes by the spec and the image. Returns undefined if the manager can't show the image. */
@@ -215,11 +235,11 @@ async function unkeptOf(
     : { service, verb, TaskID, Volumes: Object.fromEntries(open) };
 }
 
-/** A restore and a run lack the flag. */
+/** Names the one service, because the flag on a whole stack gives up the others' data too. */
 function wayOut({ service, verb }: Question): string {
-  if (verb !== "restore" && verb !== "run") return "If the data may go, add --discard-anon-volumes";
-  const command = `skep ${verb === "run" ? "start" : "stop"} --discard-anon-volumes`;
-  return `If the data may go, first run \`${command} ${service.Spec.Name}\``;
+  const alone = verb === "run" ? "start" : verb === "down" || verb === "restore" ? "stop" : verb;
+  const how = verb === "restart" ? "restart it apart from the others, with" : "first run";
+  return `If the data may go, ${how} \`skep ${alone} --discard-anon-volumes ${service.Spec.Name}\``;
 }
 
 function doubt(

@@ -39,9 +39,8 @@ export function registerStop(program: Command, context: CliContext): void {
       .action(async (names: readonly string[], options: Options) => {
         const { services, named } = await chooseServices(context, names, options);
         const ids = services.map(({ ID }) => ID);
-        const keeps = options.discardAnonVolumes !== true;
-        if (keeps && verb === "start") await keepBeforeStart(context, ids, verb, options);
-        const asked = keeps && verb !== "start" ? services : [];
+        if (verb === "start") await keepBeforeStart(context, ids, verb, options);
+        const asked = verb === "start" || options.discardAnonVolumes ? [] : services;
         const { unkept, unchecked } = await findUnkept(context, asked, verb, options);
         await keepVolumes(context, unkept);
         const timeoutMs =

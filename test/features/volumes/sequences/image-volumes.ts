@@ -175,12 +175,16 @@ export const IMAGE_VOLUMES: Sequences = {
       await makeImage([manager, home], "cut-uploads");
       const deploy = { placement: { constraints: [`node.hostname==${home.name}`] } };
       const app = { ...APP, image: "cut-uploads", deploy };
-      const names = ["early", "late", "by-up"];
-      const services = Object.fromEntries(names.map((name) => [name, app]));
+      const names = ["early", "late", "by-up", "needed"];
+      const labels = { "skep.after": "needed:started" };
+      const cache = { ...app, deploy: { ...deploy, labels } };
+      const services = { ...Object.fromEntries(names.map((name) => [name, app])), cache };
       const folder = stage.project("cut", { services });
       const file = join(folder, "compose.yaml");
       await ok(manager.docker("stack", "deploy", "--detach", "-c", file, "cut"));
-      for (const name of names) await stage.exec(`cut_${name}`, `touch /uploads/${name}`);
+      for (const name of Object.keys(services))
+        await stage.exec(`cut_${name}`, `touch /uploads/${name}`);
+      const discardCache = () => stage.skep("start", "--discard-anon-volumes", "cut_cache");
 
       home.cut();
       await ok(stage.skep("stop", "--detach", "cut_early"));
@@ -198,6 +202,7 @@ export const IMAGE_VOLUMES: Sequences = {
         await refused(stage.skepIn(folder, "up", "--detach")),
         /has not said which volume/,
       );
+      assert.match(await refused(discardCache()), /skep start --discard-anon-volumes cut_needed/);
 
       await home.stop();
       home.heal();
@@ -205,8 +210,36 @@ export const IMAGE_VOLUMES: Sequences = {
       await stage.ready();
       await ok(stage.skep("stop", "cut"));
       assert.match(await ok(stage.skep("start", "cut_early", "cut_late")), /keeps the data at/);
+      assert.match(await ok(discardCache()), /cut_needed keeps the data at/);
+      assert.equal(await stage.exec("cut_cache", "ls /uploads"), "");
       await ok(stage.skepIn(folder, "up"));
       for (const name of names) assert.equal(await stage.exec(`cut_${name}`, "ls /uploads"), name);
+    },
+  },
+  "failed-dependency": {
+    title: "a start revives a dependency that has failed, on its anonymous volume",
+    async play(stage) {
+      await makeImage(stage.hosts.nodes, "revived-uploads");
+      const db = {
+        ...APP,
+        image: "revived-uploads",
+        deploy: { restart_policy: { condition: "none" } },
+      };
+      const labels = { "skep.after": "db:started" };
+      const web = { ...APP, image: BUSYBOX_IMAGE, deploy: { labels } };
+      const file = join(stage.project("revived", { services: { db, web } }), "compose.yaml");
+      await ok(stage.manager.docker("stack", "deploy", "--detach", "-c", file, "revived"));
+      await stage.exec("revived_db", "touch /uploads/row");
+      await stage.container("revived_web");
+      const { host, id } = await stage.container("revived_db");
+      await host.engine("kill", id);
+      await eventually("db has failed for good", SOON_MS, async () => {
+        const format = ["--format", "{{.DesiredState}} {{.CurrentState}}"];
+        const state = await stage.manager.dockerOk("service", "ps", ...format, "revived_db");
+        return state.startsWith("Shutdown Failed");
+      });
+      assert.match(await ok(stage.skep("start", "revived_web")), /revived_db keeps the data at/);
+      assert.equal(await stage.exec("revived_db", "ls /uploads"), "row");
     },
   },
   renewed: {
