@@ -1,7 +1,6 @@
 /** The anonymous volumes of a service whose node did not answer at its stop. */
 import { Command } from "commander";
 import { describe, expect, test, vi } from "vitest";
-import { NOT_RUN_AGAIN } from "../../../shared/domain/labels/start-condition.ts";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
 import { findUnkept, keepBeforeStart } from "./anonymous-volumes.ts";
 import { registerStop } from "./command.ts";
@@ -189,10 +188,10 @@ describe.for(["start", "run"])("a %s of a service whose dependency is not stoppe
     expect(await keptWith([failedOn("down")], { image: {} })).toEqual([]);
   });
 
-  test("leaves alone a step that a rollback has skipped, and a global one without a node", async () => {
+  test("leaves alone a step, and a global one without a node", async () => {
     const [one] = RUNNING;
-    const skipped = { ...one, UpdateStatus: { Message: NOT_RUN_AGAIN } };
-    expect(await keptWith([failedOn("up")], { services: [web, skipped] })).toEqual([]);
+    const awaits = { ...web, Spec: { ...web.Spec, Labels: { "skep.after": "DB:completed" } } };
+    expect(await keptWith([failedOn("up")], { services: [awaits, one] })).toEqual([]);
     const services = [web, { ...one, Spec: { ...one.Spec, Mode: { Global: {} } } }];
     const drained = { ...task(1, "up", "shutdown"), DesiredState: "shutdown" };
     expect(await keptWith([drained], { services })).toEqual([]);

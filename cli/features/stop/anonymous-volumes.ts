@@ -7,11 +7,11 @@ import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/ap
 import type { SeenContainer } from "../../../shared/domain/api/stack.ts";
 import { isHostImage } from "../../../shared/domain/images/host-image.ts";
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
-import { NOT_RUN_AGAIN } from "../../../shared/domain/labels/start-condition.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { KILLED } from "../../../shared/domain/tasks/interrupted.ts";
+import { awaitedBy } from "../../../shared/domain/verdict/facts.ts";
 import {
   covers,
   discardsImageVolumes,
@@ -151,19 +151,21 @@ export async function keepBeforeStart(
   }
   const query = { filters: filtersQuery([...reached].map(({ ID }) => `service=${ID}`)) };
   const tasks = await context.api().call<readonly ApiTask[]>("/tasks", { query });
+  // A step that others await, like a migration with a database's image, has no data to keep.
+  const steps = all.flatMap(({ Spec }) => awaitedBy(Spec));
+  const isStep = ({ Spec }: ApiService): boolean => steps.includes(Spec.Name?.toLowerCase() ?? "");
   const asked = [...reached].filter((one) =>
     ids.includes(one.ID)
       ? options.discardAnonVolumes !== true
-      : one.SkepStoppedAt || isRevived(one, tasks),
+      : one.SkepStoppedAt || (!isStep(one) && isRevived(one, tasks)),
   );
   await keepVolumes(context, (await findUnkept(context, asked, verb, options)).unkept);
 }
 
-/** A start gives a new task to a service that has none to come, unless it is meant to have none. */
-function isRevived({ ID, Spec, UpdateStatus }: ApiService, tasks: readonly ApiTask[]): boolean {
+/** A start gives a new task to a service that has none to come, unless no node may run it. */
+function isRevived({ ID, Spec }: ApiService, tasks: readonly ApiTask[]): boolean {
   const own = tasks.filter(({ ServiceID }) => ServiceID === ID);
-  const hasNoNode = isPerNode(Spec) && witnessOf(own)?.Status.State === "shutdown";
-  if (hasNoNode || UpdateStatus?.Message === NOT_RUN_AGAIN) return false;
+  if (isPerNode(Spec) && witnessOf(own)?.Status.State === "shutdown") return false;
   return own.every(({ DesiredState }) => DesiredState === "shutdown" || DesiredState === "remove");
 }
 
