@@ -193,8 +193,8 @@ describe.for(["start", "run"])("a %s of a service whose dependency is not stoppe
     const awaits = { ...web, Spec: { ...web.Spec, Labels: { "skep.after": "DB:completed" } } };
     expect(await keptWith([failedOn("up")], { services: [awaits, one] })).toEqual([]);
     const services = [web, { ...one, Spec: { ...one.Spec, Mode: { Global: {} } } }];
-    const drained = { ...task(1, "up", "shutdown"), DesiredState: "shutdown" };
-    expect(await keptWith([drained], { services })).toEqual([]);
+    for (const last of [task(1, "up", "shutdown"), task(1, "down", "orphaned")])
+      expect(await keptWith([{ ...last, DesiredState: "shutdown" }], { services })).toEqual([]);
     await expect(keptWith([failedOn("up")], { services })).rejects.toThrow("db would lose");
   });
 

@@ -165,7 +165,8 @@ export async function keepBeforeStart(
 /** A start gives a new task to a service that has none to come, unless no node may run it. */
 function isRevived({ ID, Spec }: ApiService, tasks: readonly ApiTask[]): boolean {
   const own = tasks.filter(({ ServiceID }) => ServiceID === ID);
-  if (isPerNode(Spec) && witnessOf(own)?.Status.State === "shutdown") return false;
+  const last = witnessOf(own)?.Status.State;
+  if (isPerNode(Spec) && (last === "shutdown" || last === "orphaned")) return false;
   return own.every(({ DesiredState }) => DesiredState === "shutdown" || DesiredState === "remove");
 }
 
