@@ -35,7 +35,7 @@ export function isJob({ Mode }: ServiceSpec): boolean {
 }
 
 /** Returns a test for the services whose completion another one waits for. */
-function awaitedAmong(services: Iterable<ApiService>): (spec: ServiceSpec) => boolean {
+export function awaitedAmong(services: Iterable<ApiService>): (spec: ServiceSpec) => boolean {
   const names = new Set([...services].flatMap(({ Spec }) => awaitedBy(Spec)));
   return ({ Name = "" }) => names.has(Name.toLowerCase());
 }

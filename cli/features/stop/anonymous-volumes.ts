@@ -11,7 +11,6 @@ import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { KILLED } from "../../../shared/domain/tasks/interrupted.ts";
-import { awaitedBy } from "../../../shared/domain/verdict/facts.ts";
 import {
   covers,
   discardsImageVolumes,
@@ -23,10 +22,11 @@ import {
 } from "../../../shared/domain/volumes/image-volumes.ts";
 import { isUnnamed, mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { isJob, managersLevel, nodesAmong } from "../../api/api-verdict.ts";
+import { awaitedAmong, isJob, managersLevel, nodesAmong } from "../../api/api-verdict.ts";
 import { type GuardOptions, guard } from "../../api/guard-driver.ts";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
 import { type CliContext, filtersQuery } from "../../context/context.ts";
+import { isWanted } from "../../waiting/rollout.ts";
 
 export interface DiscardOption {
   readonly discardAnonVolumes?: boolean;
@@ -152,12 +152,11 @@ export async function keepBeforeStart(
   const query = { filters: filtersQuery([...reached].map(({ ID }) => `service=${ID}`)) };
   const tasks = await context.api().call<readonly ApiTask[]>("/tasks", { query });
   // A step that others await, like a migration with a database's image, has no data to keep.
-  const steps = all.flatMap(({ Spec }) => awaitedBy(Spec));
-  const isStep = ({ Spec }: ApiService): boolean => steps.includes(Spec.Name?.toLowerCase() ?? "");
+  const isStep = awaitedAmong(all);
   const asked = [...reached].filter((one) =>
     ids.includes(one.ID)
       ? options.discardAnonVolumes !== true
-      : one.SkepStoppedAt || (!isStep(one) && isRevived(one, tasks)),
+      : one.SkepStoppedAt || (!isStep(one.Spec) && isRevived(one, tasks)),
   );
   await keepVolumes(context, (await findUnkept(context, asked, verb, options)).unkept);
 }
@@ -167,7 +166,7 @@ function isRevived({ ID, Spec }: ApiService, tasks: readonly ApiTask[]): boolean
   const own = tasks.filter(({ ServiceID }) => ServiceID === ID);
   const last = witnessOf(own)?.Status.State;
   if (isPerNode(Spec) && (last === "shutdown" || last === "orphaned")) return false;
-  return own.every(({ DesiredState }) => DesiredState === "shutdown" || DesiredState === "remove");
+  return !own.some(isWanted);
 }
 
 /** Goes by the spec and the image. Returns undefined if the manager can't show the image. */
