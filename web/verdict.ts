@@ -76,6 +76,11 @@ const NODE_KINDS: readonly ProblemKind[] = [
   "engine",
   "disk",
   "lost-rules",
+  "stalled-writes",
+  "failing-disk",
+  "network",
+  "failing-loop",
+  "no-evidence",
   "mixed-versions",
 ];
 

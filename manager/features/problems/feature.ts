@@ -43,6 +43,7 @@ import type { Store } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { CLOSED_PORTS } from "./closed-ports.ts";
 import { ENGINE_FAULTS } from "./engine-faults.ts";
+import { followProbes } from "./evidence/board-loop.ts";
 import { LOCAL_BACKUP_ERRORS } from "./local-backups.ts";
 import { NEEDS_REBOOT } from "./reboots.ts";
 import { shutdownOrdersOf } from "./shutdown-orders.ts";
@@ -132,6 +133,13 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
     return reports === undefined ? NOT_TRIED : reports.get("error")?.error;
   };
   views.publish(LOCAL_BACKUP_ERRORS, errorOf, signal);
+  const board = followProbes(
+    ports,
+    (kind, nodeId) => {
+      if (kind === "disk") examine(nodeId);
+    },
+    signal,
+  );
   const symptomsOf = (nodeId: NodeId): Symptoms | undefined => {
     const disks = topic.reportsOf(nodeId)?.values();
     const shutsDown = shuttingDown.has(nodeId);
@@ -144,6 +152,7 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
   const byNode = [disks, silentEngines, engineFaults, silentMounts, closedPorts, shuttingDown];
   const forgetRemoved = (): void =>
     ports.store.view((tx) => {
+      board.forgetNodes((id) => tx.get("node", id) === undefined);
       for (const known of byNode)
         for (const id of known.keys()) if (tx.get("node", id) === undefined) known.delete(id);
     });

@@ -19,6 +19,13 @@ export interface Finding extends Omit<Problem, "id" | "endedMs"> {
    * continues the problem that had one of these.
    */
   readonly aliases?: readonly string[];
+  /**
+   * The kinds that may cause this finding, likeliest first. It becomes a consequence of such a
+   * finding that shares a node or a service with it.
+   */
+  readonly explainedBy?: readonly ProblemKind[];
+  /** The keys of the findings that this one explains. It continues a problem that had such a key. */
+  readonly joinedKeys?: readonly string[];
   /** The failed task's output is on its way. Until then the earlier evidence stays. */
   readonly awaitsEvidence?: boolean;
 }

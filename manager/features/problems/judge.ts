@@ -21,6 +21,7 @@ import { COPIES_VIEW } from "../volume-copies/copies-loop.ts";
 import { MOVES } from "../volume-moves/moves-loop.ts";
 import { accessPortFindings } from "./access-port.ts";
 import { backupFindings } from "./backups.ts";
+import { withCausesJoined } from "./causes.ts";
 import {
   clusterCertificateFindings,
   siteCertificateFindings,
@@ -31,10 +32,11 @@ import { differingStateFindings } from "./differing-states.ts";
 import { disputeFindings } from "./disputed-volumes.ts";
 import { drillFindings } from "./drills.ts";
 import { engineFaultFindings } from "./engine-faults.ts";
+import { judgeEvidence } from "./evidence/checks.ts";
 import { type Finding, serviceSubject } from "./finding.ts";
 import { floatingAddressFindings } from "./floating-addresses.ts";
 import { diskFindings } from "./full-disks.ts";
-import { type Ledger, record } from "./ledger.ts";
+import { fewNotices, type Ledger, record } from "./ledger.ts";
 import { leftDataFindings } from "./left-data.ts";
 import { localBackupFindings } from "./local-backups.ts";
 import { fullAuditFindings, waitingLoginFindings } from "./logins.ts";
@@ -152,6 +154,7 @@ export class Judge {
     const verdicts = this.#checkServices(scene);
     const troubled = verdicts.filter(isTroubled);
     this.#lastTroubles = new Map(troubled.map(({ service, trouble }) => [service.id, trouble]));
+    const observed = judgeEvidence(scene);
     const findings = [
       ...withSilentMounts(scene, serviceFindings(scene, verdicts)),
       ...closedPortFindings(scene, this.#verdicts),
@@ -163,8 +166,9 @@ export class Judge {
       ...engineFaultFindings(scene, seen.silentEngines),
       ...diskFindings(scene, this.#disks),
       ...this.#surveyed(tx, seen),
+      ...observed.findings,
     ];
-    const told = withReboots(scene, findings, verdicts, this.#ledger.open);
+    const told = withReboots(scene, withCausesJoined(findings), verdicts, this.#ledger.open);
     const { open, ended } = record(this.#ledger, told, now, this.#isSettled);
     const shown = new Set(open.map(({ problem }) => problem.services[0]?.id));
     this.#witnesses = [
@@ -174,11 +178,11 @@ export class Judge {
       .flatMap(({ trouble }) => trouble.witness ?? [])
       .slice(0, MAX_WITNESSES);
     const disks = Object.fromEntries([...this.#disks].slice(0, MAX_INHERITED));
-    // A new leader keeps the last one's notice until the nodes have reported.
-    const needReboot = this.#isSettled
-      ? nodesNeedingReboot(scene)
-      : (this.#ledger.needReboot ?? []);
-    this.#ledger = { open, ended, disks, streaks: this.#streaksOf(troubled), needReboot };
+    // A new leader keeps the last one's notices until the nodes have reported.
+    const { needReboot = [], notices = [] } = this.#isSettled
+      ? { needReboot: nodesNeedingReboot(scene), notices: fewNotices(observed.notices) }
+      : this.#ledger;
+    this.#ledger = { open, ended, disks, streaks: this.#streaksOf(troubled), needReboot, notices };
     return this.#ledger;
   }
 

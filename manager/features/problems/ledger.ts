@@ -6,6 +6,7 @@
 import {
   type Consequence,
   type Evidence,
+  type Notice,
   type Problem,
   type ProblemKind,
   SEVERITIES,
@@ -14,6 +15,7 @@ import {
 } from "../../../shared/domain/verdict/problem.ts";
 import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { type Finding, keyFor } from "./finding.ts";
 import type { Streak } from "./streak.ts";
@@ -35,6 +37,7 @@ export interface Ledger {
   readonly streaks: Readonly<Record<string, readonly Streak[]>>;
   readonly disks: Readonly<Record<string, readonly NodeDisk[]>>;
   readonly needReboot?: readonly Subject[];
+  readonly notices?: readonly Notice[];
 }
 
 export const EMPTY_LEDGER: Ledger = { open: [], ended: [], streaks: {}, disks: {} };
@@ -53,9 +56,12 @@ const ORDER: readonly ProblemKind[] = [
   "reboot",
   "second-cluster",
   "differing-states",
+  "failing-disk",
+  "stalled-writes",
   "engine",
   "disk",
   "lost-rules",
+  "network",
   "edge",
   "crash-loop",
   "rejected-tasks",
@@ -65,7 +71,10 @@ const ORDER: readonly ProblemKind[] = [
   "update",
   "failing-check",
   "missing-replicas",
+  "unreachable-site",
   "closed-ports",
+  "failing-loop",
+  "no-evidence",
   "certificate",
   "failed-job",
   "failed-backup",
@@ -103,6 +112,7 @@ export function record(
     );
     const earlier =
       byKey.get(finding.key) ??
+      [...left].find(({ key }) => finding.joinedKeys?.includes(key)) ??
       [...left].find((entry) => entry.aliases.some((alias) => aliases.includes(alias)));
     if (earlier !== undefined) left.delete(earlier);
     const problem = problemOf(finding, earlier?.problem, before.ended, now);
@@ -127,7 +137,7 @@ function problemOf(
   ended: readonly Problem[],
   now: Instant,
 ): Problem {
-  const { key, aliases: _, awaitsEvidence, ...told } = finding;
+  const { key, aliases: _, awaitsEvidence, explainedBy, joinedKeys, ...told } = finding;
   // The start of a problem that comes again may lie in its last time.
   const prefix = `${hashOf(key)}-`;
   const lastEndMs = ended.findLast(({ id }) => id.startsWith(prefix))?.endedMs ?? 0;
@@ -156,6 +166,22 @@ function fewOf(all: readonly Consequence[]): readonly Consequence[] {
   if (all.length <= MAX_CONSEQUENCES) return all;
   const shown = all.slice(0, MAX_CONSEQUENCES - 1);
   return [...shown, { text: `and ${all.length - shown.length} more` }];
+}
+
+/** Keeps a team's first few notices of each kind, and counts the others. */
+export function fewNotices(notices: readonly Notice[]): readonly Notice[] {
+  const sorted = notices.toSorted((a, b) => compareNames(a.text, b.text));
+  return [...groupBy(sorted, ({ kind, owner }) => keyFor(owner, kind)).values()].flatMap((alike) =>
+    alike.slice(0, MAX_OF_A_KIND).map((notice, at) => {
+      const more = at === MAX_OF_A_KIND - 1 ? alike.length - MAX_OF_A_KIND : 0;
+      return {
+        ...notice,
+        text: more > 0 ? `${notice.text} (And ${more} more like it.)` : notice.text,
+        services: notice.services.slice(0, MAX_SUBJECTS),
+        nodes: notice.nodes.slice(0, MAX_SUBJECTS),
+      };
+    }),
+  );
 }
 
 /** Beyond a team's first few of a kind, the others are one finding. Open problems keep their places. */

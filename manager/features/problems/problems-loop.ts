@@ -111,7 +111,7 @@ export class ProblemsLoop implements ProblemKeeper {
   list(): ProblemList {
     const open = this.#ledger.open.map(({ problem }) => problem);
     const twinWriters = this.#twinWriters();
-    const { needReboot = [] } = this.#ledger;
+    const { needReboot = [], notices = [] } = this.#ledger;
     return {
       cluster: this.#clusterName(),
       atMs: this.#ports.clock.now(),
@@ -119,6 +119,7 @@ export class ProblemsLoop implements ProblemKeeper {
       backups: this.#backups(),
       ...(twinWriters.length > 0 && { twinWriters }),
       ...(needReboot.length > 0 && { needReboot }),
+      ...(notices.length > 0 && { notices }),
       ...(!this.#isSettled && { settling: true }),
     };
   }

@@ -26,7 +26,15 @@ export const NEEDS_REBOOT: DutyView<Pick<LeaderTopic<object, object>, "reportsOf
 };
 
 /** What a reboot causes, for its node and for the services that wait for it. */
-const OF_THE_NODE: readonly ProblemKind[] = ["lost-node", "quorum", "engine", "edge"];
+const OF_THE_NODE: readonly ProblemKind[] = [
+  "lost-node",
+  "quorum",
+  "engine",
+  "edge",
+  "network",
+  "failing-loop",
+  "no-evidence",
+];
 const OF_SERVICES: readonly ProblemKind[] = [
   "waiting-volume",
   "waiting-tasks",

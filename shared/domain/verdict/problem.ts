@@ -37,6 +37,12 @@ export const PROBLEM_KINDS = [
   "full-audit",
   "waiting-logins",
   "lost-rules",
+  "stalled-writes",
+  "failing-disk",
+  "network",
+  "unreachable-site",
+  "failing-loop",
+  "no-evidence",
 ] as const;
 export type ProblemKind = (typeof PROBLEM_KINDS)[number];
 
@@ -154,6 +160,18 @@ export interface TwinWriters {
   readonly owner?: string;
 }
 
+/** Something that is worth knowing, but harms nothing now. It changes no exit code. */
+export interface Notice {
+  /** A stable name for programs, like "unused-path". */
+  readonly kind: string;
+  /** In whole sentences. Managers copy and save each change, so keep running clocks out of it. */
+  readonly text: string;
+  readonly services: readonly Subject[];
+  readonly nodes: readonly Subject[];
+  /** Set if the text is about one team's stack alone. That team sees only such notices. */
+  readonly owner?: string;
+}
+
 /** `GET /skep/v1/problems`. Every manager answers, also without a quorum. */
 export interface ProblemList {
   /** The cluster's name. */
@@ -173,6 +191,8 @@ export interface ProblemList {
   readonly indispensable?: Indispensable;
   /** A notice too: the nodes whose system asks for a reboot. Absent if empty. */
   readonly needReboot?: readonly Subject[];
+  /** All other notices. Absent if empty. */
+  readonly notices?: readonly Notice[];
   /** For some seconds after a start and around an election, the list may be out of date. */
   readonly settling?: true;
 }

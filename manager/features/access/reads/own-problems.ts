@@ -26,6 +26,12 @@ const TOLD: Readonly<Record<ProblemKind, "words" | "title" | "effect">> = {
   reboot: "words",
   engine: "words",
   "lost-rules": "words",
+  "stalled-writes": "title",
+  "failing-disk": "title",
+  "no-evidence": "words",
+  network: "effect",
+  "unreachable-site": "effect",
+  "failing-loop": "effect",
   "second-cluster": "title",
   "differing-states": "title",
   disk: "title",
@@ -91,12 +97,14 @@ export function problemListFor(rights: Rights, list: ProblemList): ProblemList {
   const { cluster, atMs, problems, settling } = list;
   const stacks = [...rights.owners.values()];
   const twinWriters = list.twinWriters?.filter(({ owner }) => sees(rights, owner)) ?? [];
+  const notices = list.notices?.filter(({ owner }) => sees(rights, owner)) ?? [];
   return {
     cluster,
     stacks,
     atMs,
     problems: problemsFor(rights, problems),
     ...(twinWriters.length > 0 && { twinWriters }),
+    ...(notices.length > 0 && { notices }),
     ...(settling && { settling }),
   };
 }

@@ -1,0 +1,18 @@
+/** Lists and runs the checks that judge evidence. */
+
+import type { Scene } from "../finding.ts";
+import { EVIDENCE } from "./board.ts";
+import type { EvidenceCheck, Judgement } from "./check.ts";
+import { checkOverdue } from "./overdue.ts";
+
+const CHECKS: readonly EvidenceCheck[] = [checkOverdue];
+
+export function judgeEvidence(scene: Scene): Required<Judgement> {
+  const board = scene.views.read(EVIDENCE);
+  board?.advance(scene.now);
+  const judgements = board === undefined ? [] : CHECKS.map((check) => check(scene, board));
+  return {
+    findings: judgements.flatMap(({ findings = [] }) => findings),
+    notices: judgements.flatMap(({ notices = [] }) => notices),
+  };
+}

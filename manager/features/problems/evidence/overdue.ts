@@ -1,0 +1,49 @@
+/** Finds nodes that count as ready although a probe of theirs has stopped reporting. */
+
+import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
+import type { Node } from "../../../../shared/domain/objects.ts";
+import { PROBE_KINDS, type ProbeKind } from "../../../../shared/domain/verdict/evidence.ts";
+import { cached } from "../../../../shared/util/cached.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
+import { type Finding, nodeSubject, type Scene } from "../finding.ts";
+import { type EvidenceBoard, OVERDUE_MS } from "./board.ts";
+import type { Judgement } from "./check.ts";
+
+const QUESTIONS: Readonly<Record<ProbeKind, string>> = {
+  disk: "its disks take writes",
+  path: "it reaches the other nodes",
+  network: "its networks work",
+  site: "its edge reaches the sites",
+  loop: "the loops of its skepd work",
+};
+
+export function checkOverdue({ tx, now }: Scene, board: EvidenceBoard): Judgement {
+  const overdue = new Map<Node, ProbeKind[]>();
+  for (const kind of PROBE_KINDS) {
+    for (const [nodeId, probe] of board.probesOf(kind)) {
+      const node = board.isOverdue(probe) ? tx.get("node", nodeId) : undefined;
+      if (node?.status.state === "ready") cached(overdue, node, () => []).push(kind);
+    }
+  }
+  const findings = [...overdue].map(([node, kinds]): Finding => {
+    const name = hostnameOf(node);
+    return {
+      key: `no-evidence ${node.id}`,
+      kind: "no-evidence",
+      explainedBy: ["failing-disk", "engine", "edge", "quorum", "stalled-writes"],
+      severity: "warning",
+      title: `Skep cannot tell whether ${name} works`,
+      cause: `The node counts as ready, but a check there has given no result for ${OVERDUE_MS / 1_000} s.`,
+      startedMs: now - OVERDUE_MS,
+      evidence: {},
+      consequences: kinds.map((kind) => ({ text: `It is unknown whether ${QUESTIONS[kind]}` })),
+      next: {
+        text: `On ${name}, read the log of skepd. Restarting skepd stops no container.`,
+        command: sh`journalctl --unit skepd --lines 50`,
+      },
+      services: [],
+      nodes: [nodeSubject(node)],
+    };
+  });
+  return { findings };
+}
