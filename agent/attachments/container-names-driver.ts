@@ -40,6 +40,7 @@ export class ContainerNames {
     this.#options = options;
     const { clock, logger, signal } = options;
     this.#reconciler = new Reconciler({
+      loop: { name: "naming attached containers" },
       clock,
       signal,
       pass: () => this.#pass(),

@@ -15,6 +15,7 @@ import type { MigrationCalls } from "../features/migration/calls-server.ts";
 import { takenOverPorts } from "../features/migration/capability.ts";
 import { disks } from "../features/problems/disks/capability.ts";
 import { engineCheck } from "../features/problems/engine-check/capability.ts";
+import { loopCheck } from "../features/problems/loop-check/capability.ts";
 import { mountCheck } from "../features/problems/mount-check/capability.ts";
 import { portCheck } from "../features/problems/port-check/capability.ts";
 import { rebootCheck } from "../features/problems/reboot-check/capability.ts";
@@ -46,6 +47,7 @@ export function listCapabilities(
     keptLogs(searches),
     disks,
     engineCheck,
+    loopCheck,
     mountCheck,
     portCheck,
     rebootCheck,

@@ -78,6 +78,7 @@ export class ClusterImages {
   start(): void {
     const { clock, signal, logger } = this.#options;
     const reconciler = new Reconciler({
+      loop: { name: "keeping copies of built images" },
       ...{ clock, signal, retryMs: LOOK_MS },
       pass: () => this.#look(),
       onFailure: (error) => logger.debug({ error: messageOf(error) }, "image maintenance failed"),

@@ -120,7 +120,8 @@ export class Origins {
       await this.#changes.run(() => this.#record(engine));
       return null;
     };
-    const reconciler = new Reconciler({ clock, signal, retryMs: RETRY_MS, pass, onFailure });
+    const loop = { name: "following the engine's images" };
+    const reconciler = new Reconciler({ loop, clock, signal, retryMs: RETRY_MS, pass, onFailure });
     while (!signal.aborted) {
       try {
         const request = { query: { filters: FILTERS }, timeoutMs: 0 };

@@ -41,7 +41,8 @@ export function sweepNodes(options: SweepsOptions): Pick<Reconciler, "wake"> {
   };
   const onFailure = (error: unknown): void =>
     logger.debug({ error: messageOf(error) }, "cannot look for unused images");
-  const reconciler = new Reconciler({ clock, signal, pass, onFailure, retryMs: periodMs });
+  const loop = { name: "removing unused images" };
+  const reconciler = new Reconciler({ loop, clock, signal, pass, onFailure, retryMs: periodMs });
   reconciler.wake();
   return reconciler;
 }

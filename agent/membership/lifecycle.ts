@@ -1,4 +1,6 @@
 /** This node's membership in a cluster, as skepd's other parts see it. */
+
+import type { FailingLoop } from "../../shared/domain/nodes/failing-loop.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import type { HandedStreams } from "../../shared/node/direct-streams/handed-streams.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
@@ -117,6 +119,7 @@ export interface JoinedNode {
   monitorDevices?(): DeviceMonitor;
   /** Why this node's manager can't write a local backup. */
   backupError?(): string | undefined;
+  failingManagerLoops?(): readonly FailingLoop[] | undefined;
   managers(): readonly ManagerAddr[];
   /** The session calls this for every Welcome, ClusterView and Redirect. */
   learn(update: Partial<ClusterUpdate>): void;

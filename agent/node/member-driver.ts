@@ -108,6 +108,7 @@ export class ClusterMember {
     });
     this.identity = this.#certificate.identity;
     this.#steps = new Reconciler({
+      loop: { name: "following the node's role and certificate" },
       clock: options.clock,
       signal: this.#over.signal,
       pass: (clockWentBack) => this.#step(clockWentBack),
@@ -278,6 +279,7 @@ export class ClusterMember {
       },
       managers: () => this.managers(),
       backupError: () => this.#options.manager.state.status?.backupError,
+      failingManagerLoops: () => this.#options.manager.state.status?.failingLoops,
       learn: (update) => this.#learn(update),
       refused: (reason) => this.#refused(reason),
     };

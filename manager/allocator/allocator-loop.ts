@@ -44,6 +44,7 @@ export class AllocatorLoop {
         return this.#view.hasWork ? clock.now() : wakeAt;
       },
       failure: "could not commit addresses; allocating again",
+      neededBy: "cluster",
     });
   }
 

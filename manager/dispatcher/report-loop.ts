@@ -141,6 +141,7 @@ export class ReportLoop {
   #writer(what: string, write: () => Promise<void>, gathers = true): Reconciler {
     const { clock, logger } = this.#options;
     return new Reconciler({
+      loop: { name: `writing ${what}`, neededBy: "cluster" },
       ...{ clock, signal: this.#lead, retryMs: 0 },
       pass: async () => {
         // Includes everything from this turn of the event loop.

@@ -75,6 +75,7 @@ export class OrchestratorLoop {
       execute: (round) => this.#execute(round, signal),
       overtake: (round) => this.#overtake(round),
       failure: "orchestrator write failed",
+      neededBy: "cluster",
     });
   }
 

@@ -35,6 +35,7 @@ export function followUnlockKey(
   let sealing = sealedWith;
   let settled = sealedWith;
   const reconciler = new Reconciler({
+    loop: { name: "encrypting the state with the new unlock key" },
     ...{ clock, signal, retryMs: RETRY_MS },
     pass: async () => {
       const key = store.view(theCluster)?.unlockKey;

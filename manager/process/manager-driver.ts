@@ -2,6 +2,7 @@
 
 import { setMaxListeners } from "node:events";
 import { setImmediate, setTimeout } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import { parseUnlockKey } from "../../shared/domain/nodes/join-token.ts";
 import { liveSocketOf } from "../../shared/domain/nodes/live-socket.ts";
 import type {
@@ -9,6 +10,7 @@ import type {
   ManagerStart,
   Successor,
 } from "../../shared/domain/nodes/manager-ipc.ts";
+import { failingLoops } from "../../shared/node/loop-health.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
@@ -316,23 +318,27 @@ class Manager implements RunningManager {
   onStatus(listener: (status: ManagerStatus) => void): void {
     const seesSecondCluster = (): boolean =>
       this.succession.successor !== undefined || this.succession.stillManaging.size > 0;
-    let sawSecondCluster = false;
+    const polled = (): Pick<ManagerStatus, "seesSecondCluster" | "failingLoops"> => ({
+      seesSecondCluster: seesSecondCluster(),
+      failingLoops: failingLoops(),
+    });
+    let told = polled();
     const tell = (): void => {
       const { role, leader, members } = this.consensus.status();
-      sawSecondCluster = seesSecondCluster();
+      told = polled();
       listener({
         leader: role === "leader",
         hasLeader: leader !== undefined,
-        seesSecondCluster: sawSecondCluster,
+        ...told,
         backupError: this.#backups?.error,
         managers: members.map(({ nodeId, addr, reachable }) => ({ nodeId, addr, reachable })),
       });
     };
     tell();
     this.consensus.onStatus(tell);
-    // A second cluster falls silent without an event.
+    // A second cluster falls silent without an event, and a loop fails without one.
     this.consensus.onStatus(() => {
-      if (sawSecondCluster !== seesSecondCluster()) tell();
+      if (!isDeepStrictEqual(told, polled())) tell();
     }, "each-report");
     this.#backups?.onError(tell);
   }

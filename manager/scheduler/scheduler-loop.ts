@@ -97,6 +97,7 @@ export class SchedulerLoop implements NewTaskPlacer {
       plan: (_tx, clockWentBack) => this.#plan(clockWentBack),
       execute: async (batches) => this.#execute(batches),
       failure: "scheduler pass failed",
+      neededBy: "cluster",
     });
   }
 

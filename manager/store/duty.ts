@@ -28,8 +28,10 @@ export interface Duty<Plan> {
    * The two plans must not depend on each other, because either may be written first.
    */
   readonly overtake?: (underWay: Plan) => Plan | undefined;
-  /** The warning after an error. */
+  /** The warning after an error. `skep status` shows it if the errors go on for a minute. */
   readonly failure: string;
+  /** Makes that a problem instead of a notice. */
+  readonly neededBy?: "cluster";
   readonly retryMs?: number;
 }
 
@@ -37,14 +39,16 @@ export interface Duty<Plan> {
 export function runDuty<Plan>(
   { store, clock, logger }: DutyOptions,
   signal: AbortSignal,
-  { load = () => {}, apply, plan, execute, overtake, failure, retryMs = RETRY_MS }: Duty<Plan>,
+  duty: Duty<Plan>,
 ): () => void {
+  const { load = () => {}, apply, plan, execute, overtake, failure, retryMs = RETRY_MS } = duty;
   const onFailure = (error: unknown): void => logger.warn({ error: messageOf(error) }, failure);
   const options = { clock, signal, retryMs, onFailure };
   let underWay: Plan | undefined;
   let overtaking: Promise<unknown> | undefined;
   const reconciler = new Reconciler({
     ...options,
+    loop: { name: failure, neededBy: duty.neededBy },
     pass: async (clockWentBack) => {
       // INVARIANT: a plan sees the outcome of every earlier plan.
       if (overtaking !== undefined) await Promise.allSettled([overtaking]);
@@ -61,6 +65,7 @@ export function runDuty<Plan>(
     overtake &&
     new Reconciler({
       ...options,
+      loop: null,
       pass: async () => {
         const small = underWay === undefined ? undefined : overtake(underWay);
         if (small === undefined) return null;

@@ -51,6 +51,7 @@ export class MemoryExchange implements ManagersMemory {
       return own();
     });
     const reconciler = new Reconciler({
+      loop: { name: "reading the memory limits" },
       clock,
       signal,
       retryMs: RETRY_MS,

@@ -1,9 +1,16 @@
 /**
  * Runs passes one at a time. A `wake` during a pass causes one more, and a failed pass runs again.
  */
+import type { Loop } from "../domain/nodes/failing-loop.ts";
 import type { Clock, Instant, Timer } from "../util/clock.ts";
+import { clearFailures, noteAttempt, noteFailure } from "./loop-health.ts";
 
 export interface ReconcilerOptions {
+  /**
+   * Describes the loop in `skep status` if its passes keep failing. A loop that services need is
+   * also reported if a pass hangs. Null if the failures are reported in another way.
+   */
+  readonly loop: Loop | null;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /**
@@ -30,7 +37,11 @@ export class Reconciler {
 
   constructor(options: ReconcilerOptions) {
     this.#options = options;
-    options.signal.addEventListener("abort", () => this.#timer?.cancel(), { once: true });
+    const end = (): void => {
+      this.#timer?.cancel();
+      if (options.loop) clearFailures(options.loop);
+    };
+    options.signal.addEventListener("abort", end, { once: true });
   }
 
   wake(): void {
@@ -41,7 +52,7 @@ export class Reconciler {
   }
 
   async #run(): Promise<void> {
-    const { clock, signal, pass, onFailure, retryMs } = this.#options;
+    const { loop, clock, signal, pass, onFailure, retryMs } = this.#options;
     let due: Instant | null = null;
     while (this.#awake && !signal.aborted) {
       this.#awake = false;
@@ -51,9 +62,12 @@ export class Reconciler {
       this.#seenAt = now;
       this.#clockWentBack = false;
       try {
+        if (loop?.neededBy) noteAttempt(loop);
         due = await pass(wentBack);
+        if (loop) clearFailures(loop);
       } catch (error) {
         if (signal.aborted) break;
+        if (loop) noteFailure(loop, error, Number.POSITIVE_INFINITY);
         onFailure(error);
         due = clock.now() + retryMs;
         break; // a wake during the failed pass waits too

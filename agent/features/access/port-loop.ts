@@ -45,6 +45,7 @@ export class PortLoop {
     this.#proxy = proxy;
     this.#report = report;
     this.#reconciler = new Reconciler({
+      loop: { name: "asking for the port for logins" },
       clock,
       signal,
       retryMs: RETRY_MS,

@@ -51,6 +51,7 @@ export class SignalsLoop {
       signal,
     );
     this.#sampler = new Reconciler({
+      loop: { name: "measuring the load for autoscaling" },
       clock,
       signal,
       retryMs: SAMPLE_MS,

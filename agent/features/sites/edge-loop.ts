@@ -86,7 +86,7 @@ export class EdgeLoop {
       this.status.failure = messageOf(error);
       reports.edge(this.status.state);
     };
-    this.#passes = new Reconciler({ ...options, pass, onFailure, retryMs: RETRY_MS });
+    this.#passes = new Reconciler({ loop: null, ...options, pass, onFailure, retryMs: RETRY_MS });
   }
 
   /** @param mayStart is false while HAProxy, unless it runs, must wait for the managers' keys */

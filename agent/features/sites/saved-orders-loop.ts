@@ -62,7 +62,8 @@ export class SavedOrders {
       await sleep(options.clock, pauseMs, options.signal);
       return null;
     };
-    this.#passes = new Reconciler({ ...options, pass, onFailure, retryMs: RETRY_MS });
+    const loop = { name: "saving the edge's routes" };
+    this.#passes = new Reconciler({ loop, ...options, pass, onFailure, retryMs: RETRY_MS });
   }
 
   /** Empty unless the last write has failed. */

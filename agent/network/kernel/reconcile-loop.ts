@@ -60,7 +60,14 @@ export class ReconcileLoop {
     this.#options = options;
     const { clock, signal, onEnd } = options;
     const pass = (): Promise<null> => this.#pass();
-    this.#reconciler = new Reconciler({ clock, signal, pass, onFailure: onEnd, retryMs: AGAIN_MS });
+    this.#reconciler = new Reconciler({
+      loop: null,
+      clock,
+      signal,
+      pass,
+      onFailure: onEnd,
+      retryMs: AGAIN_MS,
+    });
     const end = (): void => {
       this.#planned?.timer.cancel();
       for (const [done, own] of this.#watching) if (own === signal) done();

@@ -75,6 +75,7 @@ export class Tunnels {
     this.space = new TunnelSpace(networkHost, commands);
     this.#tunnel = new Tunnel(this.space, commands, clock);
     this.#rotation = new Reconciler({
+      loop: { name: "rotating the WireGuard key" },
       clock,
       signal: this.#end.signal,
       pass: () => this.#turns.run(() => this.#rotate()),

@@ -38,6 +38,7 @@ export class Notes {
   constructor(ports: NotesPorts, signal: AbortSignal) {
     this.ports = ports;
     this.#sender = new Reconciler({
+      loop: { name: "storing audit records" },
       clock: ports.clock,
       signal,
       retryMs: RETRY_MS,

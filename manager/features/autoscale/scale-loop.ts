@@ -60,6 +60,7 @@ export class ScaleLoop {
       plan: (tx, clockWentBack) => this.#plan(tx, clockWentBack),
       execute: async (steps) => (steps ? this.#execute(steps) : this.#restsUntil),
       failure: "cannot change the count of a service yet",
+      neededBy: "cluster",
       retryMs: TICK_MS,
     });
   }

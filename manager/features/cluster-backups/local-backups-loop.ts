@@ -142,6 +142,7 @@ export class LocalBackups {
 
   #loop(work: () => Promise<Instant | null>): Reconciler {
     return new Reconciler({
+      loop: null,
       clock: this.#options.clock,
       signal: this.#life.signal,
       retryMs: RETRY_MS,

@@ -91,6 +91,7 @@ export function startCourier(ports: CourierPorts, outboxes: Outboxes, signal: Ab
   };
 
   const reconciler = new Reconciler({
+    loop: { name: "storing notifications" },
     clock,
     signal,
     retryMs: PASS_MS,

@@ -67,6 +67,7 @@ export function startPlannedAgents(store: Store, clock: Clock, signal: AbortSign
     return ends && desiredState === "running" ? "complete" : REACHED[desiredState];
   };
   const reports = new Reconciler({
+    loop: null,
     ...{ clock, signal, retryMs: 1_000 },
     onFailure: () => {},
     pass: async () => {

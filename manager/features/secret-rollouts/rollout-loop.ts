@@ -24,6 +24,7 @@ export function startRollouts(options: DutyOptions, signal: AbortSignal): void {
       return store.view((tx) => nextRollout(tx, now));
     },
     failure: "cannot roll out new secrets or configs yet",
+    neededBy: "cluster",
     retryMs: RETRY_MS,
   });
 }

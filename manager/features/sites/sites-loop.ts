@@ -39,6 +39,7 @@ export function startSites(ports: ActingPorts, signal: AbortSignal): void {
       return wakeAt;
     },
     failure: "cannot send the edges their routes yet",
+    neededBy: "cluster",
   });
 }
 

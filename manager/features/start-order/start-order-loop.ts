@@ -76,6 +76,7 @@ export function releaseWaitingServices(options: DutyOptions, signal: AbortSignal
       return next;
     },
     failure: "cannot release waiting services yet",
+    neededBy: "cluster",
   });
 }
 

@@ -87,6 +87,7 @@ export class SuccessionLoop implements SecondCluster {
       this.#supersede = resolve;
     });
     this.#passes = new Reconciler({
+      loop: { name: "looking for a second cluster" },
       clock,
       signal,
       pass: () => this.#pass(),

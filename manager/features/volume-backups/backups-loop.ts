@@ -91,6 +91,7 @@ export function startBackups(ports: ActingPorts, signal: AbortSignal): void {
       return sleepUntil(Math.min(wakeAt, lists.wakeAt, relisting.wakeAt), clock.now());
     },
     failure: "cannot store the state of backups yet",
+    neededBy: "cluster",
   });
   views.publish(BACKUPS_VIEW, view, signal);
 }

@@ -98,6 +98,7 @@ export function startFollowing(ports: DutyPorts, signal: AbortSignal): void {
       return isBlocked ? clock.now() + RETRY_MS : null;
     },
     failure: "cannot move the volumes of skep.volume=follow yet",
+    neededBy: "cluster",
   });
 }
 

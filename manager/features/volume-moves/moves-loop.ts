@@ -88,6 +88,7 @@ export class MovesLoop implements MovesView {
         return due.length > 0 ? clock.now() : wakeAt;
       },
       failure: "cannot move volumes yet",
+      neededBy: "cluster",
     });
   }
 

@@ -47,6 +47,7 @@ export function startHomes(options: DutyOptions, signal: AbortSignal): void {
       return clock.now();
     },
     failure: "cannot store the homes of volumes yet",
+    neededBy: "cluster",
   });
 }
 

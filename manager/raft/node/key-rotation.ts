@@ -21,6 +21,7 @@ export class KeyRotation {
     this.#loop = loop;
     const { clock, signal, logger } = loop;
     this.#retiring = new Reconciler({
+      loop: { name: "encrypting the Raft log with its new key" },
       ...{ clock, signal, retryMs: RETRY_MS, pass: () => this.#retire() },
       onFailure: (error) => {
         logger.warn({ error }, "could not re-encrypt data that uses old keys; trying again later");

@@ -8,6 +8,7 @@
 
 import type { BesideSwarm } from "../network/beside-swarm.ts";
 import type { SwarmSpec } from "../spec.ts";
+import type { FailingLoop } from "./failing-loop.ts";
 
 /** A cluster that `--force-new-cluster` or a restore has made in place of a manager's own. */
 export interface Successor {
@@ -131,6 +132,7 @@ export type FromManager =
       readonly seesSecondCluster?: boolean;
       /** Why the last try to write a local backup failed. */
       readonly backupError?: string | undefined;
+      readonly failingLoops?: readonly FailingLoop[];
       readonly managers: readonly {
         readonly nodeId: string;
         readonly addr: string;

@@ -60,7 +60,14 @@ export class FloatingLoop {
       this.#report((one) => ({ state: this.#holds(one) ? "holding" : "unable", problem }));
     };
     const { signal } = this.#end;
-    this.#passes = new Reconciler({ ...options, signal, pass, onFailure, retryMs: LOOK_MS });
+    this.#passes = new Reconciler({
+      loop: null,
+      ...options,
+      signal,
+      pass,
+      onFailure,
+      retryMs: LOOK_MS,
+    });
     signal.addEventListener("abort", options.session.onConnected(this.#wake).close);
   }
 

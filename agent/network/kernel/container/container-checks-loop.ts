@@ -54,7 +54,8 @@ export function watchContainers(options: ContainerChecksOptions): void {
   };
   const onFailure = (error: unknown): void =>
     logger.debug({ err: messageOf(error) }, "could not check containers");
-  new Reconciler({ clock, signal, pass, onFailure, retryMs: PERIOD_MS }).wake();
+  const loop = { name: "checking the containers' networks" };
+  new Reconciler({ loop, clock, signal, pass, onFailure, retryMs: PERIOD_MS }).wake();
   void followNamespaces(options, changed);
 }
 

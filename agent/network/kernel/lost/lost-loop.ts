@@ -63,7 +63,8 @@ export function watchLostTasks(options: LostLoopOptions): Pick<Reconciler, "wake
     }
     return tasks.suspects.size > 0 ? nextAt : null;
   };
-  return new Reconciler({ clock, signal, pass, onFailure, retryMs: ROUND_MS });
+  const loop = { name: "ending connections to lost tasks" };
+  return new Reconciler({ loop, clock, signal, pass, onFailure, retryMs: ROUND_MS });
 }
 
 /** Returns the node's id unless it is silent. A refusal or a local fault is no silence. */

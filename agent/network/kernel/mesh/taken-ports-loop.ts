@@ -34,5 +34,6 @@ export function watchTakenPorts(options: TakenPortsOptions): Pick<Reconciler, "w
   };
   const onFailure = (error: unknown): void =>
     logger.debug({ err: messageOf(error) }, "could not look for taken ports");
-  return new Reconciler({ clock, signal, pass, onFailure, retryMs: POLL_MS });
+  const loop = { name: "looking for taken ports" };
+  return new Reconciler({ loop, clock, signal, pass, onFailure, retryMs: POLL_MS });
 }

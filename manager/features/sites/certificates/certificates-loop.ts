@@ -96,6 +96,7 @@ export function startCertificates(
       return Number.isFinite(next) ? next : null;
     },
     failure: "cannot store the certificates of sites yet",
+    neededBy: "cluster",
     retryMs: RETRY_MS,
   });
 }

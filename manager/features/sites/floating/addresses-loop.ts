@@ -18,6 +18,7 @@ export function startAddresses(ports: ActingPorts, signal: AbortSignal): void {
       return null;
     },
     failure: "cannot send the edges their floating addresses yet",
+    neededBy: "cluster",
   });
 }
 
