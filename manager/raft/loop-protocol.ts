@@ -76,6 +76,7 @@ export type ToLoop =
   /** Requests the next chunk of a snapshot. */
   | { readonly kind: "restore-pull" }
   | { readonly kind: "log-policy"; readonly policy: LogPolicy }
+  | { readonly kind: "pong" }
   | { readonly kind: "host-failed"; readonly message: string };
 
 export type FromLoop =
@@ -98,6 +99,8 @@ export type FromLoop =
   /** Everything that earlier leaders committed came before. */
   | { readonly kind: "lead"; readonly term: number }
   | { readonly kind: "lead-lost" }
+  /** The main thread answers with `pong`, to show that it runs. */
+  | { readonly kind: "ping" }
   | { readonly kind: "image-wanted" }
   | { readonly kind: "image-pull" }
   | { readonly kind: "image-dropped" }

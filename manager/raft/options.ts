@@ -94,6 +94,8 @@ export interface RaftDetails {
   readonly logBytes: number;
   readonly firstIndex: number;
   readonly lastIndex: number;
+  /** Like `lastIndex`, but with the entries that are not on the disk yet. */
+  readonly appendedIndex: number;
   readonly snapshotIndex: number;
   /** Of the newest snapshot's file, or 0. */
   readonly snapshotBytes: number;
@@ -106,6 +108,7 @@ export interface RaftDetails {
   /** Counts how often the raft thread was blocked for more than a tick. */
   readonly stalls: number;
   readonly diskFull: boolean;
+  readonly diskHangs: boolean;
   readonly messagesSent: number;
   readonly messagesReceived: number;
   readonly messagesDropped: number;

@@ -21,6 +21,11 @@ export const STOP_GRACE_MS = 10_000;
  * every thread. Fixed limits save a fifth of a resting manager's memory. Lower ones cost page faults.
  */
 const ALLOCATOR = { MALLOC_TRIM_THRESHOLD_: "1048576", MALLOC_MMAP_THRESHOLD_: "1048576" };
+/**
+ * On a disk that hangs, the log, a snapshot, a backup and an image each block one thread. Name
+ * lookups for notifications need the pool too, and it has only four threads by default.
+ */
+const THREAD_POOL = { UV_THREADPOOL_SIZE: "8" };
 
 export type ManagerReady = Extract<FromManager, { kind: "ready" }>;
 
@@ -59,7 +64,7 @@ export class ManagerProcess implements Child {
     // Not detached, so that a `kill` of the process group reaches both. The argument is for `ps`
     // and orphan.ts.
     this.#child = startProgram([...node, options.modulePath, options.start.stateDir], {
-      env: { ...ALLOCATOR, ...process.env },
+      env: { ...ALLOCATOR, ...THREAD_POOL, ...process.env },
       stdio: ["ignore", "inherit", "inherit", "ipc"],
       serialization: "json",
       isOwned: true,

@@ -28,6 +28,7 @@ import { WatchedConsensus } from "./watched-consensus.ts";
 /** Other messages wait until a snapshot is restored. */
 const DURING_RESTORE: ReadonlySet<FromLoop["kind"]> = new Set([
   "lead-lost",
+  "ping",
   "restore-chunk",
   "stopped",
 ]);
@@ -51,7 +52,7 @@ export interface HostConsensusOptions {
   /** Sends a message to the loop. */
   readonly post: (message: ToLoop) => void;
   readonly logger: Logger;
-  /** For the message about a full disk. */
+  /** For the message about a full or hanging disk. */
   readonly stateDir?: string;
 }
 
@@ -248,6 +249,7 @@ export class HostConsensus extends WatchedConsensus implements Consensus {
     done: ({ id, result }) => this.#resolve(id, result),
     lead: ({ term }) => this.#onLead(term),
     "lead-lost": () => this.#onLeadLost(),
+    ping: () => this.#post({ kind: "pong" }),
     "image-wanted": () => this.#onImageWanted(),
     "image-pull": () => this.#onImagePull(),
     "image-dropped": () => {
@@ -290,13 +292,20 @@ export class HostConsensus extends WatchedConsensus implements Consensus {
     const due = this.#reads.filter((read) => read.index <= this.#applied);
     this.#reads = this.#reads.filter((read) => read.index > this.#applied);
     for (const read of due) this.#resolve(read.id, this.#applied);
-    if (!this.#details.diskFull) return;
+    const { diskFull, diskHangs } = this.#details;
+    if (!diskFull && !diskHangs) return;
     // The entries that the others wait for are applied only when they are on the disk.
     const { stateDir = "the raft log" } = this.#options;
-    const message = `the disk of this manager is full (${stateDir}), so its state is out of date. Make room there, or ask another manager`;
-    for (const { id } of this.#reads.splice(0)) {
-      this.#waiter(id)?.reject(new ClusterError("RESOURCE_EXHAUSTED", message));
-    }
+    const refusal = diskFull
+      ? new ClusterError(
+          "RESOURCE_EXHAUSTED",
+          `the disk of this manager is full (${stateDir}), so its state is out of date. Make room there, or ask another manager`,
+        )
+      : new ClusterError(
+          "UNAVAILABLE",
+          `the disk of this manager does not answer (${stateDir}), so its state is out of date. Ask another manager`,
+        );
+    for (const { id } of this.#reads.splice(0)) this.#waiter(id)?.reject(refusal);
   }
 
   #onLead(term: number): void {

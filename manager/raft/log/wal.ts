@@ -112,6 +112,10 @@ export class Wal {
     return this.#closed.reduce((sum, one) => sum + one.bytes, this.#tail?.size ?? 0);
   }
 
+  get isWriting(): boolean {
+    return this.#pumping !== undefined;
+  }
+
   get keyIds(): ReadonlySet<number> {
     const ids = new Set(this.#closed.map((segment) => segment.keyId));
     if (this.#tail !== undefined) ids.add(this.#tail.segment.keyId);

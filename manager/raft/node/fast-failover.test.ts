@@ -10,6 +10,7 @@ import {
 import { beforeEach, describe, expect, test } from "vitest";
 import type { Rng } from "../../../shared/util/rng.ts";
 import { VirtualClock } from "../testing/virtual-clock.ts";
+import { ElectionBackoff } from "./election-backoff.ts";
 import { FastFailover } from "./fast-failover.ts";
 
 const [SELF, OTHER, LEADER] = [1, 2, 3];
@@ -33,7 +34,7 @@ describe("fast failover", () => {
       storage,
       random: () => 0,
     });
-    early = new FastFailover({ node, clock, rng: HALF, act });
+    early = new FastFailover({ backoff: new ElectionBackoff(), node, clock, rng: HALF, act });
     from(LEADER, { type: MessageType.Heartbeat, term: TERM });
   });
 

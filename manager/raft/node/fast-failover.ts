@@ -13,7 +13,7 @@ const VOTES_MS = 150;
 /** The others refuse until they notice as well. */
 const TURNS = 8;
 
-export type FastFailoverOptions = Pick<LoopContext, "node" | "clock" | "rng" | "act">;
+export type FastFailoverOptions = Pick<LoopContext, "node" | "clock" | "rng" | "act" | "backoff">;
 
 export class FastFailover {
   readonly #loop: FastFailoverOptions;
@@ -56,7 +56,7 @@ export class FastFailover {
   }
 
   #turn(): void {
-    const { node, clock } = this.#loop;
+    const { node, clock, backoff } = this.#loop;
     const { lead, role, hardState } = node.basicStatus();
     if (lead !== 0) return;
     const { term } = hardState;
@@ -66,7 +66,7 @@ export class FastFailover {
     // candidate that waits for too long has met a rival.
     const underWay = stands ? clock.now() - this.#stood.sinceMs < VOTES_MS : term > this.#term;
     this.#term = term;
-    if (!underWay) node.campaign();
+    if (!underWay && !backoff.isWaiting(clock.now())) node.campaign();
     this.#turnsLeft--;
     if (this.#turnsLeft > 0) this.#nextTurn();
   }

@@ -18,7 +18,7 @@ export async function transferLead(
   to?: number,
 ): Promise<void> {
   if (!isLeader(loop)) return;
-  const successor = to ?? members.bestSuccessor();
+  const successor = to ?? members.successors()[0]?.raftId;
   if (successor === undefined) {
     const message = "there is no other manager that could take the lead";
     throw new ClusterError("FAILED_PRECONDITION", message);

@@ -14,6 +14,7 @@ import type { FromLoop } from "../loop-protocol.ts";
 import type { LogPolicy, RaftTiming } from "../options.ts";
 import type { PeerAdmission } from "../peers/peer-admission.ts";
 import type { Transport } from "../peers/transport.ts";
+import type { ElectionBackoff } from "./election-backoff.ts";
 import type { LoopCounters } from "./loop-counters.ts";
 
 /** Everything outside that a loop uses, except the disk. */
@@ -49,6 +50,7 @@ export interface LoopOptions extends LoopEnvironment, LoadedState {
 export interface LoopContext extends LoopOptions {
   readonly node: RawNode;
   readonly counters: LoopCounters;
+  readonly backoff: ElectionBackoff;
   /** Aborts when the loop stops. */
   readonly signal: AbortSignal;
   /** The main thread has applied entries up to this index. */

@@ -15,6 +15,7 @@ export const NO_DETAILS: RaftDetails = {
   logBytes: 0,
   firstIndex: 0,
   lastIndex: 0,
+  appendedIndex: 0,
   snapshotIndex: 0,
   snapshotBytes: 0,
   matches: [],
@@ -23,6 +24,7 @@ export const NO_DETAILS: RaftDetails = {
   leaderGapMs: 0,
   stalls: 0,
   diskFull: false,
+  diskHangs: false,
   messagesSent: 0,
   messagesReceived: 0,
   messagesDropped: 0,
@@ -58,7 +60,7 @@ export class LoopCounters {
     return Math.max(...this.#gapsMs);
   }
 
-  details(loop: LoopContext): RaftDetails {
+  details(loop: LoopContext, diskHangs: boolean): RaftDetails {
     const { node, storage, wal, snapshots, transport, applied, diskFull } = loop;
     const { sent, received, dropped } = transport.counters();
     return {
@@ -69,6 +71,7 @@ export class LoopCounters {
       logBytes: wal.bytes,
       firstIndex: storage.firstIndex(),
       lastIndex: storage.lastIndex(),
+      appendedIndex: node.basicStatus().lastIndex,
       snapshotIndex: snapshotIndex(storage),
       snapshotBytes: snapshots.newestBytes,
       matches: [...node.status().progress].map(([raftId, { match }]) => ({ raftId, match })),
@@ -77,6 +80,7 @@ export class LoopCounters {
       leaderGapMs: this.#worstGapMs(),
       stalls: this.stalls,
       diskFull,
+      diskHangs,
       messagesSent: sent,
       messagesReceived: received,
       messagesDropped: dropped,

@@ -123,14 +123,12 @@ export class MembershipDriver {
     this.#heardMs.set(raftId, this.#loop.clock.now());
   }
 
-  bestSuccessor(): number | undefined {
-    const { progress } = this.#loop.node.status();
-    let best: { id: number; match: number } | undefined;
-    for (const [id, one] of progress) {
-      if (id === this.#selfId || one.learner || !this.#reachable(id)) continue;
-      if (best === undefined || one.match > best.match) best = { id, match: one.match };
-    }
-    return best?.id;
+  /** The voters that this leader reaches, the least behind first. */
+  successors(): readonly { readonly raftId: number; readonly match: number }[] {
+    return [...this.#loop.node.status().progress]
+      .filter(([id, { learner }]) => id !== this.#selfId && !learner && this.#reachable(id))
+      .map(([raftId, { match }]) => ({ raftId, match }))
+      .sort((a, b) => b.match - a.match);
   }
 
   // ---- changes in the log ----

@@ -12,6 +12,10 @@ import type { FastFailover } from "./fast-failover.ts";
 import type { LoopContext } from "./loop-context.ts";
 import type { MembershipDriver } from "./loop-membership.ts";
 import type { SnapshotSender } from "./snapshot-sender.ts";
+import type { StallWatch } from "./stall-watch.ts";
+
+/** A follower whose disk is full or hangs would otherwise get a snapshot after each heartbeat. */
+const SNAPSHOT_RETRY_MS = 1_000;
 
 /** @param heardLeader called when a message has set the election timer to zero */
 export function peerInbox(
@@ -19,6 +23,7 @@ export function peerInbox(
   members: MembershipDriver,
   failover: FastFailover,
   snapshots: SnapshotSender,
+  stalls: StallWatch,
   heardLeader: () => void,
 ): TransportEvents {
   const { node, act, counters, clock, admission, identity, signal } = loop;
@@ -34,6 +39,7 @@ export function peerInbox(
     if (message.type === MessageType.Snap) return;
     if (message.type === MessageType.TimeoutNow && message.from !== lead) return;
     if (message.type === MessageType.ReadIndex && role !== "leader") return;
+    if (stalls.ignores(message)) return;
     node.step(message);
     const isLeading = message.type === MessageType.Heartbeat || message.type === MessageType.App;
     if (isLeading && message.from === lead && message.term === hardState.term) heardLeader();
@@ -53,14 +59,18 @@ export function peerInbox(
     },
     snapshot: async (message, chunks) => {
       if (signal.aborted) throw notRunning("this manager is stopping");
+      // Each attempt would block another thread of the pool.
+      if (stalls.diskHangs) throw new ClusterError("UNAVAILABLE", "this manager's disk hangs");
       refuseFalse(message);
       await snapshots.receive(message, chunks);
       act(() => node.step(message));
     },
     unreachable: (raftId) => act(() => node.reportUnreachable(raftId)),
     gone: (raftId) => failover.onGone(raftId),
-    snapshotSent: (raftId, ok) =>
-      act(() => node.reportSnapshot(raftId, ok ? "finished" : "failed")),
+    snapshotSent: (raftId, ok) => {
+      if (ok) act(() => node.reportSnapshot(raftId, "finished"));
+      else clock.after(SNAPSHOT_RETRY_MS, () => act(() => node.reportSnapshot(raftId, "failed")));
+    },
     removed: (by) => members.toldRemoved(by),
   };
 }

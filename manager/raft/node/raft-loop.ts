@@ -22,6 +22,7 @@ import {
   toWireError,
 } from "../loop-protocol.ts";
 import { SendQueue } from "../peers/send-queue.ts";
+import { ElectionBackoff } from "./election-backoff.ts";
 import { FastFailover } from "./fast-failover.ts";
 import { KeyRotation } from "./key-rotation.ts";
 import { transferLead } from "./lead-transfer.ts";
@@ -34,6 +35,7 @@ import { RestoreFeed, SnapshotTaker } from "./loop-snapshots.ts";
 import { PendingReads } from "./pending-reads.ts";
 import { newNode } from "./raft-config.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
+import { StallWatch } from "./stall-watch.ts";
 import { type Pace, Ticker } from "./ticker.ts";
 
 const REPORT_MS = 1_000;
@@ -54,6 +56,7 @@ export class RaftLoop {
   readonly #taker: SnapshotTaker;
   readonly #feed: RestoreFeed;
   readonly #snapshotSender: SnapshotSender;
+  readonly #stalls: StallWatch;
   readonly #ticker: Ticker;
   /** Raft gets the responses when the main thread has applied the entries up to `last`. */
   #applying: { readonly last: number; readonly responses: readonly Message[] }[] = [];
@@ -71,6 +74,7 @@ export class RaftLoop {
       ...options,
       node: newNode(options),
       counters: new LoopCounters(),
+      backoff: new ElectionBackoff(),
       signal: this.#over.signal,
       applied: options.snapshot?.index ?? 0,
       diskFull: false,
@@ -89,6 +93,7 @@ export class RaftLoop {
     this.#taker = new SnapshotTaker(loop, this.#members, this.#writer, this.#keyRotation);
     this.#feed = new RestoreFeed(loop);
     this.#snapshotSender = new SnapshotSender(loop, this.#members, this.#taker);
+    this.#stalls = new StallWatch(loop, this.#members);
     const tick = (count: number): void => this.#act(() => this.#onTicks(count));
     this.#ticker = new Ticker(loop, () => this.#pace(), tick);
   }
@@ -109,7 +114,14 @@ export class RaftLoop {
       this.#doChores();
     };
     transport.start(
-      peerInbox(this.#loop, this.#members, this.#failover, this.#snapshotSender, heardLeader),
+      peerInbox(
+        this.#loop,
+        this.#members,
+        this.#failover,
+        this.#snapshotSender,
+        this.#stalls,
+        heardLeader,
+      ),
     );
     this.#members.connect();
     this.#ticker.start();
@@ -127,6 +139,7 @@ export class RaftLoop {
   // ---- from the main thread ----
 
   handle(message: ToLoop): void {
+    this.#stalls.heardMainThread();
     this.#act(() => handleWith(this.#handlers, message));
   }
 
@@ -139,6 +152,7 @@ export class RaftLoop {
     "image-chunk": ({ chunk }) => this.#spawn(this.#taker.onChunk(chunk)),
     "restore-pull": () => this.#spawn(this.#feed.onPull()),
     "log-policy": ({ policy }) => this.#taker.setPolicy(policy),
+    pong: () => {},
     "host-failed": ({ message }) => this.#fail(new Error(message)),
   };
 
@@ -190,13 +204,14 @@ export class RaftLoop {
   }
 
   #onTicks(count: number): void {
-    for (let done = 0; done < count; done++) this.#loop.node.tick();
+    const { node, backoff, clock } = this.#loop;
+    if (!backoff.isWaiting(clock.now())) for (let done = 0; done < count; done++) node.tick();
     this.#doChores();
   }
 
   /** Runs with the ticks, or in their place with the leader's messages. */
   #doChores(): void {
-    const { clock, counters, emit, timing } = this.#loop;
+    const { clock, timing } = this.#loop;
     this.#reads.onTick();
     const now = clock.now();
     if (now - this.#lastPromotionMs >= PROMOTE_EVERY_MS) {
@@ -209,8 +224,14 @@ export class RaftLoop {
       void this.#members.maybeAnnounceAddress();
       this.#taker.maybeStart();
       this.#members.report();
-      emit({ kind: "details", details: counters.details(this.#loop) });
+      this.#stalls.check();
+      this.#reportDetails();
     }
+  }
+
+  #reportDetails(): void {
+    const { counters, emit } = this.#loop;
+    emit({ kind: "details", details: counters.details(this.#loop, this.#stalls.diskHangs) });
   }
 
   // ---- the node's output ----
@@ -225,10 +246,12 @@ export class RaftLoop {
   }
 
   #drain(): void {
-    const { node } = this.#loop;
+    const { node, backoff, clock } = this.#loop;
     this.#reads.ask();
     this.#members.maybePropose();
     while (!this.#stopped && node.hasReady()) this.#perform(node.ready());
+    const { hardState, lead } = node.basicStatus();
+    backoff.observe(hardState.term, lead, clock.now());
   }
 
   #perform(ready: Ready): void {
@@ -324,6 +347,7 @@ export class RaftLoop {
 
   #onSync(durationMs: number): void {
     const { counters, logger } = this.#loop;
+    this.#stalls.onSync();
     counters.fsync.recordMs(durationMs);
     if (durationMs < SLOW_SYNC_MS) return;
     logger.warn({ ms: Math.round(durationMs) }, "the disk took long to sync the raft log");
@@ -331,8 +355,8 @@ export class RaftLoop {
 
   #onDiskFull(full: boolean): void {
     this.#loop.diskFull = full;
-    const { logger, counters, emit } = this.#loop;
-    emit({ kind: "details", details: counters.details(this.#loop) });
+    const { logger } = this.#loop;
+    this.#reportDetails();
     if (!full) {
       logger.info({}, "there is room for the raft log again");
       return;
@@ -356,7 +380,10 @@ export class RaftLoop {
   #fail(error: unknown): void {
     if (this.#stopped) return;
     this.#loop.logger.error({ error }, "raft stops after an error that it can't recover from");
-    this.#close("failed", error).catch(() => {});
+    this.#close("failed", error).catch(() => {
+      // A broken disk may not even close its files, and the process must end all the same.
+      this.#loop.emit({ kind: "stopped", cause: "failed", error: toWireError(error) });
+    });
   }
 
   async #close(cause: "stopped" | "removed" | "failed", error?: unknown): Promise<void> {

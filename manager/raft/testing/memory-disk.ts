@@ -114,6 +114,18 @@ export class MemoryDisk implements Disk {
   #freeBytes: number = Number.POSITIVE_INFINITY;
   #failSync = false;
   #epoch = 0;
+  /** Each sync waits for this, which makes the disk slow or lets it hang. */
+  beforeSync: (() => Promise<void>) | undefined;
+
+  /** Lets syncs hang until the result is called. */
+  freeze(): () => void {
+    const waiting: (() => void)[] = [];
+    this.beforeSync = () => new Promise((resolve) => waiting.push(resolve));
+    return () => {
+      this.beforeSync = undefined;
+      for (const resolve of waiting) resolve();
+    };
+  }
 
   setFreeBytes(bytes: number): void {
     this.#freeBytes = bytes;
@@ -218,6 +230,7 @@ export class MemoryDisk implements Disk {
         }
       },
       sync: async () => {
+        if (this.beforeSync !== undefined) await this.beforeSync();
         alive();
         if (this.#failSync) {
           this.#failSync = false;

@@ -25,6 +25,8 @@ export class SimManager {
   machine: Recorder = new Recorder();
   #consensus: HostConsensus | undefined;
   #alive: { up: boolean } = { up: false };
+  /** What a blocked main thread has not read. */
+  #unread: FromLoop[] | undefined;
 
   constructor(cluster: SimCluster, name: string) {
     this.#cluster = cluster;
@@ -42,7 +44,7 @@ export class SimManager {
   }
 
   get leads(): boolean {
-    return this.up && this.consensus.leadership() !== undefined;
+    return this.up && this.#unread === undefined && this.consensus.leadership() !== undefined;
   }
 
   async start(mode: StartMode): Promise<void> {
@@ -71,7 +73,7 @@ export class SimManager {
       rng: seededRng(rng.next()),
       defer: (run) => void clock.after(0.01, run),
       transport: new SimTransport(network, this.addr, this.nodeId),
-      emit: (message: FromLoop) => void clock.after(0.05, () => consensus.receive(message)),
+      emit: (message: FromLoop) => void clock.after(0.05, () => this.#receive(consensus, message)),
       logger: silentLogger,
       nodeId: this.nodeId,
       clusterId: "c1",
@@ -85,6 +87,21 @@ export class SimManager {
       segmentBytes: 16 << 10,
     });
     for (const message of early) loop.handle(message);
+  }
+
+  #receive(consensus: HostConsensus, message: FromLoop): void {
+    if (this.#unread === undefined) consensus.receive(message);
+    else this.#unread.push(message);
+  }
+
+  /** The main thread reads no message until the result is called. */
+  blockMainThread(): () => void {
+    const unread: FromLoop[] = [];
+    this.#unread = unread;
+    return () => {
+      this.#unread = undefined;
+      for (const message of unread) this.consensus.receive(message);
+    };
   }
 
   /** Unsynced writes may be lost. */

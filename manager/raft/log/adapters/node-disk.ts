@@ -1,50 +1,30 @@
-/** The Disk port on a directory. */
-import { fdatasyncSync, writevSync } from "node:fs";
+/**
+ * The Disk port on a directory. Every call goes through the thread pool: even a quick disk can
+ * pause for a second, and a raft thread that waited for it would cost an election.
+ */
 import { type FileHandle, mkdir, open, readdir, readFile, rename, unlink } from "node:fs/promises";
 import { join } from "node:path";
 import type { Disk, DiskFile } from "../disk.ts";
-import { SyncPace } from "../sync-pace.ts";
-
-/** A larger synchronous write blocks the thread for milliseconds. */
-const SYNC_WRITE_BYTES = 1 << 20;
-/** Larger syncs say nothing about the disk's speed. */
-const QUICK_SYNC_BYTES = 256 << 10;
 
 class NodeFile implements DiskFile {
   readonly #handle: FileHandle;
-  readonly #pace: SyncPace;
-  #unsyncedBytes = 0;
 
-  constructor(handle: FileHandle, pace: SyncPace) {
+  constructor(handle: FileHandle) {
     this.#handle = handle;
-    this.#pace = pace;
   }
 
   async write(buffers: readonly Uint8Array[], position: number): Promise<void> {
     let rest = [...buffers];
     let at = position;
-    const total = rest.reduce((sum, buffer) => sum + buffer.byteLength, 0);
     while (rest.length > 0) {
-      // A small cached write takes microseconds, the thread pool 10x as long. If the disk hangs,
-      // the file system's journal blocks cached writes too.
-      const written =
-        total <= SYNC_WRITE_BYTES && this.#pace.quick
-          ? writevSync(this.#handle.fd, rest, at)
-          : (await this.#handle.writev(rest, at)).bytesWritten;
-      at += written;
-      this.#unsyncedBytes += written;
-      rest = afterBytes(rest, written);
+      const { bytesWritten } = await this.#handle.writev(rest, at);
+      at += bytesWritten;
+      rest = afterBytes(rest, bytesWritten);
     }
   }
 
-  async sync(): Promise<void> {
-    const small = this.#unsyncedBytes <= QUICK_SYNC_BYTES;
-    this.#unsyncedBytes = 0;
-    const startMs = performance.now();
-    if (small && this.#pace.quick) fdatasyncSync(this.#handle.fd);
-    else await this.#handle.datasync();
-    const nowMs = performance.now();
-    if (small) this.#pace.took(nowMs - startMs, nowMs);
+  sync(): Promise<void> {
+    return this.#handle.datasync();
   }
 
   async truncate(size: number): Promise<void> {
@@ -92,7 +72,6 @@ function afterBytes(buffers: readonly Uint8Array[], count: number): Uint8Array[]
 
 export class NodeDisk implements Disk {
   readonly #root: string;
-  readonly #pace = new SyncPace();
 
   constructor(root: string) {
     this.#root = root;
@@ -111,7 +90,7 @@ export class NodeDisk implements Disk {
 
   async open(path: string, how: "create" | "existing"): Promise<DiskFile> {
     const flags = how === "create" ? "w+" : "r+";
-    return new NodeFile(await open(join(this.#root, path), flags, 0o600), this.#pace);
+    return new NodeFile(await open(join(this.#root, path), flags, 0o600));
   }
 
   async readFile(path: string): Promise<Uint8Array | undefined> {
